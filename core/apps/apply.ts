@@ -68,7 +68,7 @@ export async function appDrift(client: AppClient, app: AppPlan): Promise<Drift |
 }
 
 /** Whether Marathon has each app of an entry, with its secrets. No plan shows a new secret, but Marathon's API does. */
-async function isAsSent(client: AppClient, app: AppPlan): Promise<boolean> {
+export async function isAsSent(client: AppClient, app: AppPlan): Promise<boolean> {
   return (await inMarathon(client, app)).every(
     ({ definition, shown }) =>
       shown !== undefined &&

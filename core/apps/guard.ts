@@ -33,9 +33,10 @@ export async function requireDeletable(
   const exists = async (): Promise<boolean> => (await request(client, "GET", `/v2/apps${id}`)).status !== 404;
   const ids = kind === "group" ? [...(await allApps(client, id)).keys()] : (await exists()) ? [id] : [];
   const others = ids.filter((one) => !deletable.includes(one));
-  if (others.length === 0) return;
-  const were = plural(others.length, "was", "were");
-  throw new AppError(
-    `${list(others)} ${were} not among this update's losses, and ${were} not deleted\nreview the update with mesos-matrix preview, and run it again`,
-  );
+  if (others.length > 0) throw new AppError(unnamedAppsText(others));
+}
+
+export function unnamedAppsText(ids: readonly string[]): string {
+  const were = plural(ids.length, "was", "were");
+  return `${list(ids)} ${were} not among this update's losses, and ${were} not deleted\nreview the update with mesos-matrix preview, and run it again`;
 }

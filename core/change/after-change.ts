@@ -2,6 +2,7 @@ import { downLinesNow } from "../checks/stopped-nodes";
 import { PreconditionError, refuseWith } from "../base/errors";
 import { located } from "../inventory/host-addresses";
 import type { ClusterChange } from "../plan/cluster-change";
+import { deletionsOf } from "../plan/guards/deletions";
 import { proveReady } from "../readiness/prove";
 import { rollOut } from "../readiness/rollout";
 import { awaitApps } from "./app-readiness";
@@ -30,7 +31,8 @@ export async function finishUpdate(
       (await proveReady(readiness, { onProgress, starts: "all" }));
     if (!("ready" in end))
       throw new PreconditionError([end.message, ...(await downLinesNow(cluster, readiness))].join("\n"));
-    refuseWith(changesApps(change) ? undefined : await sendLostApps(change.after, onProgress));
+    const guarded = { ...change.after, accepted: deletionsOf(change) };
+    refuseWith(changesApps(change) ? undefined : await sendLostApps(guarded, onProgress));
   }
   await settleAgents(change, { onProgress });
   await awaitMovedTasks(change, onProgress);

@@ -22,6 +22,7 @@ import { leavingMasters } from "./relocation";
 import { resumeNodes } from "./resume";
 import { dropStaleCheckpoints } from "./stale-checkpoints";
 import type { RetryOptions } from "./step";
+import { requireNoUnseenApps } from "./unseen-apps";
 import { plural } from "../base/text";
 
 /**
@@ -53,7 +54,11 @@ async function prepareNodes(change: ClusterChange, options: RetryOptions): Promi
   if (change.diff.operations.some(({ kind }) => kind === "container" || kind === "volume"))
     await requireUsableRegistry(before, after);
   // On hosts and in a retry, `vacateHosts` does this once it has repaired the ensemble.
-  if (before.network !== undefined && !options.isRetry) await resumeStayingNodes(before, after, options);
+  const resumesFirst = before.network !== undefined && !options.isRetry;
+  if (resumesFirst) {
+    await resumeStayingNodes(before, after, options);
+    await requireNoUnseenApps(change, before, options);
+  }
   if (change.diff.endsMarathon === true) await endMarathon(deployed, before, options);
   else await removeAbandonedApps(change, options.onProgress);
   const going = leavingMasters(before, after);
@@ -64,6 +69,7 @@ async function prepareNodes(change: ClusterChange, options: RetryOptions): Promi
       `nothing changed: none of the remaining masters became leader, and only the leader is sure to have the whole registry\ncheck mesos-matrix status ${after.cluster}, then try again`,
     );
   await vacateHosts(change, options);
+  if (!resumesFirst) await requireNoUnseenApps(change, before, options);
   await dropStaleCheckpoints(deployed, before, after, options);
 }
 

@@ -6,12 +6,14 @@ import { livingPlan } from "../inventory/deployed";
 import { isFullyRunning } from "../inventory/engine-labels";
 import { remainsOfCli } from "../inventory/stack-remains";
 import { diffWithStack, type Inspection, settledPlan } from "../plan/assessment";
-import type { Change } from "../plan/changes/types";
-import { droppedSuccessors, repairs } from "../plan/changes/unplanned";
+import { volumesNamedBy } from "../plan/changes/losses/nodes";
+import type { Change, ResourceOperation } from "../plan/changes/types";
+import { absentVolumes, droppedSuccessors, repairs, restoredVolumes } from "../plan/changes/unplanned";
 import type { Deployed, PreparedCluster } from "../plan/cluster-change";
 import { contentsOf } from "../plan/contents";
 import { type Existing, existingCluster, mayDiffer, withRunningPrograms } from "../plan/existing";
 import { earlierCredentials } from "../plan/kept/credentials";
+import { logicalName } from "../plan/logical-names";
 import type { ChangeRequest } from "../plan/request";
 import type { InStack } from "../plan/stored-contents";
 import type { ClusterPlan } from "../plan/types";
@@ -46,25 +48,80 @@ export async function inspectEffects(
   const settled = settledPlan(request);
   const needsRefresh = settled === undefined || !(await isFullyRunning(settled));
   const exists = deployed?.plan === undefined ? inStack.remains !== undefined : running !== undefined;
-  if (!exists) return { existing, diff, tasksAtRisk: [], needsRefresh };
-
   const found = { plan: deployed?.plan ?? existing.plan, applied: existing.plan, hosts: deployed?.hosts };
-  const repaired =
-    needsRefresh && request.skipsRefresh !== true
-      ? repairs(after.plan, diff.operations, await inspectEngines(after.plan, found.hosts), isOfCli(request))
-      : [];
-  const inspected = await inspectLosses(found, after.plan, [...diff.changes, ...repaired]);
+  if (!exists) {
+    const { changes, emptyVolumes } = await inspectUnlabelled(existing, found, after.plan);
+    const all = { ...diff, changes: [...diff.changes, ...changes] };
+    return { existing, diff: all, tasksAtRisk: [], needsRefresh, emptyVolumes };
+  }
+
+  const feared = [
+    ...diff.changes,
+    ...(await findRepairs(request, after.plan, diff.operations, needsRefresh)),
+  ];
+  const inspected = await inspectLosses(found, after.plan, feared);
   const { successors } = existing;
+  const leftovers = successors === undefined ? [] : droppedSuccessors(successors, after.plan);
   const dropped =
-    successors &&
-    (await inspectLosses(
-      { ...found, applied: successors },
-      after.plan,
-      droppedSuccessors(successors, after.plan),
-    ));
+    successors && (await inspectLosses({ ...found, applied: successors }, after.plan, leftovers));
   const changes = [...inspected.changes, ...(dropped?.changes ?? [])];
-  const withApps = await inspectMarathon(request, after, found, { ...diff, changes });
-  return { existing, diff: { ...diff, changes: withApps }, tasksAtRisk: inspected.tasksAtRisk, needsRefresh };
+  const withApps = await inspectMarathon(request, after, found, { ...diff, changes }, inStack);
+  return {
+    existing,
+    diff: { ...diff, changes: withApps },
+    tasksAtRisk: inspected.tasksAtRisk,
+    needsRefresh,
+    emptyVolumes: seenEmpty(existing, after.plan, [...feared, ...leftovers], changes),
+  };
+}
+
+async function findRepairs(
+  request: ChangeRequest,
+  plan: ClusterPlan,
+  planned: readonly ResourceOperation[],
+  needsRefresh: boolean,
+): Promise<Change[]> {
+  const { deployed, skipsRefresh = false } = request;
+  // A program's user can ask for a refresh although we see no need for one.
+  if (!needsRefresh && isOfCli(request)) return [];
+  const engines = await inspectEngines(plan, deployed?.hosts);
+  return needsRefresh && !skipsRefresh
+    ? repairs(plan, planned, engines, isOfCli(request))
+    : restoredVolumes(plan, planned, engines, skipsRefresh);
+}
+
+/** Finds the state's volumes on engines that have nothing with the cluster's labels. Someone may have restored them. */
+async function inspectUnlabelled(
+  existing: Existing,
+  found: Pick<Deployed, "plan" | "applied" | "hosts">,
+  after: ClusterPlan,
+): Promise<{ changes: Change[]; emptyVolumes: string[] }> {
+  const changes: Change[] = [];
+  const emptyVolumes: string[] = [];
+  for (const plan of [existing.plan, existing.successors]) {
+    if (plan === undefined || plan.volumes.length === 0) continue;
+    const engines = await inspectEngines(plan, found.hosts);
+    emptyVolumes.push(...absentVolumes(plan, engines));
+    const feared = restoredVolumes(plan, [], engines);
+    if (feared.length === 0) continue;
+    const inspected = await inspectLosses({ ...found, applied: plan }, after, feared);
+    changes.push(...inspected.changes);
+    emptyVolumes.push(...seenEmpty(existing, after, feared, inspected.changes));
+  }
+  return { changes, emptyVolumes };
+}
+
+/** An inspection drops the losses of a volume only if it has seen that there is nothing to lose. */
+function seenEmpty(
+  { plan, successors }: Existing,
+  after: ClusterPlan,
+  feared: readonly Change[],
+  inspected: readonly Change[],
+): string[] {
+  const namedBy = (changes: readonly Change[]): string[] =>
+    [plan, successors].flatMap((before) => (before ? volumesNamedBy(changes, { before, after }) : []));
+  const remaining = namedBy(inspected);
+  return namedBy(feared).filter((name) => !remaining.includes(name));
 }
 
 /** Only the agents know which flags an unfinished update has left them with. */
@@ -87,18 +144,26 @@ async function inspectMarathon(
   after: PreparedCluster,
   found: Pick<Deployed, "plan" | "applied" | "hosts">,
   { changes, operations }: Inspection["diff"],
+  { remains }: InStack,
 ): Promise<readonly Change[]> {
   const { deployed } = request;
   const running = livingPlan(found);
   if (running?.readiness.nodes.some(({ role }) => role === "marathon") !== true) return changes;
   // Most clusters have no Marathon, and an unchanged `up` spends most of its time loading modules.
   const { inspectApps } = await import("./changed-apps.js");
+  const holders = after.plan.containers.flatMap((one) =>
+    one.role === "marathon" || one.role === "zookeeper" ? logicalName(after.plan, one) : [],
+  );
   const update = {
     applied: found.applied?.apps ?? [],
     attempted: [...(deployed?.attempted?.apps ?? []), ...(deployed?.untrackedApps ?? [])],
     wanted: after.plan.apps,
     operations: operations.filter(({ kind }) => kind === "app"),
     restores: isOfCli(request),
+    // Mirrors the inputs of the command in components/marathon-app.ts, and `finishUpdate`.
+    resends:
+      remains?.isUnfinished === true ||
+      operations.some(({ kind, key }) => kind === "app" || (kind === "container" && holders.includes(key))),
   };
   return inspectApps(running, after, update, changes);
 }

@@ -5,8 +5,10 @@ import { majorityOf } from "../mesos/majority";
 import { changesBetween } from "./changes/changes";
 import { unconfirmedDangers, withRuleDangers } from "./changes/dangers";
 import { reconciled, revised, withImpact } from "./changes/losses/impacts";
+import { volumesAtStake, volumesNamedBy } from "./changes/losses/nodes";
 import { stagesOf } from "./changes/stages";
 import type { Change, PlanChanges } from "./changes/types";
+import { isOfRestoredVolume } from "./changes/unplanned";
 import type { ClusterChange, Deployed, PreparedCluster } from "./cluster-change";
 import { contentsOf } from "./contents";
 import { type Existing, existingCluster } from "./existing";
@@ -37,10 +39,15 @@ export function settledPlan({ spec, deployed }: ChangeRequest): ClusterPlan | un
 /** The facts about a change, once the running cluster has been inspected. */
 export type Inspection = Pick<ClusterChange, "after" | "review" | "diff" | "tasksAtRisk" | "needsRefresh"> & {
   readonly existing: Existing;
+  /** The resource names of the volumes that were seen to be empty or gone. */
+  readonly emptyVolumes?: readonly string[];
 };
 
 /** Settles the dangers of each change, and whether there is anything to do. */
-export function assessChange(request: ChangeRequest, { existing, ...found }: Inspection): ClusterChange {
+export function assessChange(
+  request: ChangeRequest,
+  { existing, emptyVolumes = [], ...found }: Inspection,
+): ClusterChange {
   const { spec, deployed, proof, refresh } = request;
   const { after, review, diff, needsRefresh } = found;
   const hasNewContents = existing.plan.containers.some(({ uploads }) => uploads.some(outdatedSource));
@@ -49,6 +56,12 @@ export function assessChange(request: ChangeRequest, { existing, ...found }: Ins
     .map((change) => (keepsQuorum ? withoutDangers(change, (id) => id === "quorum-loss") : change))
     .map((change) => atStake(change, request));
   const { mastersInTurn } = diff;
+  const protectedVolumes = [existing.plan, existing.successors].flatMap((before) => {
+    if (before === undefined) return [];
+    const plans = { before, after: after.plan, lost: after.lost ?? [] };
+    const mayGo = new Set([...emptyVolumes, ...volumesNamedBy(changes, plans)]);
+    return volumesAtStake(plans).filter((name) => !mayGo.has(name));
+  });
   return {
     ...found,
     before: deployed,
@@ -57,13 +70,18 @@ export function assessChange(request: ChangeRequest, { existing, ...found }: Ins
     proof,
     dangers: unconfirmedDangers(spec, changes),
     uncertain: existing.uncertain,
+    ...(protectedVolumes.length > 0 && { protectedVolumes }),
     ...(hasNewContents && { hasNewContents }),
     unchanged: refresh !== true && !needsRefresh && isApplied(deployed, after),
   };
 }
 
-/** A cluster of which nothing is left loses nothing. One that was never ready serves no one, but may already hold data. */
+/**
+ * A cluster of which nothing is left loses only the volumes that were restored by hand. One that was never ready serves no
+ * one, but may already hold data.
+ */
 function atStake(change: Change, { deployed, running }: ChangeRequest): Change {
+  if (isOfRestoredVolume(change)) return change;
   if (deployed?.plan !== undefined && running === undefined) return withImpact({ ...change, dangers: [] });
   return running?.applied === undefined ? withoutDangers(change, (id) => id !== "data-deleted") : change;
 }

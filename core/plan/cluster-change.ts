@@ -62,6 +62,8 @@ export interface ClusterChange {
   readonly tasksAtRisk: readonly string[];
   /** The resources, such as `container agent-1`, that an unfinished update has left different from the applied plan. */
   readonly uncertain: readonly string[];
+  /** The resource names of the volumes that may hold data and that no loss names. Absent if there are none. */
+  readonly protectedVolumes?: readonly string[];
   /** Set if a container is replaced because one of its secrets or files has changed. */
   readonly hasNewContents?: true;
   /** Whether it is certain that a Pulumi update would change nothing. */

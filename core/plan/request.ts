@@ -24,7 +24,7 @@ export interface RequestOptions {
   readonly stored?: Pick<Deployed, "identity" | "proof">;
   /** The cluster's resources in the stack of a Pulumi program. `planChange` reads those of the CLI's stack itself. */
   readonly remains?: Remains | undefined;
-  /** Whether Pulumi applies the change without a refresh, and so repairs nothing. Default: false. */
+  /** Whether Pulumi may apply the change without a refresh, and so repair nothing. Default: false. */
   readonly skipsRefresh?: boolean;
   /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
   readonly refresh?: boolean;

@@ -4,6 +4,7 @@ import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../types";
 import { impactOfOperations, withImpact } from "./losses/impacts";
 import { impactsOnNodes } from "./losses/nodes";
+import type { Loss } from "./losses/types";
 import { operationsBetween } from "./operations";
 import type { Change, Operation, ResourceOperation } from "./types";
 
@@ -16,6 +17,8 @@ export interface OnEngine {
 }
 
 const byHand = "nothing: done by hand, or it ended";
+const restored = "the volume was created again by hand";
+const unlabelled = "it lacks the cluster's labels, so it is recreated";
 
 /**
  * Describes what Pulumi does after a refresh to the containers and volumes that the update would otherwise leave alone.
@@ -29,14 +32,9 @@ export function repairs(
   startsStopped = false,
 ): Change[] {
   const isLeftAlone = (kind: string, thing: ContainerPlan | VolumePlan): boolean =>
-    engines.has(thing.host) &&
-    !planned.some(
-      (one) => one.kind === kind && one.key === logicalName(plan, thing) && one.operation !== "update",
-    );
-  const labelsOf = ({ host, name }: VolumePlan): Readonly<Record<string, string>> | undefined =>
-    engines.get(host)?.volumes.get(name);
+    engines.has(thing.host) && !isPlanned(planned, kind, logicalName(plan, thing));
   const volumes = plan.volumes.filter((volume) => isLeftAlone("volume", volume));
-  const foreign = volumes.filter((one) => labelsOf(one) !== undefined && !labelsOf(one)?.[LABEL.cluster]);
+  const foreign = volumes.filter((one) => isForeign(one, engines));
   const statusOf = ({ host, name }: ContainerPlan): string | undefined =>
     engines.get(host)?.containers.get(name);
   const repairOf = (container: ContainerPlan): [Operation, what: string] | undefined => {
@@ -56,14 +54,13 @@ export function repairs(
   };
   return [
     ...volumes.flatMap((volume) => {
-      const touch = (operation: Operation): ResourceOperation => ({
-        kind: "volume",
-        key: logicalName(plan, volume),
-        operation,
-      });
-      if (foreign.includes(volume)) return replacingVolume(plan, touch("replace"));
-      if (labelsOf(volume) !== undefined) return [];
-      const change = repair(touch("create"), "the volume is gone from the engine");
+      if (foreign.includes(volume)) return replacingVolume(plan, volume, unlabelled);
+      if (labelsOf(volume, engines) !== undefined) return [];
+      const key = logicalName(plan, volume);
+      const change = repair(
+        { kind: "volume", key, operation: "create" },
+        "the volume is gone from the engine",
+      );
       return withImpact({ ...change, consequences: [{ about: "data", text: "it is recreated, empty" }] });
     }),
     ...plan.containers.flatMap((container) => {
@@ -81,6 +78,50 @@ export function repairs(
   ];
 }
 
+/**
+ * Describes only the repairs that delete data.
+ * @param mayNotRefresh whether they depend on a flag of `pulumi up` that we cannot see
+ */
+export function restoredVolumes(
+  plan: ClusterPlan,
+  planned: readonly ResourceOperation[],
+  engines: ReadonlyMap<string, OnEngine>,
+  mayNotRefresh = false,
+): Change[] {
+  return plan.volumes
+    .filter(
+      (volume) => isForeign(volume, engines) && !isPlanned(planned, "volume", logicalName(plan, volume)),
+    )
+    .map((volume) =>
+      replacingVolume(plan, volume, mayNotRefresh ? `${unlabelled} with --refresh` : unlabelled),
+    );
+}
+
+export function isOfRestoredVolume({ reasons }: Change): boolean {
+  return reasons.some(({ what }) => what === restored);
+}
+
+/** Lists the resource names of the volumes that no engine has shown. */
+export function absentVolumes(plan: ClusterPlan, engines: ReadonlyMap<string, OnEngine>): string[] {
+  return plan.volumes.flatMap((one) => (labelsOf(one, engines) === undefined ? logicalName(plan, one) : []));
+}
+
+function isPlanned(planned: readonly ResourceOperation[], kind: string, key: string): boolean {
+  return planned.some((one) => one.kind === kind && one.key === key && one.operation !== "update");
+}
+
+function labelsOf(
+  { host, name }: VolumePlan,
+  engines: ReadonlyMap<string, OnEngine>,
+): Readonly<Record<string, string>> | undefined {
+  return engines.get(host)?.volumes.get(name);
+}
+
+function isForeign(volume: VolumePlan, engines: ReadonlyMap<string, OnEngine>): boolean {
+  const labels = labelsOf(volume, engines);
+  return labels !== undefined && !labels[LABEL.cluster];
+}
+
 function isUp(status: string | undefined): boolean {
   return status === "running" || status === "paused";
 }
@@ -96,11 +137,20 @@ function repair(touched: ResourceOperation, what: string): Change {
 }
 
 /** Docker cannot add labels to a volume, so Pulumi replaces one that was created again by hand, as for a restore. */
-function replacingVolume(plan: ClusterPlan, touched: ResourceOperation): Change {
+function replacingVolume(plan: ClusterPlan, volume: VolumePlan, why: string): Change {
+  const touched = { kind: "volume", key: logicalName(plan, volume), operation: "replace" } as const;
   const { losses } = impactOfOperations(plan, [touched]);
-  const why = "it lacks the cluster's labels, so it is recreated";
-  return withImpact(repair(touched, "the volume was created again by hand"), {
-    losses: losses.map((loss) => ({ ...loss, why })),
+  // The rules count on the other replicas, but a volume that someone has restored may be the only copy.
+  const isReplica = volume.role === "master" || volume.role === "zookeeper";
+  const copy: Loss = {
+    what: "volume",
+    volume: volume.name,
+    certainty: "certain",
+    why,
+    danger: "data-deleted",
+  };
+  return withImpact(repair(touched, restored), {
+    losses: [...losses.map((loss) => ({ ...loss, why })), ...(isReplica ? [copy] : [])],
     kept: [],
   });
 }

@@ -7,14 +7,23 @@ import type { Remains } from "../recovered-plan";
 import type { ClusterPlan } from "../types";
 
 /** Lists what the user lets an update delete by going ahead with it. */
-export function deletionsOf({ diff }: Pick<ClusterChange, "diff">): Deletions {
+export function deletionsOf({
+  diff,
+  protectedVolumes = [],
+}: Pick<ClusterChange, "diff" | "protectedVolumes">): Deletions {
   const operations = [...diff.operations, ...diff.changes.flatMap(({ touched }) => touched)];
   const volumes = operations.flatMap(({ kind, key, operation }) =>
-    kind === "volume" && (operation === "delete" || operation === "replace") ? key : [],
+    kind === "volume" &&
+    (operation === "delete" || operation === "replace") &&
+    !protectedVolumes.includes(key)
+      ? key
+      : [],
   );
   const apps = diff.changes
     .flatMap(({ losses }) => losses)
-    .flatMap(({ what, node }) => (what.startsWith("app") ? (node ?? []) : []));
+    .flatMap(({ what, node, certainty }) =>
+      what.startsWith("app") && certainty === "certain" ? (node ?? []) : [],
+    );
   return { volumes: [...new Set(volumes)], apps: [...new Set(apps)] };
 }
 

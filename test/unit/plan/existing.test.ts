@@ -299,6 +299,31 @@ describe("the last guard of the volumes", () => {
     assert.equal(deletionRefusal(plan, none, undefined), undefined);
   });
 
+  it("lets every kind of volume go with its loss", () => {
+    const disk = { type: "PATH", path: { root: "/mnt/a" } };
+    const resources = [{ name: "disk", type: "SCALAR", scalar: { value: 100 }, disk: { source: disk } }];
+    const agent = {
+      count: 3,
+      resources: JSON.stringify(resources),
+      flags: { containerizers: "docker,mesos" },
+    };
+    const full = { ...withDb({ volumes: ["rows:/data", "/cache"] }), marathon: "1.8.244", agents: [agent] };
+    for (const [from, to, labels] of [
+      [full, full, {}],
+      [full, {}, undefined],
+      [full, { ...full, agents: [{ count: 3 }] }, undefined],
+      [{ ...onHosts(1, 2, 3), ...full }, { ...onHosts(1, 2, 4), ...full }, undefined],
+      [{ ...onHosts(1, 2, 3), ...full }, { ...onHosts(4, 2, 3), ...full }, undefined],
+    ] as const) {
+      const old = planOf(from);
+      assert.ok(old.volumes.some((one) => one.disk !== undefined));
+      const stored = { ...remainsOf(old, old), ...(labels && { labels }) };
+      const change = assessedIn({ remains: stored, contents: {} }, deployedWith(old), to);
+      assert.notDeepEqual(deletionsOf(change).volumes, []);
+      assert.equal(deletionRefusal(change.after.plan, deletionsOf(change), stored), undefined);
+    }
+  });
+
   it("refuses to delete a volume that has appeared since, or to replace one", () => {
     const renamed = { ...remains, volumes: new Map([["volume-rows", "earlier-name"]]) };
     assert.match(

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { dangersOf } from "../../../core/plan/changes/dangers";
-import { withLiveApps } from "../../../core/plan/changes/losses/live-apps";
+import { groupsToCheck, withLiveApps } from "../../../core/plan/changes/losses/live-apps";
+import { appIds } from "../../../core/config/services/app-definition";
 import type { JsonObject } from "../../../core/config/spec";
 import { deletionsOf } from "../../../core/plan/guards/deletions";
 import { edit, planAfter, planOf } from "./edits";
@@ -58,9 +59,15 @@ describe("the losses of the apps that Marathon has", () => {
       wanted: after.apps,
       operations: diff.operations.filter(({ kind }) => kind === "app"),
       restores,
+      resends: true,
     };
     const apps = has && new Map(has.map((one) => [one.id as string, one]));
-    const changes = withLiveApps(diff.changes, update, apps && { apps, drift: new Map() });
+    const incomplete = new Set(
+      groupsToCheck(update).flatMap(({ id, definition }) =>
+        appIds(definition).every((one) => apps?.has(one)) ? [] : id,
+      ),
+    );
+    const changes = withLiveApps(diff.changes, update, apps && { apps, drift: new Map(), incomplete });
     const losses = changes.flatMap((change) => change.losses);
     return {
       lost: losses
@@ -68,6 +75,9 @@ describe("the losses of the apps that Marathon has", () => {
           ({ what, certainty }) => what !== "app-scale" && (certainty === "certain" || what === "anything"),
         )
         .map(({ what, node }) => `${what} ${node ?? ""}`.trim()),
+      mayLose: losses.flatMap(({ what, certainty, node }) =>
+        what === "app-tasks" && certainty === "possible" ? node : [],
+      ),
       dangers: dangersOf(changes).map(({ id }) => id),
       deletable: deletionsOf({ diff: { ...diff, changes } }).apps,
     };
@@ -140,6 +150,12 @@ describe("the losses of the apps that Marathon has", () => {
       "are unknown for a group that `pulumi up` sends while Marathon does not answer",
       { from: withApps(cart), to: withApps(shop(cart)), has: undefined, restores: false },
       ["anything /shop"],
+      ["data-deleted"],
+    ],
+    [
+      "are unknown, but no danger, for `mesos-matrix up`, which would stop rather than delete one",
+      { from: withApps(shop(cart)), has: undefined },
+      ["anything /shop"],
       [],
     ],
     [
@@ -158,9 +174,25 @@ describe("the losses of the apps that Marathon has", () => {
   it("include the tasks of one that a new entry of the file overwrites", () => {
     const situation = { from: withApps(), to: withApps(db) };
     assert.deepEqual(
-      [assess({ ...situation, has: [db] }).deletable, assess({ ...situation, has: [] }).deletable],
+      [assess({ ...situation, has: [db] }).mayLose, assess({ ...situation, has: [] }).mayLose],
       [["/shop/db"], []],
     );
+  });
+
+  it("include those that are certain although ZooKeeper may lose them all", () => {
+    const servers = (count: number): object => ({ zookeeper: { count, image: "apache", version: "3.4" } });
+    const stored = app("/db", stateful);
+    const risky = (apps: object[], has: JsonObject[]) =>
+      assess({ from: { ...withApps(...apps), ...servers(1) }, to: { ...withApps(), ...servers(3) }, has });
+    const [removed, inGroup, beside] = [
+      risky([stored], [stored]),
+      risky([shop(cart)], [cart, db]),
+      risky([], [db]),
+    ];
+    assert.deepEqual([beside.dangers, beside.deletable], [["quorum-loss", "zookeeper-data-loss"], []]);
+    assert.deepEqual(removed.lost, ["app-tasks /db", "app-volume /db"]);
+    assert.deepEqual(inGroup.lost, ["app-tasks /shop/cart", ...byHand]);
+    for (const { dangers } of [removed, inGroup]) assert.ok(dangers.includes("data-deleted"));
   });
 
   it("are all that `up` may delete", () => {

@@ -31,6 +31,7 @@ import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { remainsOfCli } from "../../../core/inventory/stack-remains";
 import { lossLines } from "../../../core/plan/changes/losses/text";
 import type { Content } from "../../../core/plan/contents";
+import { deletionsOf } from "../../../core/plan/guards/deletions";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { findStack } from "../../../core/pulumi/stack";
 import { queryLeader } from "../../../core/readiness/ask";
@@ -173,7 +174,10 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
         signal,
       });
       const caller = { say: quiet, working: quiet, signal } as unknown as Caller;
-      const refusal = dangerRefusal((await planUp(spec, { given: undefined }, caller)).change);
+      const { change } = await planUp(spec, { given: undefined }, caller);
+      const refusal = dangerRefusal(change);
+      // The last guard must never stop an update that the rules have judged.
+      assert.deepEqual(deletionsOf(change), deletionsOf({ diff: change.diff }));
       choose(false);
       const warnings: string[] = [];
       mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));

@@ -45,9 +45,16 @@ export function impactsOnApps(
   const end = marathonEnd(before, after);
   if (end !== undefined)
     return all("marathon", { certainty: "certain", why: end.why, danger: "marathon-state-loss" });
-  if (mayLoseState)
-    return all("zookeeper", { certainty: "possible", why: "Marathon keeps its state in ZooKeeper" });
   const touched = new Set(operations.flatMap(({ kind, key }) => (kind === "app" ? key : [])));
+  const ofEntries = before.apps
+    .filter(({ key }) => touched.has(COMMAND.app(key)))
+    .map((old) => ({ subject: `app ${old.id}`, losses: lossesOf(old, after.apps), kept: [] }));
+  // If the state survives after all, the update still removes and replaces apps.
+  if (mayLoseState)
+    return [
+      ...all("zookeeper", { certainty: "possible", why: "Marathon keeps its state in ZooKeeper" }),
+      ...ofEntries,
+    ];
   const isRestarted = owners.some(
     ({ role, replaced, deleted }) => role === "marathon" && replaced.length + deleted.length > 0,
   );
@@ -58,9 +65,7 @@ export function impactsOnApps(
       losses: [],
       kept: isRestarted ? everything.filter(({ what }) => what !== "app-tasks") : [],
     },
-    ...before.apps
-      .filter(({ key }) => touched.has(COMMAND.app(key)))
-      .map((old) => ({ subject: `app ${old.id}`, losses: lossesOf(old, after.apps), kept: [] })),
+    ...ofEntries,
   ];
 }
 

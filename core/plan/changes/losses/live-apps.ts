@@ -21,6 +21,8 @@ export interface AppUpdate {
   readonly operations: readonly ResourceOperation[];
   /** Whether the update also undoes what was changed in Marathon, as `mesos-matrix up` does. */
   readonly restores: boolean;
+  /** Whether the update sends the entries that Marathon lacks, although they have not changed. */
+  readonly resends: boolean;
 }
 
 /** How the first changed app of an entry differs from its definition. */
@@ -36,6 +38,8 @@ export interface InMarathon {
   readonly apps: ReadonlyMap<string, JsonObject>;
   /** By the id of the entry, for those of `entriesToCompare`. */
   readonly drift: ReadonlyMap<string, AppDrift>;
+  /** The ids of those of `groupsToCheck` that lack one of their apps, or have another secret. */
+  readonly incomplete: ReadonlySet<string>;
 }
 
 const inMarathon = "nothing: done in Marathon";
@@ -45,6 +49,12 @@ export function entriesToCompare(update: AppUpdate): AppPlan[] {
   return sentEntries(update).filter((app) =>
     update.applied.some((old) => same(old.definition, app.definition)),
   );
+}
+
+/** Lists the unchanged groups that the update sends only if Marathon lacks a part of them. */
+export function groupsToCheck(update: AppUpdate): AppPlan[] {
+  const sent = sentEntries(update);
+  return update.wanted.filter((entry) => update.resends && entry.kind === "group" && !sent.includes(entry));
 }
 
 /** @param found undefined if Marathon does not answer */
@@ -76,7 +86,9 @@ export function withLiveApps(
     return settled;
 
   const announced = (one: Loss): boolean =>
-    losses.some(({ what, node, volume }) => what === one.what && node === one.node && volume === one.volume);
+    losses.some((loss) =>
+      (["what", "node", "volume", "certainty", "danger"] as const).every((key) => loss[key] === one[key]),
+    );
   const deleted = [...apps].flatMap(([id, definition]) => {
     const why = whyDeleted(id, listed.has(id), update, found);
     if (why === undefined) return [];
@@ -111,10 +123,8 @@ function whyDeleted(
   const contains = (group: AppPlan): boolean => id.startsWith(`${group.id}/`);
   const removed = removedGroups(update).find(contains);
   if (removed !== undefined) return `the group ${removed.id} is removed with all that is in it`;
-  // Once any app is sent, so is every entry that Marathon lacks.
   const isSent = (entry: AppPlan): boolean =>
-    sentEntries(update).includes(entry) ||
-    (update.operations.length > 0 && appIds(entry.definition).some((one) => found?.apps.has(one) === false));
+    sentEntries(update).includes(entry) || found?.incomplete.has(entry.id) === true;
   const group = update.wanted.find((entry) => entry.kind === "group" && contains(entry) && isSent(entry));
   return group && `the file's group ${group.id} does not list it`;
 }
@@ -166,12 +176,19 @@ function restored(update: AppUpdate, { drift }: InMarathon): Change[] {
 /** `mesos-matrix up` deletes no app that it has not named, whereas `pulumi up` may. */
 function unseen(update: AppUpdate): Change[] {
   const reason = { what: "Marathon does not answer, so the app cannot be compared", key: inMarathon };
-  if (update.restores)
-    return entriesToCompare(update).map((entry) => appChange(entry.id, reason, lossesOfRestoring(entry)));
+  const restorable = update.restores ? entriesToCompare(update) : [];
   const groups = [...removedGroups(update), ...sentEntries(update).filter(({ kind }) => kind === "group")];
-  const why = "apps that were added to this group in Marathon are deleted";
-  return [...new Set(groups.map(({ id }) => id))].map((id) =>
-    appChange(id, reason, [{ what: "anything", node: id, certainty: "possible", why }]),
+  const verdict: Pick<Loss, "why" | "danger"> = update.restores
+    ? { why: "apps may have been added to this group in Marathon; the update stops if it finds any" }
+    : { why: "apps that were added to this group in Marathon are deleted", danger: "data-deleted" };
+  const groupIdsAtRisk = groups.map(({ id }) => id);
+  return [...new Set([...restorable.map(({ id }) => id), ...groupIdsAtRisk])].map((id) =>
+    appChange(id, reason, [
+      ...restorable.filter((entry) => entry.id === id).flatMap(lossesOfRestoring),
+      ...(groupIdsAtRisk.includes(id)
+        ? [{ what: "anything", node: id, certainty: "possible", ...verdict } as const]
+        : []),
+    ]),
   );
 }
 

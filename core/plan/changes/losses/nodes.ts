@@ -13,7 +13,7 @@ import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../types";
 import { differences } from "../differences";
 import { renewedHosts } from "../operations";
 import { changesMesos, ownerName } from "../owners";
-import type { Operation, ResourceKind, ResourceOperation } from "../types";
+import type { Change, Operation, ResourceKind, ResourceOperation } from "../types";
 import { list } from "../../../base/text";
 import { heldIn, heldInVolume, type StoragePlace } from "./holdings";
 import type { Held, Holding, Impact, Loss } from "./types";
@@ -193,12 +193,40 @@ function sideEffects({ before, after }: Transition): (fate: Fate) => boolean {
 type Holder = Pick<ContainerPlan, "key" | "role" | "host" | "privateNames">;
 
 /** A volume outlives a container that was removed by hand, so it may be mounted in neither plan. */
-function holderOf(volume: VolumePlan, { before, after }: Transition): Holder {
+function holderOf(volume: VolumePlan, { before, after }: Pick<Transition, "before" | "after">): Holder {
   const holder = [...before.containers, ...after.containers].find(({ mounts }) =>
     mounts.some((mount) => mount.volume === volume.key),
   );
   const { key = volume.key.replace(/-(?:work|data|disk-\w+)$/, ""), privateNames = [] } = holder ?? {};
   return { key, privateNames, role: volume.role, host: volume.host };
+}
+
+/** Lists the resource names of the earlier plan's volumes whose contents are among the losses of some changes. */
+export function volumesNamedBy(
+  changes: readonly Change[],
+  plans: Pick<Transition, "before" | "after">,
+): string[] {
+  const losses = changes.flatMap((change) => change.losses);
+  return plans.before.volumes.flatMap((volume) => {
+    const holder = holderOf(volume, plans);
+    const isNamed = losses.some(({ what, node, volume: name, disk }) => {
+      if (volume.role === "user") return what === "volume" && name === shownVolume(volume.key, holder);
+      // An agent can lose its id and its reservations in other ways too, but not its sandboxes.
+      const telling: Holding = volume.disk === undefined ? "sandboxes" : "persistent-volumes";
+      return what === telling && node === holder.key && (disk === undefined || disk === volume.disk);
+    });
+    return isNamed ? logicalName(plans.before, volume) : [];
+  });
+}
+
+/**
+ * Lists the resource names of the earlier plan's volumes that have something of their own to lose. replicas.ts judges those of
+ * the masters and of ZooKeeper together.
+ */
+export function volumesAtStake(plans: Pick<Transition, "before" | "after" | "lost">): string[] {
+  return plans.before.volumes
+    .filter((volume) => heldInVolume(volume).length > 0 && !plans.lost.includes(holderOf(volume, plans).key))
+    .map((volume) => logicalName(plans.before, volume));
 }
 
 function whyDeleted(volume: VolumePlan, { before, after }: Transition): string {

@@ -1,0 +1,169 @@
+// Stand-ins answer for the stack and the engine, and Marathon is simulated.
+import assert from "node:assert/strict";
+import { marathonOf } from "../../../core/apps/client";
+import { readyToChange } from "../../../core/change/before-change";
+import { type ChangeOptions, planChange } from "../../../core/change/change";
+import { dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
+import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { copyImageVolumes } from "../../../core/change/image-volumes";
+import { resumeNodes } from "../../../core/change/resume";
+import { dropStaleCheckpoints } from "../../../core/change/stale-checkpoints";
+import { vacateHosts } from "../../../core/change/vacate";
+import { emptyAmong } from "../../../core/checks/empty-volumes";
+import { inspectEngines } from "../../../core/checks/on-engines";
+import { downNodes } from "../../../core/checks/stopped-nodes";
+import { anonymousVolumes } from "../../../core/engine/container-files";
+import { remainsOfCli } from "../../../core/inventory/stack-remains";
+import { impactsOf } from "../../../core/plan/changes/losses/impacts";
+import type { Loss } from "../../../core/plan/changes/losses/types";
+import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
+import { queryLeader } from "../../../core/readiness/ask";
+import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { SimulatedMarathon } from "../components/simulated-marathon";
+import { planOf, specOf } from "../plan/edits";
+import { dangerIds, remainsOf } from "../plan/in-stack";
+import { deployedWith, ownership } from "../plan/requests";
+import { machine } from "./planning-machine";
+
+const ofCli = { backend: "file://private" };
+
+function plan(settings: object, options: Partial<ChangeOptions>): Promise<ClusterChange> {
+  const quiet = { say: () => undefined, signal: undefined };
+  return planChange(specOf(settings), { deployed: undefined, ownership, ...quiet, ...options });
+}
+
+describe("what an update deletes beyond the edits of its file", () => {
+  beforeEach(() => {
+    machine({ inspects: true });
+    standIn(remainsOfCli, () => undefined);
+    standIn(queryLeader, () => Promise.resolve(undefined));
+    standIn(anonymousVolumes, () => new Map());
+    standIn(emptyAmong, () => []);
+  });
+  afterEach(restoreFunctions);
+
+  const withDb = { containers: { db: { image: "postgres:16", volumes: ["rows:/data"] } } };
+  const before = planOf(withDb);
+  const guard = (change: ClusterChange): string | undefined =>
+    deletionRefusal(change.after.plan, deletionsOf(change), remainsOf(before));
+  const engineHas = (...names: string[]): void => {
+    const volumes = new Map(names.map((name) => [name, {}]));
+    standIn(inspectEngines, () => new Map([["local", { containers: new Map(), volumes }]]));
+  };
+
+  describe("a volume that was restored by hand", () => {
+    const pruned = { deployed: deployedWith(before, { ...ofCli, ownership: undefined }) };
+    const anew = { ...pruned, ownership: { ...ownership, run: "another" } };
+
+    it("needs consent although nothing else is left of the cluster", async () => {
+      engineHas("test-volume-rows");
+      for (const change of [await plan(withDb, pruned), await plan(withDb, anew), await plan({}, anew)]) {
+        assert.match(
+          dangerRefusal(change) ?? "",
+          /data is deleted \(the volume rows of db on this machine\)/,
+        );
+        assert.equal(guard(change), undefined);
+      }
+      engineHas();
+      const change = await plan(withDb, anew);
+      assert.deepEqual([dangerIds(change), guard(change)], [[], undefined]);
+    });
+
+    it("needs consent if it is one of several replicas", async () => {
+      const three = { zookeeper: { count: 3, image: "apache", version: "3.5" }, masters: { count: 3 } };
+      const replicated = planOf(three);
+      for (const role of ["zookeeper", "master"]) {
+        engineHas(...replicated.volumes.flatMap((one) => (one.role === role ? one.name : [])));
+        const change = await plan(three, { deployed: deployedWith(replicated, { ownership: undefined }) });
+        assert.deepEqual(dangerIds(change), ["data-deleted"]);
+      }
+    });
+
+    it("is in Pulumi's warning, as a loss with --refresh", async () => {
+      engineHas("test-volume-rows");
+      const change = await plan(withDb, { deployed: deployedWith(before), skipsRefresh: true });
+      assert.match(
+        dangerWarning(change) ?? "",
+        /loses the volume rows of db on this machine: .*with --refresh/,
+      );
+      assert.equal(change.diff.changes.length, 1);
+    });
+  });
+
+  describe("the last guard of the volumes", () => {
+    const deployed = deployedWith(before, ofCli);
+
+    it("refuses to delete one that the rules have overlooked", async () => {
+      standIn(impactsOf, () => new Map());
+      assert.match(guard(await plan({}, { deployed })) ?? "", /would delete the volume test-volume-rows,/);
+    });
+
+    it("lets one go that a loss names, or that is empty", async () => {
+      assert.equal(guard(await plan({}, { deployed })), undefined);
+      standIn(emptyAmong, (losses: Loss[]) => losses);
+      const change = await plan({}, { deployed });
+      assert.deepEqual([dangerIds(change), guard(change)], [[], undefined]);
+    });
+  });
+
+  describe("an app that was added to a group", () => {
+    const app = (id: string, more = {}) => ({ id, cmd: "sleep 1", cpus: 0.1, mem: 32, ...more });
+    const withShop = (cart: object, ...others: object[]): object => ({
+      marathon: "1.8.244",
+      apps: [{ id: "/shop", apps: [cart] }, ...others],
+    });
+    async function marathonWith(...apps: { id: string }[]): Promise<SimulatedMarathon> {
+      const marathon = new SimulatedMarathon();
+      for (const one of apps) await marathon.byHand("PUT", `/v2/apps${one.id}`, one);
+      const ask = (method: string, path: string, body?: unknown): Promise<unknown> =>
+        path === "/v2/leader" ? Promise.resolve({ status: 200, body: {} }) : marathon.ask(method, path, body);
+      standIn(marathonOf, (_plan, _links, deletable: string[]) => ({ ask, deletable }));
+      return marathon;
+    }
+    const settings = withShop(app("/shop/cart"));
+    const shop = planOf(settings);
+
+    it("is in Pulumi's warning if a retry sends the group for a missing app", async () => {
+      await marathonWith(app("/shop/tmp"));
+      const retry = async (isUnfinished: boolean): Promise<string | undefined> =>
+        dangerWarning(
+          await plan(settings, {
+            deployed: deployedWith(shop),
+            remains: { ...remainsOf(shop), isUnfinished },
+          }),
+        );
+      assert.match((await retry(true)) ?? "", /data is deleted \(the definition of \/shop\/tmp\)/);
+      assert.equal(await retry(false), undefined);
+    });
+
+    it("is in Pulumi's warning if the group is sent for a secret that was edited in Marathon", async () => {
+      const cart = app("/shop/cart", { env: { KEY: { secret: { env: "PATH" } } } });
+      const deployed = deployedWith(planOf(withShop(cart)));
+      const withKey = async (KEY: string | undefined): Promise<string[]> => {
+        await marathonWith(app("/shop/cart", { env: { KEY } }), app("/shop/tmp"));
+        return dangerIds(await plan(withShop(cart, app("/web")), { deployed }));
+      };
+      assert.deepEqual([await withKey("edited"), await withKey(process.env.PATH)], [["data-deleted"], []]);
+    });
+
+    it("stops `up` as soon as a Marathon that was down shows it", async () => {
+      standIn(marathonOf, () => ({ ask: () => Promise.resolve({ status: 503, body: {} }) }));
+      const change = await plan(settings, { deployed: deployedWith(shop, ofCli) });
+      assert.deepEqual(dangerIds(change), []);
+      for (const step of [killForgottenProcesses, dropStaleCheckpoints, copyImageVolumes])
+        standIn(step, () => undefined);
+      const later = standIn(vacateHosts, () => undefined);
+      standIn(downNodes, () => [{}]);
+      const begin = (...apps: { id: string }[]): Promise<void> => {
+        standIn(resumeNodes, () => marathonWith(app("/shop/cart"), app("/beside"), ...apps));
+        const after = { ...change.after, accepted: deletionsOf(change) };
+        return readyToChange({ ...change, after }, { onProgress: () => undefined, isRetry: false });
+      };
+      await assert.rejects(begin(app("/shop/tmp")), /\/shop\/tmp was not among this update's losses/);
+      assert.equal(later.length, 0);
+      await begin();
+      assert.equal(later.length, 1);
+    });
+  });
+});
