@@ -85,6 +85,11 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
       return assessChange(request, { after, review, ...(await inspectEffects(request, after, inStack)) });
     });
   } catch (error) {
+    if (selectedMachine() !== undefined && request.deployed === undefined) {
+      const { removeCopiedMounts } = await import("../images/copies/mounts.js");
+      // If the machine is lost, the first error says more, and `gc` finds the copies later.
+      await removeCopiedMounts(request.spec.name, request.ownership).catch(() => undefined);
+    }
     throw await withWayPastDeadHosts(error, options.deployed);
   }
 }

@@ -15,6 +15,8 @@ import { needsClusters, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, loginTo, runOn, startMachines } from "../lab/machines";
+import { planChange } from "../../core/change/change";
+import { loadMatrixFile } from "../../core/config/load";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js")];
 
@@ -39,6 +41,8 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     assert.notEqual(ended.stdout, "", ended.stderr);
     return { ...ended, report: JSON.parse(ended.stdout) as RunReport };
   };
+  const connect = () =>
+    reconnect({ name: "lab1", login: loginTo(lab, lab.host(1).address), pool: undefined });
   const outcomes = ({ cells }: RunReport): string[] =>
     cells.map((cell) => `${cell.verdict} on ${cell.machine}`);
   const leftovers = async (): Promise<string[]> =>
@@ -72,7 +76,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
       {
         command: ["bash", "-c", script.join("; ")],
         cluster: { agents: [{ mounts: [{ source: "conf", target: "/conf" }] }] },
-        test: { image: localBase, framework: false, parallel: false, junit: "reports/*.xml" },
+        test: { image: localBase, framework: false, parallel: false, junit: "./reports/*.xml" },
       },
       lab.hosts.slice(0, 1),
     );
@@ -131,8 +135,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
       const generate = (folder: string) => writeFile(path.join(folder, "step"), step);
       return buildOnce({ name, files, args: {}, generate }, quietOptions);
     };
-    const { address } = lab.host(1);
-    await using connection = await reconnect({ name: "lab1", login: loginTo(lab, address), pool: undefined });
+    await using connection = await connect();
     const buildThere = (name: string) => onMachine(connection.machine, () => buildWith(name, "exit 1"));
 
     await assert.rejects(buildThere(unknown), BuildError);
@@ -176,6 +179,39 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     } finally {
       await cli(["down", first.report.cells[0]!.cluster!], { env });
     }
+    assert.deepEqual(await leftovers(), []);
+  });
+
+  it("gives each test on a warm cluster an unwritten copy of a mount @long", async () => {
+    mkdirSync(path.join(project.path, "out"));
+    const cluster = { agents: [{ mounts: [{ source: "out", target: "/out", readOnly: false }] }] };
+    const command = ["sh", "-c", 'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" mkdir /out/once'];
+    const args = [...argsFor({ cluster, command, test: { framework: false } }), "--reuse"];
+    const first = await run(args);
+    try {
+      const { report, stdout } = await run(args);
+      assert.deepEqual([outcomes(report), report.cells[0]!.reused], [["passed on lab1"], true], stdout);
+    } finally {
+      await cli(["down", first.report.cells[0]!.cluster!], { env });
+    }
+  });
+
+  it("leaves no copy behind if a cluster cannot be planned @long", async () => {
+    const mounts = ["one", "two"].map((source) => ({ source, target: `/${source}`, readOnly: false }));
+    for (const { source } of mounts) mkdirSync(path.join(project.path, source));
+    const file = project.file(
+      "matrix.yaml",
+      matrixFile({ cluster: { agents: [{ mounts }] }, command: ["true"] }),
+    );
+    const { cluster } = loadMatrixFile(file).cells[0]!;
+    await using connection = await connect();
+    const say = (text: string): void => assert.doesNotMatch(text, /^sending .*two$/);
+    project.file("two/unsent", uniqueName("content"));
+    const options = { deployed: undefined, ownership: { run: "run", cell: "cell" }, say };
+    await assert.rejects(
+      onMachine(connection.machine, () => planChange({ ...cluster, name: uniqueName("run-on") }, options)),
+      { code: "ERR_ASSERTION" },
+    );
     assert.deepEqual(await leftovers(), []);
   });
 

@@ -96,18 +96,22 @@ async function replaceContainers(
 async function removeUsed(
   plan: ClusterPlan,
   last: LastTest,
-  { onProgress }: ResetOptions,
+  { onProgress, signal }: ResetOptions,
 ): Promise<string[]> {
   const { cluster } = plan;
   const removeExcept = async (spared: string[], listed: readonly ClusterObject[]): Promise<string[]> => {
-    // On another machine, these stand for the user's mounted folders, which a reset leaves alone.
-    const copies = listed.filter(({ labels }) => labels[LABEL.role] === copyRole).map(({ name }) => name);
+    // On another machine, these stand for the user's mounted folders.
+    const copies = listed.filter(({ labels }) => labels[LABEL.role] === copyRole);
     const left = await removeLeftovers(cluster, undefined, {
       keepNetwork: true,
-      spared: [...spared, ...copies],
+      spared: [...spared, ...copies.map(({ name }) => name)],
       listed,
     });
     if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
+    if (copies.length > 0) {
+      const { restoreCopies } = await import("../../../core/images/copies/send.js");
+      await restoreCopies(copies, { say: onProgress, signal, registry: undefined });
+    }
     return spared;
   };
   const objects = await listObjects(cluster);

@@ -27,6 +27,7 @@ import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
 import { VerdictCheck } from "./lost-machine";
+import { isPass } from "../results/verdicts";
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(
@@ -140,12 +141,14 @@ async function runInWorker(
     // On the hosts of a target, an error may be due to a lost one, which shows only after the removal.
     if (cluster.stay === undefined || judged.verdict !== "error") check.ifCounts(judged, act);
   };
+  let announced: Judged | undefined;
   let beforeRemoval: JudgedAttempt | undefined;
   const worker = run.workers.start(job, log, onProgress, {
     onLearned: (learned) => run.filter.adopt(learned),
     frameworkSeen: run.frameworkSeen,
     turn: turn.given,
     onJudged: (verdict) => {
+      announced = verdict;
       const about = {
         displayName,
         seconds: timeline.soFar().seconds,
@@ -166,6 +169,13 @@ async function runInWorker(
   if ("answer" in end) return end.answer;
   if (lost?.aborted === true && beforeRemoval !== undefined)
     return { ...beforeRemoval, kept: false, left: [] };
+  // A verdict stands if only its logs were lost. Running the cell again could hide a failure.
+  if (lost?.aborted === true && announced !== undefined) {
+    const reason = isPass(announced)
+      ? announced.reason
+      : `${announced.reason}\nits logs were lost with its machine`;
+    return { ...notStarted(attempt, lost.reason), judged: { ...announced, reason } };
+  }
   const { finishForWorker } = await import("./dead-worker.js");
   return finishForWorker(attempt, job, { ...end, log, beforeRemoval });
 }

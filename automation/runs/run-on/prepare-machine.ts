@@ -20,8 +20,8 @@ export interface PreparedMachine extends PreparedEngine, Machine {
   readonly connection: MachineConnection;
   /** Deletes what this machine stores about a cluster that went with the other one. */
   readonly forget: (cluster: string) => Promise<void>;
-  /** The names of those clusters. */
-  readonly forgotten: readonly string[];
+  /** The names of those clusters that may still be there. */
+  readonly forgotten: Set<string>;
 }
 
 /** Checks the run's cells against a machine's engine, and gets what the first of them needs. */
@@ -31,9 +31,9 @@ export function prepareMachine(
   options: WorkOptions & { readonly test: TestSpec; readonly reuse: boolean },
 ): Promise<PreparedMachine> {
   const { machine, lost } = connection;
-  const forgotten: string[] = [];
+  const forgotten = new Set<string>();
   const forget = async (cluster: string): Promise<void> => {
-    forgotten.push(cluster);
+    forgotten.add(cluster);
     for (const text of await forgetLostCluster(cluster)) run.note(`could not be removed: ${text}`);
   };
   const remove = async (cluster: string): Promise<readonly string[]> => {

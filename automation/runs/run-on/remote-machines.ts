@@ -46,8 +46,6 @@ export class RemoteMachines implements Machines<PreparedMachine> {
   readonly #joining = new Set<Promise<void>>();
   /** The lost machines that we have not tried to get back yet. */
   readonly #toRecover: ListedMachine[] = [];
-  /** The lost machines whose clusters have been removed since. */
-  readonly #cleaned = new Set<PreparedMachine>();
   readonly #failures = new Map<string, unknown>();
   readonly #closed = new AbortController();
   readonly #signal: AbortSignal;
@@ -106,10 +104,10 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     await this.stopJoining();
     await Promise.all(this.#connections.map((connection) => connection[Symbol.asyncDispose]()));
     if (this.setting.cloud !== undefined) return;
-    for (const { name, forgotten, connection } of this.all.filter((one) => !this.#cleaned.has(one))) {
-      if (forgotten.length === 0) continue;
+    for (const { name, forgotten, connection } of this.all) {
+      if (forgotten.size === 0) continue;
       this.setting.run.note(
-        `${name} may still have ${count(forgotten.length, "cluster")} of this run\nwhen it is back, run: ${gcCommand(connection)}`,
+        `${name} may still have ${count(forgotten.size, "cluster")} of this run\nwhen it is back, run: ${gcCommand(connection)}`,
       );
     }
   }
@@ -150,8 +148,12 @@ export class RemoteMachines implements Machines<PreparedMachine> {
         this.#toRecover.push(listed);
     });
     // A cell that runs here again needs the names of its earlier containers.
-    for (const earlier of this.all.filter((one) => one.name === name && !this.#cleaned.has(one)))
-      if (await removeForgottenClusters(earlier.forgotten, connection.machine)) this.#cleaned.add(earlier);
+    for (const { shared, forgotten } of this.all.filter((one) => one.name === name)) {
+      run.record.leave(await shared.close());
+      const clusters = [...forgotten];
+      if (await removeForgottenClusters(clusters, connection.machine))
+        for (const cluster of clusters) forgotten.delete(cluster);
+    }
     const signal = AbortSignal.any([this.#signal, connection.lost]);
     const reuse = run.options.reuse && cloud === undefined;
     const machine = await prepareMachine(run, connection, { test, reuse, signal, say: this.#sayFor(name) });

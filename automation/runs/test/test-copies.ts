@@ -8,7 +8,7 @@ import { dockerSource } from "../../../core/engine/docker-source";
 import { shellQuoted } from "../../../core/base/shell";
 import { needsCopy } from "../../../core/images/copies/mounts";
 import { readOnlyCopy, writableCopy } from "../../../core/images/copies/send";
-import { type Copy, copyName, scriptOnVolumes } from "../../../core/images/copies/volumes";
+import { type Copy, copyName, isPresent, scriptOnVolumes } from "../../../core/images/copies/volumes";
 import type { PullOptions } from "../../../core/images/registry/pull";
 import type { ClusterPlan } from "../../../core/plan/types";
 
@@ -31,16 +31,19 @@ export async function sendTestFiles({ mounts = [] }: TestSpec, work: WorkOptions
   return copies;
 }
 
-/** @param wanted mounts whose sources are on this machine, unless `copies` lacks them */
+/** @param wanted mounts whose sources are on this machine, unless `sent` lacks them */
 export async function copiedMounts(
   wanted: readonly MountSpec[],
-  copies: TestCopies,
+  sent: TestCopies,
   { cluster, labels }: ClusterPlan,
   signal: AbortSignal,
 ): Promise<CopiedMounts> {
   const options = { say: () => undefined, signal, registry: undefined };
   // A warm cluster's earlier test may have been killed, and left its copies.
   const use = `test ${Date.now()}`;
+  const copies: Record<string, Copy> = {};
+  for (const [source, copy] of Object.entries(sent))
+    copies[source] = (await isPresent(copy)) ? copy : await readOnlyCopy(source, options);
   const own = new Map<string, Copy>();
   for (const [source, copy] of Object.entries(copies))
     if (wanted.some((mount) => mount.source === source && !mount.readOnly))
@@ -72,7 +75,8 @@ async function fetchWritten(
   const files = new Map<string, Promise<Buffer>>();
   const parser = new Parser({
     filter: (name) =>
-      !name.split("/").includes("..") && path.posix.matchesGlob(path.posix.normalize(name), pattern),
+      !name.split("/").includes("..") &&
+      path.posix.matchesGlob(path.posix.normalize(name), path.posix.normalize(pattern)),
     onReadEntry: (entry) => void files.set(entry.path, entry.concat()),
   });
   await pipeline(source.output, parser as unknown as NodeJS.WritableStream).finally(source.end);

@@ -3,10 +3,12 @@ import { isInside } from "../../base/paths";
 import type { ClusterSpec, ContainerMount } from "../../config/spec";
 import { type ImageOptions, registryOf } from "../registry/look-up";
 import { apacheImage } from "../sources/apache/apache";
-import { type CopyOwner, readOnlyCopy, secretCopy, writableCopy } from "./send";
+import { type CopyOwner, readOnlyCopy, restorableCopy, secretCopy } from "./send";
 import { type Copy, copyName, sharedCopy } from "./volumes";
 import { ownershipLabels } from "../../plan/cluster";
 import type { Ownership } from "../../plan/inputs";
+import { listVolumes } from "../../engine/docker-queries";
+import { copyRole, LABEL } from "../../plan/labels";
 
 /** The kernel's and the engine's files, of which each machine has its own. */
 const ofEachMachine = ["/dev", "/proc", "/run", "/sys", "/var/run", "/var/lib/docker"];
@@ -51,6 +53,14 @@ export async function withCopiedMounts(
   };
 }
 
+/** Removes the copies that `withCopiedMounts` made for a cluster that will not be created. */
+export async function removeCopiedMounts(cluster: string, ownership: Ownership): Promise<void> {
+  const labels = { ...ownershipLabels(cluster, ownership), [LABEL.role]: copyRole };
+  const label = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  const names = (await listVolumes({ label })).map(({ Name }) => Name);
+  if (names.length > 0) await docker(["volume", "rm", ...names], { detached: true });
+}
+
 /** Like `portableCopy`, but on the selected machine, whose image of the release has the files already. */
 export async function libmesosCopy(version: string, options: ImageOptions): Promise<string> {
   const { id } = await apacheImage(version, options);
@@ -83,5 +93,5 @@ async function copyFor(
 ): Promise<Copy> {
   if (uses.some(({ isSecret }) => isSecret === true)) return secretCopy(source, owner, options);
   const shared = await readOnlyCopy(source, options);
-  return uses.every(({ readOnly }) => readOnly) ? shared : writableCopy(shared, source, owner, options);
+  return uses.every(({ readOnly }) => readOnly) ? shared : restorableCopy(shared, source, owner, options);
 }

@@ -14,6 +14,8 @@ import { clusterCopy, type Copy, copyName, scriptOnVolumes, sharedCopy } from ".
 /** The timeout for sending or duplicating one copy, in seconds. */
 const timeout = 1800;
 
+const restorableLabel = "mesos-matrix.restorable";
+
 /** The cluster that a copy belongs to. */
 export interface CopyOwner {
   readonly cluster: string;
@@ -38,13 +40,40 @@ export function readOnlyCopy(source: string, options: PullOptions): Promise<Copy
  * @param use tells a cluster's copies of the same content apart
  */
 export function writableCopy(of: Copy, use: string, owner: CopyOwner, options: PullOptions): Promise<Copy> {
-  return ownCopy(`${use} ${of.volume}`, owner, async (to) => {
-    const script = `cp -a /from/${copyName} /to/; touch /to/copied`;
-    await docker(await scriptOnVolumes(script, { from: of.volume, to }, options), {
-      timeout,
-      signal: options.signal,
-    });
-  });
+  const script = `cp -a /from/${copyName} /to/; touch /to/copied`;
+  return ownCopy(`${use} ${of.volume}`, owner, (to) => runScript(script, { from: of.volume, to }, options));
+}
+
+/** Like `writableCopy`, but for a mount of the cluster itself, which a reset must be able to restore. */
+export function restorableCopy(
+  of: Copy,
+  source: string,
+  owner: CopyOwner,
+  options: PullOptions,
+): Promise<Copy> {
+  const script = `cp -a /from/${copyName} /to/; cp -a /from/${copyName} /to/original`;
+  const labels = { ...owner.labels, [restorableLabel]: "true" };
+  return ownCopy(`${source} ${of.volume}`, { ...owner, labels }, (to) =>
+    runScript(script, { from: of.volume, to }, options),
+  );
+}
+
+/** Undoes the writes to those of a cluster's volumes that `restorableCopy` made. No container may mount them. */
+export async function restoreCopies(
+  volumes: readonly { readonly name: string; readonly labels: Labels }[],
+  options: PullOptions,
+): Promise<void> {
+  const script = `rm -rf /to/${copyName}; cp -a /to/original /to/${copyName}`;
+  const restorable = volumes.filter(({ labels }) => restorableLabel in labels);
+  await Promise.all(restorable.map(({ name }) => runScript(script, { to: name }, options)));
+}
+
+async function runScript(
+  script: string,
+  volumes: { readonly from?: string; readonly to: string },
+  options: PullOptions,
+): Promise<void> {
+  await docker(await scriptOnVolumes(script, volumes, options), { timeout, signal: options.signal });
 }
 
 /** Sends a secret, of which nothing may outlast its cluster. */

@@ -29,12 +29,16 @@ const label = {
   created: "mesos-matrix.copied",
 } as const;
 
-/** Labels cannot change, so an empty volume with this suffix says that a copy is complete. */
-const completeSuffix = "-complete";
+/**
+ * Labels cannot change, so an empty volume beside a copy says that it is complete, and when it was last asked for. The
+ * name of this marker is the copy's, this text and a time.
+ */
+const markerInfix = "-used-";
 
 const minute = 60_000;
 /** How long an unused copy stays: if there is a newer one of its source, and otherwise. */
-const lifetimes = { replaced: 10 * minute, any: 7 * 24 * 60 * minute };
+const lifetimes = { replaced: 60 * minute, any: 7 * 24 * 60 * minute };
+const markerLifetime = 10 * minute;
 
 /**
  * Returns the copy that all clusters on the machine share, and creates it if it is missing. It must not be written to.
@@ -50,28 +54,42 @@ export async function sharedCopy(
   // The first one by name, so that all processes choose the same if two have created one at once.
   const find = (all: readonly DockerVolume[]): DockerVolume | undefined =>
     completeCopies(all).find(({ Labels }) => Labels?.[label.content] === content);
+  const labelsNow = (): Labels => ({
+    [label.content]: content,
+    [label.source]: sourceId,
+    [label.created]: new Date().toISOString(),
+  });
+  const mark = ({ Name }: DockerVolume): Promise<DockerVolume> =>
+    createVolume(`${Name}${markerInfix}${Date.now()}`, labelsNow());
   const create = async (): Promise<DockerVolume> => {
     const all = await list();
     const present = find(all);
     if (present !== undefined) return present;
-    const labels = {
-      [label.content]: content,
-      [label.source]: sourceId,
-      [label.created]: new Date().toISOString(),
-    };
     const volume = await createVolume(
       `mesos-matrix-copy-${content}-${randomBytes(3).toString("hex")}`,
-      labels,
+      labelsNow(),
     );
     const [earlier] = completeCopies(all)
       .filter(({ Labels }) => Labels?.[label.source] === sourceId)
       .sort((a, b) => createdAt(b) - createdAt(a));
     await filledOrRemoved(volume, () => fill(volume.Name, earlier?.Name));
-    await createVolume(volume.Name + completeSuffix, labels);
+    await mark(volume);
     await removeUnused(outdatedCopies(all, sourceId, Date.now()));
     return volume;
   };
-  return copyIn(find(await list()) ?? (await withBuildLock(`a copy of ${source}`, options, create)));
+  const all = await list();
+  const found = find(all);
+  if (found === undefined) return copyIn(await withBuildLock(`a copy of ${source}`, options, create));
+  if (Date.now() - lastUse(found, all) > markerLifetime) {
+    await mark(found);
+    await removeQuietly(markersOf(found.Name, all).map(({ Name }) => Name));
+  }
+  return copyIn(found);
+}
+
+/** Whether the selected machine still has a copy. Another run may have replaced it. */
+export async function isPresent({ volume }: Copy): Promise<boolean> {
+  return completeCopies(await listVolumes({ name: [volume] })).length > 0;
 }
 
 /**
@@ -107,7 +125,8 @@ export async function scriptOnVolumes(
 /** Chooses the volumes to remove once a source has a new copy. A run may be about to mount a recent one. */
 export function outdatedCopies(all: readonly DockerVolume[], sourceId: string, now: number): DockerVolume[] {
   return all.filter(
-    (one) => now - createdAt(one) > lifetimes[one.Labels?.[label.source] === sourceId ? "replaced" : "any"],
+    (one) =>
+      now - lastUse(one, all) > lifetimes[one.Labels?.[label.source] === sourceId ? "replaced" : "any"],
   );
 }
 
@@ -116,15 +135,31 @@ async function removeUnused(volumes: readonly DockerVolume[]): Promise<void> {
   if (volumes.length === 0) return;
   const containers = await inspectContainers((await listContainers({})).map(({ id }) => id));
   const mounted = JSON.stringify(containers.map(({ Mounts }) => Mounts));
-  const unused = volumes
-    .map(({ Name }) => Name)
-    .filter((name) => !mounted.includes(name.replace(completeSuffix, "")));
-  // Each marker goes before its copy. Another run may be removing the same ones, and the next copy tries again.
-  if (unused.length > 0) await docker(["volume", "rm", ...unused.toReversed()]).catch(() => undefined);
+  const unused = volumes.map(({ Name }) => Name).filter((name) => !mounted.includes(copyOf(name)));
+  // Each marker goes before its copy.
+  await removeQuietly(unused.sort().reverse());
+}
+
+/** Another run may be removing the same volumes, and the next copy tries again. */
+async function removeQuietly(names: readonly string[]): Promise<void> {
+  if (names.length > 0) await docker(["volume", "rm", ...names]).catch(() => undefined);
+}
+
+/** Returns the name of a marker's copy, or of the copy itself. */
+function copyOf(name: string): string {
+  return name.split(markerInfix)[0] ?? name;
+}
+
+function markersOf(copy: string, all: readonly DockerVolume[]): DockerVolume[] {
+  return all.filter(({ Name }) => Name.startsWith(copy + markerInfix));
+}
+
+function lastUse(volume: DockerVolume, all: readonly DockerVolume[]): number {
+  return Math.max(...[volume, ...markersOf(copyOf(volume.Name), all)].map(createdAt));
 }
 
 function completeCopies(all: readonly DockerVolume[]): DockerVolume[] {
-  return all.filter(({ Name }) => all.some((other) => other.Name === Name + completeSuffix));
+  return all.filter(({ Name }) => markersOf(Name, all).length > 0);
 }
 
 async function filledOrRemoved({ Name }: DockerVolume, fill: () => Promise<unknown>): Promise<void> {

@@ -48,19 +48,25 @@ describe("a copy on another machine", () => {
 
   it("is removed ten minutes after it was made if it is replaced, and otherwise after a week", () => {
     const now = Date.parse("2026-01-31T12:00:00Z");
-    const volumes = Object.entries({ "own 5": 5, "own 15": 15, "other 15": 15, "other 11000": 11_000 }).map(
-      ([Name, minutes]) => ({
-        Name,
-        Mountpoint: "",
-        Labels: {
-          "mesos-matrix.copy-of": Name.split(" ")[0]!,
-          "mesos-matrix.copied": new Date(now - minutes * 60_000).toISOString(),
-        },
-      }),
-    );
+    const volumes = Object.entries({
+      "own 50": 50,
+      "own 70": 70,
+      "other 70": 70,
+      "other 11000": 11_000,
+      "other 11000-used-1": 11_000,
+      "other old": 11_000,
+      "other old-used-1": 9000,
+    }).map(([Name, minutes]) => ({
+      Name,
+      Mountpoint: "",
+      Labels: {
+        "mesos-matrix.copy-of": Name.split(" ")[0]!,
+        "mesos-matrix.copied": new Date(now - minutes * 60_000).toISOString(),
+      },
+    }));
     assert.deepEqual(
       outdatedCopies(volumes, "own", now).map(({ Name }) => Name),
-      ["own 15", "other 11000"],
+      ["own 70", "other 11000", "other 11000-used-1"],
     );
   });
 });
