@@ -207,7 +207,12 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     await using connection = await connect();
     const say = (text: string): void => assert.doesNotMatch(text, /^sending .*two$/);
     project.file("two/unsent", uniqueName("content"));
-    const options = { deployed: undefined, ownership: { run: "run", cell: "cell" }, say };
+    const options = {
+      deployed: undefined,
+      ownership: { run: "run", cell: "cell", expires: undefined },
+      say,
+      signal: undefined,
+    };
     await assert.rejects(
       onMachine(connection.machine, () => planChange({ ...cluster, name: uniqueName("run-on") }, options)),
       { code: "ERR_ASSERTION" },
