@@ -1,5 +1,5 @@
 import { endSparedProcesses } from "../../core/system/leftover-processes";
-import { enginesOf, type PreparedRun } from "./prepare-run";
+import { preparedEngines, type PreparedRun } from "./prepare-run";
 
 /**
  * Ends the daemons that the tests of finished cells left behind, unless another cell has taken over the cluster.
@@ -9,6 +9,6 @@ export function endFinishedDaemons(
   run: Pick<PreparedRun, "record" | "local" | "remote">,
   ...judged: string[]
 ): void {
-  const isTaken = (name: string): boolean => enginesOf(run).some(({ shared }) => shared.isTaken(name));
+  const isTaken = (name: string): boolean => preparedEngines(run).some(({ shared }) => shared.isTaken(name));
   endSparedProcesses([...run.record.finishedClusters().filter((name) => !isTaken(name)), ...judged]);
 }

@@ -74,7 +74,7 @@ export async function prepareRun(run: Run): Promise<PreparedRun> {
 }
 
 /** The engines that a run has prepared, including those that it has lost. */
-export function enginesOf({
+export function preparedEngines({
   local,
   remote,
 }: Pick<PreparedRun, "local" | "remote">): readonly PreparedEngine[] {

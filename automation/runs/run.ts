@@ -11,7 +11,7 @@ import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
 import { soonestReady } from "./scheduling/order";
-import { enginesOf, prepareRun, type PreparedRun } from "./prepare-run";
+import { preparedEngines, prepareRun, type PreparedRun } from "./prepare-run";
 import { queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
 import { steadyClock } from "./results/timeline";
 import type { PlannedCells } from "./planned-cells";
@@ -163,7 +163,7 @@ function chooseNext(
  */
 async function tidyUp(run: PreparedRun): Promise<void> {
   await run.remote?.stopJoining();
-  const closing = enginesOf(run).map(async ({ shared, images, warm }) => {
+  const closing = preparedEngines(run).map(async ({ shared, images, warm }) => {
     run.record.leave(await shared.close());
     await images.close();
     warm?.close();

@@ -5,7 +5,7 @@ import { shellQuoted } from "../base/shell";
 import { overlap, type Range } from "../config/compatibility/port-ranges";
 import { HostError, SshLink } from "../engine/ssh/link";
 import type { Reachable } from "../engine/ssh/login";
-import { type HeldPorts, rangeFrom, rangeText } from "../plan/hosts/port-claims";
+import { type HeldPorts, rangeFrom, portRangeText } from "../plan/hosts/port-claims";
 
 /** Keeps a cluster's ports on one host until it is disposed of. */
 export interface PortNotice extends AsyncDisposable {
@@ -47,7 +47,9 @@ export async function announcePorts(
 ): Promise<PortNotice> {
   const link = await SshLink.open(host, signal);
   try {
-    const words = ["sh", "-c", idle, `${prefix}:${cluster}:${ranges.map(rangeText).join()}`].map(shellQuoted);
+    const words = ["sh", "-c", idle, `${prefix}:${cluster}:${ranges.map(portRangeText).join()}`].map(
+      shellQuoted,
+    );
     const start = `echo "$(${words.join(" ")} $$ 2>/dev/null &)"`;
     const pid = Number.parseInt((await link.shell(start, { timeout: 60, signal })).stdout, 10);
     const others = (await announcedPorts(link, cluster)).map(({ range }) => range);

@@ -15,7 +15,7 @@ import {
   type HeldPorts,
   portsTakenBy,
   rangeFrom,
-  rangeText,
+  portRangeText,
 } from "../plan/hosts/port-claims";
 import type { RemoteHost, RemoteInputs } from "../plan/inputs";
 import { choosePorts, covers, deployedPorts, type PortTaken, type TakenPorts } from "../plan/ports";
@@ -88,7 +88,7 @@ export function reservePorts(
   for (const clash of clashes) say(withRemedy(`warning: ${clashText(clash)}`, clashRemedy(clash)));
   for (const node of reportOnly ? [] : nodes) {
     for (const range of portsTakenBy(node, ports[node.key]))
-      reserve(reservations(of(node.host).host), rangeText(range), spec.name);
+      reserve(reservations(of(node.host).host), portRangeText(range), spec.name);
   }
   return { ...machines, ports };
 }

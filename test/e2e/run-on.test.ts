@@ -105,7 +105,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     assert.deepEqual(await leftovers(), []);
   });
 
-  it("uses this machine's latest build of an image, and not the machine's earlier one @long", async () => {
+  it("uses this machine's latest build of an image, and not the machine's earlier one @soak", async () => {
     const image = `${uniqueName("run-on")}:dev`;
     const args = argsFor(
       { command: ["cat", "/build"], test: { image, framework: false } },
@@ -127,7 +127,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     }
   });
 
-  it("sends a machine one of our images that it cannot build @long", async () => {
+  it("sends a machine one of our images that it cannot build @soak", async () => {
     const [known, unknown] = [uniqueName("run-on"), uniqueName("run-on")];
     const files = { Dockerfile: project.file("Dockerfile", `FROM ${localBase}\nCOPY step .\nRUN sh step\n`) };
     // A generated file is not part of the image's name, so it can stand for a download that only works here.
@@ -147,7 +147,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     }
   });
 
-  it("lets the commands reach a kept cluster with TLS and Docker tasks @long", async () => {
+  it("lets the commands reach a kept cluster with TLS and Docker tasks @soak", async () => {
     const cluster = { tls: true, agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:512" }] };
     const failing = ["sh", "-c", `${framework.join(" ")} && exit 7`];
     const { report, stderr } = await run([...argsFor({ cluster, command: failing }), "--keep", "on-failure"]);
@@ -167,7 +167,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     assert.deepEqual(await leftovers(), []);
   });
 
-  it("reuses warm clusters where they are, and upgrades them through a later login @long", async () => {
+  it("reuses warm clusters where they are, and upgrades them through a later login @soak", async () => {
     const test = { upgrade: { to: "1.11.0", after: "1s" }, timeout: "4m", framework: false };
     const command = ["sh", "-c", 'until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.2; done'];
     const args = [...argsFor({ versions: ["1.7.3"], command, test }), "--reuse"];
@@ -182,7 +182,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     assert.deepEqual(await leftovers(), []);
   });
 
-  it("gives each test on a warm cluster an unwritten copy of a mount @long", async () => {
+  it("gives each test on a warm cluster an unwritten copy of a mount @soak", async () => {
     mkdirSync(path.join(project.path, "out"));
     const cluster = { agents: [{ mounts: [{ source: "out", target: "/out", readOnly: false }] }] };
     const command = ["sh", "-c", 'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" mkdir /out/once'];
@@ -196,7 +196,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     }
   });
 
-  it("leaves no copy behind if a cluster cannot be planned @long", async () => {
+  it("leaves no copy behind if a cluster cannot be planned @soak", async () => {
     const mounts = ["one", "two"].map((source) => ({ source, target: `/${source}`, readOnly: false }));
     for (const { source } of mounts) mkdirSync(path.join(project.path, source));
     const file = project.file(
@@ -220,7 +220,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     assert.deepEqual(await leftovers(), []);
   });
 
-  it("goes on with its only machine after a reboot, and asks Mesos-DNS there @long", async () => {
+  it("goes on with its only machine after a reboot, and asks Mesos-DNS there @soak", async () => {
     const command = ["sh", "-c", `[ -e rebooted ] || sleep 200; ${framework.join(" ")}`];
     const change = { command, cluster: { mesosDns: { version: "0.6.0" } }, test: { timeout: "4m" } };
     const running = start(["bin/mesos-matrix", ...argsFor(change, lab.hosts.slice(0, 1))], {

@@ -117,13 +117,8 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
         source,
         target: source,
       })),
-      build: [
-        ...matrix.test.build,
-        repository,
-        "surefire:test",
-        "-Dtest=None",
-        "-Dsurefire.failIfNoSpecifiedTests=false",
-      ],
+      // A run of no tests downloads what the real one needs.
+      build: [...matrix.test.build, repository, "surefire:test", "-Dgroups=none"],
       command: ["env", "/usr/share/maven/bin/mvn", ...matrix.test.command.slice(1), repository, "--offline"],
     };
     await compare(

@@ -3,7 +3,7 @@ import { sum } from "../../../core/base/collections";
 import { within } from "../../../core/base/wait";
 import type { SshHostSpec } from "../../../core/config/spec";
 import type { HostLoad } from "../../../core/hosts/host-load";
-import type { Candidate, CellHost } from "../../../core/plan/hosts/cell-hosts";
+import type { CandidateHost, CellHost } from "../../../core/plan/hosts/cell-hosts";
 import { type HeldPorts, portsTakenBy } from "../../../core/plan/hosts/port-claims";
 
 export interface HostState {
@@ -48,7 +48,7 @@ export class TargetHosts {
    * Describes a host for the cluster of a cell, with the run's other cells on it.
    * @param held the ports that the host has shown to be taken
    */
-  candidate(host: SshHostSpec, cluster: string, held: readonly HeldPorts[]): Candidate {
+  candidate(host: SshHostSpec, cluster: string, held: readonly HeldPorts[]): CandidateHost {
     const { nodes: before = 0, processors = 1 } = this.stateOf(host).load ?? {};
     const cells = [...this.#cells].flatMap(([holder, hosts]) =>
       hosts.filter((one) => idOf(one.host) === idOf(host)).map(({ nodes }) => ({ holder, nodes })),

@@ -11,11 +11,11 @@ import { prepareEngine, type PreparedEngine } from "../prepare-engine";
 import { steadyClock } from "../results/timeline";
 import type { Run } from "../run-context";
 import type { Load } from "../scheduling/next-step";
-import type { Machine } from "../scheduling/schedule";
+import type { SchedulableMachine } from "../scheduling/schedule";
 import { clustersOf } from "../selection";
 
 /** Another machine that is ready for the run's cells. */
-export interface PreparedMachine extends PreparedEngine, Machine {
+export interface PreparedMachine extends PreparedEngine, SchedulableMachine {
   readonly name: string;
   readonly connection: MachineConnection;
   /** Deletes what this machine stores about a cluster that went with the other one. */

@@ -21,7 +21,7 @@ export interface WaitingCell<M> extends Pick<ScheduledCell, "overlap"> {
   readonly tried: readonly M[] | undefined;
 }
 
-export interface Placement<M, C> {
+export interface CellPlacement<M, C> {
   readonly cell: C;
   readonly machine: M;
 }
@@ -35,7 +35,7 @@ export function nextPlacement<M, C extends WaitingCell<M>>(
   machines: readonly MachineState<M>[],
   queue: readonly C[],
   choose: (cells: readonly C[], machine: M) => C | undefined,
-): Placement<M, C> | undefined {
+): CellPlacement<M, C> | undefined {
   const free = queue.filter(({ machine }) => machine === undefined);
   const byLoad = machines.toSorted((a, b) => busyness(a) - busyness(b) || b.slots - a.slots);
   for (const cell of free) {
@@ -63,7 +63,7 @@ export function nextPlacement<M, C extends WaitingCell<M>>(
 export function nextMove<M, C extends WaitingCell<M>>(
   machines: readonly MachineState<M>[],
   queue: readonly C[],
-): Placement<M, C> | undefined {
+): CellPlacement<M, C> | undefined {
   for (const idle of machines.filter((state) => busyness(state) < 1)) {
     const { machine } = idle;
     const cell = queue.findLast((one) => {

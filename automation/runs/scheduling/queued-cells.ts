@@ -4,7 +4,7 @@ import { onPool } from "../machines";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
 import type { Prepared } from "../preparation";
-import { enginesOf, type PreparedRun } from "../prepare-run";
+import { preparedEngines, type PreparedRun } from "../prepare-run";
 import { basicsOf } from "../results/cell-basics";
 import { judgeMissing, judgeRefused } from "../results/verdicts";
 import type { PlannedCell, PlannedCells } from "../planned-cells";
@@ -18,7 +18,7 @@ export interface QueuedMatrixCell extends QueuedCell, PlannedCell {
 export function queueCells(run: PreparedRun, { cells }: PlannedCells): readonly QueuedMatrixCell[] {
   const { timings, first, signal, lookAhead } = run.options;
   const described = cells.map((planned) => queuedCell(run, planned));
-  const waits = enginesOf(run).flatMap(({ warm }) => warm?.waits() ?? []);
+  const waits = preparedEngines(run).flatMap(({ warm }) => warm?.waits() ?? []);
   const areAllReady = described.every(
     ({ decided, displayName }) => decided !== undefined || waits.some((wait) => wait.get(displayName) === 0),
   );

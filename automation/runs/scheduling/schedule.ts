@@ -77,7 +77,7 @@ export type RunAttempt<Cell extends QueuedCell, M = never> = (
 ) => Promise<CellResult | LostAttempt>;
 
 /** Another machine, which runs whole cells. */
-export interface Machine {
+export interface SchedulableMachine {
   readonly room: EngineCapacity;
   /** Its latest measurement. */
   readonly load: () => Load | undefined;
@@ -99,7 +99,7 @@ export interface Machines<M> {
 const maxLosses = 3;
 
 /** The work that the scheduler starts, and what it observes. */
-export interface SchedulerWork<Cell extends QueuedCell, M extends Machine = never> {
+export interface SchedulerWork<Cell extends QueuedCell, M extends SchedulableMachine = never> {
   /** Absent if the cells run on this machine, or are spread over hosts. */
   readonly machines?: Machines<M> | undefined;
   /** Finds the machine that has a warm cluster for a cell. */
@@ -130,7 +130,7 @@ export function testSlots({ parallel }: TestSpec): number {
  * Runs cells in order, unless `choose` prefers another, and reports each result as it arrives. It ends when every
  * attempt has, and then rejects with the first internal error, if there was one.
  */
-export function scheduleCells<Cell extends QueuedCell, M extends Machine = never>(
+export function scheduleCells<Cell extends QueuedCell, M extends SchedulableMachine = never>(
   cells: readonly Cell[],
   policy: RunPolicy,
   work: SchedulerWork<Cell, M>,
@@ -155,7 +155,7 @@ interface Entry<Cell, M> extends ScheduledCell, WaitingCell<M> {
   readonly skipped: AbortController;
 }
 
-class Scheduler<Cell extends QueuedCell, M extends Machine> {
+class Scheduler<Cell extends QueuedCell, M extends SchedulableMachine> {
   #queue: Entry<Cell, M>[] = [];
   #started: Entry<Cell, M>[] = [];
   readonly #errors: unknown[] = [];

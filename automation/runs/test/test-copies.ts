@@ -8,7 +8,7 @@ import { dockerSource } from "../../../core/engine/docker-source";
 import { shellQuoted } from "../../../core/base/shell";
 import { needsCopy } from "../../../core/images/copies/mounts";
 import { readOnlyCopy, writableCopy } from "../../../core/images/copies/send";
-import { type Copy, copyName, isPresent, scriptOnVolumes } from "../../../core/images/copies/volumes";
+import { type Copy, nameInVolume, isPresent, scriptOnVolumes } from "../../../core/images/copies/volumes";
 import type { PullOptions } from "../../../core/images/registry/pull";
 import type { ClusterPlan } from "../../../core/plan/types";
 
@@ -70,7 +70,7 @@ async function fetchWritten(
   const { Parser } = await import("tar");
   const ending = /[\w.-]*$/.exec(pattern)?.[0] ?? "";
   const written = `find . -type f -cnewer ../copied -name ${shellQuoted(`*${ending}`)} -print0`;
-  const script = `cd /from/${copyName}; ${written} | tar --create --null --files-from -`;
+  const script = `cd /from/${nameInVolume}; ${written} | tar --create --null --files-from -`;
   const source = dockerSource(await scriptOnVolumes(script, { from }, options));
   const files = new Map<string, Promise<Buffer>>();
   const parser = new Parser({

@@ -14,7 +14,7 @@ import {
   missingRole,
   overQuota,
   googleRefusalsIn,
-  refusalText,
+  googleRefusalText,
   roles,
 } from "./refusals";
 
@@ -61,7 +61,7 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
 }
 
 function refuse(refusals: readonly string[]): void {
-  if (refusals.length > 0) throw new PreconditionError(refusalText(refusals));
+  if (refusals.length > 0) throw new PreconditionError(googleRefusalText(refusals));
 }
 
 async function quotaRefusals(

@@ -55,7 +55,7 @@ export function forbiddenByPolicy(project: string, constraint: string): string {
 }
 
 /** Joins refusals into one message. Few users may lift a policy, so it also shows them the other way. */
-export function refusalText(refusals: readonly string[]): string {
+export function googleRefusalText(refusals: readonly string[]): string {
   const otherWay = refusals.some((text) => text.startsWith("The organisation policy"))
     ? [
         "If the policy must stay, create your own machines and pass them as ssh hosts: see examples/own-machines.",
@@ -154,7 +154,7 @@ export function refusalOfUpdate(target: TargetSpec, errors: readonly string[]): 
     return zone === undefined ? googleRefusalsIn(error, project) : [noMachinesIn(target, [zone])];
   });
   const others = errors.filter((_, i) => refusals[i]?.length === 0);
-  return others.length === errors.length ? undefined : refusalText([...refusals.flat(), ...others]);
+  return others.length === errors.length ? undefined : googleRefusalText([...refusals.flat(), ...others]);
 }
 
 /**

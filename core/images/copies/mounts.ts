@@ -4,7 +4,7 @@ import type { ClusterSpec, ContainerMount } from "../../config/spec";
 import { type ImageOptions, registryOf } from "../registry/look-up";
 import { apacheImage } from "../sources/apache/apache";
 import { type CopyOwner, readOnlyCopy, restorableCopy, secretCopy } from "./send";
-import { type Copy, copyName, sharedCopy } from "./volumes";
+import { type Copy, nameInVolume, sharedCopy } from "./volumes";
 import { ownershipLabels } from "../../plan/cluster";
 import type { Ownership } from "../../plan/inputs";
 import { listVolumes } from "../../engine/docker-queries";
@@ -65,9 +65,9 @@ export async function removeCopiedMounts(cluster: string, ownership: Ownership):
 export async function libmesosCopy(version: string, options: ImageOptions): Promise<string> {
   const { id } = await apacheImage(version, options);
   const script = [
-    `cp -a /opt/mesos-matrix/libmesos /to/${copyName}`,
-    `mkdir -p /to/${copyName}/mesos`,
-    `cp -a /usr/lib/mesos/original/. /to/${copyName}/mesos`,
+    `cp -a /opt/mesos-matrix/libmesos /to/${nameInVolume}`,
+    `mkdir -p /to/${nameInVolume}/mesos`,
+    `cp -a /usr/lib/mesos/original/. /to/${nameInVolume}/mesos`,
   ].join(" && ");
   const about = {
     source: `libmesos ${version}`,

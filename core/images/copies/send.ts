@@ -9,7 +9,7 @@ import { copyRole, LABEL } from "../../plan/labels";
 import type { PullOptions } from "../registry/pull";
 import { megabytes } from "../transfer-progress";
 import { type LocalFiles, type Manifest, manifestChanges, readLocalFiles } from "./manifest";
-import { clusterCopy, type Copy, copyName, scriptOnVolumes, sharedCopy } from "./volumes";
+import { clusterCopy, type Copy, nameInVolume, scriptOnVolumes, sharedCopy } from "./volumes";
 
 /** The timeout for sending or duplicating one copy, in seconds. */
 const timeout = 1800;
@@ -40,7 +40,7 @@ export function readOnlyCopy(source: string, options: PullOptions): Promise<Copy
  * @param use tells a cluster's copies of the same content apart
  */
 export function writableCopy(of: Copy, use: string, owner: CopyOwner, options: PullOptions): Promise<Copy> {
-  const script = `cp -a /from/${copyName} /to/; touch /to/copied`;
+  const script = `cp -a /from/${nameInVolume} /to/; touch /to/copied`;
   return ownCopy(`${use} ${of.volume}`, owner, (to) => runScript(script, { from: of.volume, to }, options));
 }
 
@@ -51,7 +51,7 @@ export function restorableCopy(
   owner: CopyOwner,
   options: PullOptions,
 ): Promise<Copy> {
-  const script = `cp -a /from/${copyName} /to/; cp -a /from/${copyName} /to/original`;
+  const script = `cp -a /from/${nameInVolume} /to/; cp -a /from/${nameInVolume} /to/original`;
   const labels = { ...owner.labels, [restorableLabel]: "true" };
   return ownCopy(`${source} ${of.volume}`, { ...owner, labels }, (to) =>
     runScript(script, { from: of.volume, to }, options),
@@ -63,7 +63,7 @@ export async function restoreCopies(
   volumes: readonly { readonly name: string; readonly labels: Labels }[],
   options: PullOptions,
 ): Promise<void> {
-  const script = `rm -rf /to/${copyName}; cp -a /to/original /to/${copyName}`;
+  const script = `rm -rf /to/${nameInVolume}; cp -a /to/original /to/${nameInVolume}`;
   const restorable = volumes.filter(({ labels }) => restorableLabel in labels);
   await Promise.all(restorable.map(({ name }) => runScript(script, { to: name }, options)));
 }
@@ -105,11 +105,11 @@ async function send(
       : await docker(await scriptOnVolumes("cat /from/manifest", { from }, options), { timeout, signal });
   const { toDelete, toSend } = manifestChanges(JSON.parse(before) as Manifest, manifest);
   say(`sending ${megabytes(sum(toSend.map((name) => sizes.get(name) ?? 0)))} MB of ${top}`);
-  const deletions = Buffer.from(toDelete.map((name) => `${path.posix.join(copyName, name)}\0`).join(""));
+  const deletions = Buffer.from(toDelete.map((name) => `${path.posix.join(nameInVolume, name)}\0`).join(""));
   const listing = Buffer.from(JSON.stringify(manifest));
   const script = [
     "cd /to",
-    ...(from === undefined ? [] : [`cp -a /from/${copyName} .`]),
+    ...(from === undefined ? [] : [`cp -a /from/${nameInVolume} .`]),
     `head -c ${deletions.length} | xargs -0 rm -rf --`,
     `head -c ${listing.length} >manifest`,
     "tar --extract --gzip --numeric-owner",
@@ -126,7 +126,7 @@ async function send(
   await dockerStream(await scriptOnVolumes(script, volumes, options), { timeout, signal: stop, stdin });
 }
 
-/** Packs some entries of a folder, or a single file, under `copyName`. */
+/** Packs some entries of a folder, or a single file, under `nameInVolume`. */
 async function archiveOf(top: string, names: readonly string[]): Promise<AsyncIterable<Buffer>> {
   const { Pack } = await import("tar");
   const base = path.basename(top);
@@ -134,7 +134,8 @@ async function archiveOf(top: string, names: readonly string[]): Promise<AsyncIt
     cwd: path.dirname(top),
     gzip: { level: 1 },
     noDirRecurse: true,
-    onWriteEntry: (entry) => void (entry.path = path.posix.join(copyName, path.relative(base, entry.path))),
+    onWriteEntry: (entry) =>
+      void (entry.path = path.posix.join(nameInVolume, path.relative(base, entry.path))),
     // A hard link would point to a path that is renamed above, or is not in this archive.
     linkCache: Object.assign(new Map(), { get: () => undefined }),
   });

@@ -19,7 +19,7 @@ export interface Copy {
 }
 
 /** The name of the copy in its volume. */
-export const copyName = "copy";
+export const nameInVolume = "copy";
 
 const label = {
   /** Identifies the content. */
@@ -42,7 +42,7 @@ const markerLifetime = 10 * minute;
 
 /**
  * Returns the copy that all clusters on the machine share, and creates it if it is missing. It must not be written to.
- * @param fill creates `copyName` in the volume `to`. It may start from `earlier`, the newest copy of the same source.
+ * @param fill creates `nameInVolume` in the volume `to`. It may start from `earlier`, the newest copy of the same source.
  */
 export async function sharedCopy(
   { source, content }: { readonly source: string; readonly content: string },
@@ -183,5 +183,5 @@ function createdAt({ Labels }: DockerVolume): number {
 }
 
 function copyIn({ Name, Mountpoint }: DockerVolume): Copy {
-  return { volume: Name, path: `${Mountpoint}/${copyName}` };
+  return { volume: Name, path: `${Mountpoint}/${nameInVolume}` };
 }

@@ -6,7 +6,7 @@ import { placementOf } from "../host-choice";
 import { type ClaimingNode, claimingNodes, type Clash, clashesOf, type HeldPorts } from "./port-claims";
 
 /** A host that answers. */
-export interface Candidate {
+export interface CandidateHost {
   readonly host: SshHostSpec;
   /** The number of nodes that it runs for each of its processors. */
   readonly load: number;
@@ -28,7 +28,7 @@ export type HostChoice = { readonly chosen: readonly CellHost[] } | { readonly c
  * free. Among equals, the first in the list wins, because it is the most likely to have the images.
  * @param candidates hosts that can hold the cell
  */
-export function chooseHosts(spec: ClusterSpec, candidates: readonly Candidate[]): HostChoice {
+export function chooseHosts(spec: ClusterSpec, candidates: readonly CandidateHost[]): HostChoice {
   const inOrder = candidates.toSorted(
     (a, b) => Number(a.wasTried === true) - Number(b.wasTried === true) || a.load - b.load,
   );
@@ -83,11 +83,14 @@ function nodesPerHost(spec: ClusterSpec, hosts: readonly SshHostSpec[]): Claimin
 }
 
 /** Gives each group of nodes a host of its own. If a group finds none, an earlier group moves aside (Kuhn's matching). */
-function assign(layout: readonly ClaimingNode[][], candidates: readonly Candidate[]): CellHost[] | undefined {
-  const groups = new Map<Candidate, ClaimingNode[]>();
-  const place = (nodes: ClaimingNode[], tried: Set<Candidate>): boolean => {
+function assign(
+  layout: readonly ClaimingNode[][],
+  candidates: readonly CandidateHost[],
+): CellHost[] | undefined {
+  const groups = new Map<CandidateHost, ClaimingNode[]>();
+  const place = (nodes: ClaimingNode[], tried: Set<CandidateHost>): boolean => {
     const fitting = candidates.filter((one) => clashesOn(one, nodes)?.length === 0);
-    const isFreed = (one: Candidate): boolean =>
+    const isFreed = (one: CandidateHost): boolean =>
       !tried.has(one) && place(groups.get(one) ?? [], tried.add(one));
     const found = fitting.find((one) => !groups.has(one)) ?? fitting.find(isFreed);
     if (found !== undefined) groups.set(found, nodes);
@@ -101,7 +104,7 @@ function assign(layout: readonly ClaimingNode[][], candidates: readonly Candidat
 }
 
 /** Returns undefined if the host lacks a role for the nodes. */
-function clashesOn({ host, held }: Candidate, nodes: readonly ClaimingNode[]): Clash[] | undefined {
+function clashesOn({ host, held }: CandidateHost, nodes: readonly ClaimingNode[]): Clash[] | undefined {
   if (!rolesOf(nodes).every((role) => host.roles.includes(role))) return undefined;
   return movedTo(host, nodes).flatMap((node) => clashesOf(node, held));
 }

@@ -106,11 +106,11 @@ export function clashRemedy({ node, range }: Clash): string {
     : "set local_port_min and local_port_max in marathon.flags to a free range";
 }
 
-export function rangeText([first, last]: Range): string {
+export function portRangeText([first, last]: Range): string {
   return first === last ? String(first) : `${first}-${last}`;
 }
 
-/** Parses the result of `rangeText`. */
+/** Parses the result of `portRangeText`. */
 export function rangeFrom(text: string): Range {
   const [first = "", last = first] = text.split("-");
   return [Number(first), Number(last)];

@@ -7,7 +7,7 @@ import {
   claimingNodes,
   portsOfExisting,
   portsTakenBy,
-  rangeText,
+  portRangeText,
 } from "../../../core/plan/hosts/port-claims";
 import type { RemoteInputs } from "../../../core/plan/inputs";
 import { LABEL } from "../../../core/plan/labels";
@@ -53,7 +53,7 @@ describe("the ports that a node takes on its host", () => {
       const spec = onHosts("c", 1, settings);
       const inputs = unresolvedInputs(spec);
       const node = claimingNodes(spec, inputs.remote!).find((one) => one.key === key)!;
-      assert.equal(portsTakenBy(node, inputs.remote!.ports[key]).map(rangeText).join(" "), ports);
+      assert.equal(portsTakenBy(node, inputs.remote!.ports[key]).map(portRangeText).join(" "), ports);
 
       const existing = planCluster(spec, inputs).containers.map((one) => ({
         ...one,
@@ -61,7 +61,7 @@ describe("the ports that a node takes on its host", () => {
       }));
       const marathon = existing.find(({ role }) => role === "marathon");
       const own = existing.find((one) => one.key === key)!;
-      assert.equal(portsOfExisting(own, marathon).map(rangeText).join(" "), ports);
+      assert.equal(portsOfExisting(own, marathon).map(portRangeText).join(" "), ports);
     });
   }
 });

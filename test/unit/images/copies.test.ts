@@ -46,7 +46,7 @@ describe("a copy on another machine", () => {
     );
   });
 
-  it("is removed ten minutes after it was made if it is replaced, and otherwise after a week", () => {
+  it("is removed an hour after its last use if it is replaced, and otherwise after a week", () => {
     const now = Date.parse("2026-01-31T12:00:00Z");
     const volumes = Object.entries({
       "own 50": 50,
