@@ -87,7 +87,7 @@ export async function gcCommand(
     { project, dryRun: dry, isEverything: everything, includes },
     interruption,
   );
-  // What is still recorded here gets its line below.
+  // A cluster that has a record here is reported below.
   for (const { name, outcome, why } of inCloud)
     if (project !== undefined || outcome === "could not be removed" || readRecord(name) === undefined)
       tell({ kind: "cloud", name, outcome, why });

@@ -18,7 +18,7 @@ import { type ChosenCell, clustersOf, isSweep } from "../selection";
 /** Without `count` or `--concurrency`, a run stays within the external addresses that a new project has in a region. */
 const usualMachines = 8;
 
-/** What a run asks of its machines. */
+/** The facts about a run that decide how many machines it needs. */
 export interface Demand {
   readonly cells: readonly ChosenCell[];
   readonly test: TestSpec;
