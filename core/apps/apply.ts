@@ -39,7 +39,7 @@ export function applyApps(
   say: Say,
 ): Promise<void> {
   return sendAndWait(client, apps, say, async (app) => {
-    if (!hasChanged(app) && (await isAsSent(client, app))) return undefined;
+    if (!hasChanged(app) && (await outdatedApps(client, app)).length === 0) return undefined;
     await removeStrays(client, app, say);
     return {};
   });
@@ -67,15 +67,15 @@ export async function appDrift(client: AppClient, app: AppPlan): Promise<Drift |
   return undefined;
 }
 
-/** Whether Marathon has each app of an entry, with its secrets. No plan shows a new secret, but Marathon's API does. */
-export async function isAsSent(client: AppClient, app: AppPlan): Promise<boolean> {
-  return (await inMarathon(client, app)).every(
-    ({ definition, shown }) =>
-      shown !== undefined &&
-      (app.secretEnv ?? []).every((name) => {
-        const given = valueAt(definition, ["env", name]);
-        return typeof given !== "string" || valueAt(shown, ["env", name]) === given;
-      }),
+/** Lists the apps of an entry that Marathon lacks, or has with other secrets. No plan shows a new secret, but Marathon's API does. */
+export async function outdatedApps(client: AppClient, app: AppPlan): Promise<string[]> {
+  const hasSecrets = (definition: JsonObject, shown: JsonObject): boolean =>
+    (app.secretEnv ?? []).every((name) => {
+      const given = valueAt(definition, ["env", name]);
+      return typeof given !== "string" || valueAt(shown, ["env", name]) === given;
+    });
+  return (await inMarathon(client, app)).flatMap(({ id, definition, shown }) =>
+    shown !== undefined && hasSecrets(definition, shown) ? [] : id,
   );
 }
 

@@ -1,4 +1,4 @@
-import { appDrift, isAsSent } from "../apps/apply";
+import { appDrift, outdatedApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { allApps } from "../apps/guard";
 import { AppError, tryRequest } from "../apps/requests";
@@ -8,7 +8,7 @@ import {
   type AppDrift,
   type AppUpdate,
   entriesToCompare,
-  groupsToCheck,
+  entriesToCheck,
   type InMarathon,
   withLiveApps,
 } from "../plan/changes/losses/live-apps";
@@ -31,7 +31,7 @@ export async function inspectApps(
   const hasApps = [update.applied, update.attempted, update.wanted].some((apps) => apps.length > 0);
   const isAffected =
     (hasApps && (update.restores || update.operations.length > 0 || update.attempted.length > 0)) ||
-    groupsToCheck(update).length > 0 ||
+    entriesToCheck(update).length > 0 ||
     changes.some(({ losses }) => losses.some(({ what }) => what === "marathon-state"));
   if (!isAffected || running.readiness.nodes.every(({ role }) => role !== "marathon")) return changes;
   const found = await queryMarathon(running, after, update).catch((error: unknown) => {
@@ -51,16 +51,16 @@ function queryMarathon(
     const answer = await tryRequest(client, "GET", "/v2/leader");
     if (answer instanceof Error || answer.status !== 200) return undefined;
     const entries = entriesToCompare(update);
-    const groups = groupsToCheck(update);
-    const secrets = await secretsOfApps({ ...after, plan: { ...running, apps: [...entries, ...groups] } });
+    const unsure = entriesToCheck(update);
+    const secrets = await secretsOfApps({ ...after, plan: { ...running, apps: [...entries, ...unsure] } });
     const drift = new Map<string, AppDrift>();
     for (const entry of entries) {
       const found = await appDrift(client, withSecrets(entry, secrets));
       if (found !== undefined) drift.set(entry.id, found);
     }
-    const incomplete = new Set<string>();
-    for (const group of groups)
-      if (!(await isAsSent(client, withSecrets(group, secrets)))) incomplete.add(group.id);
-    return { apps: await allApps(client, "/"), drift, incomplete };
+    const outdated = new Set<string>();
+    for (const entry of unsure)
+      for (const id of await outdatedApps(client, withSecrets(entry, secrets))) outdated.add(id);
+    return { apps: await allApps(client, "/"), drift, outdated };
   });
 }

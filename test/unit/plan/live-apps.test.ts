@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { dangersOf } from "../../../core/plan/changes/dangers";
-import { groupsToCheck, withLiveApps } from "../../../core/plan/changes/losses/live-apps";
+import { entriesToCheck, withLiveApps } from "../../../core/plan/changes/losses/live-apps";
 import { appIds } from "../../../core/config/services/app-definition";
 import type { JsonObject } from "../../../core/config/spec";
 import { deletionsOf } from "../../../core/plan/guards/deletions";
@@ -47,9 +47,10 @@ describe("the losses of the apps that Marathon has", () => {
     readonly has: JsonObject[] | undefined;
     readonly attempted?: object;
     readonly restores?: boolean;
+    readonly withOldSecret?: string;
   }
 
-  function assess({ from, to = from, has, attempted = from, restores = true }: Situation) {
+  function assess({ from, to = from, has, attempted = from, restores = true, withOldSecret }: Situation) {
     const before = planOf(from);
     const after = planAfter(before, to);
     const diff = changesBetween(before, after);
@@ -62,12 +63,12 @@ describe("the losses of the apps that Marathon has", () => {
       resends: true,
     };
     const apps = has && new Map(has.map((one) => [one.id as string, one]));
-    const incomplete = new Set(
-      groupsToCheck(update).flatMap(({ id, definition }) =>
-        appIds(definition).every((one) => apps?.has(one)) ? [] : id,
-      ),
+    const outdated = new Set(
+      entriesToCheck(update)
+        .flatMap(({ definition }) => appIds(definition))
+        .filter((id) => apps?.has(id) !== true || id === withOldSecret),
     );
-    const changes = withLiveApps(diff.changes, update, apps && { apps, drift: new Map(), incomplete });
+    const changes = withLiveApps(diff.changes, update, apps && { apps, drift: new Map(), outdated });
     const losses = changes.flatMap((change) => change.losses);
     return {
       lost: losses
@@ -170,6 +171,18 @@ describe("the losses of the apps that Marathon has", () => {
       const found = assess(situation);
       assert.deepEqual([found.lost, found.dangers], [lost, dangers]);
     });
+
+  it("include the tasks of one whose secret `pulumi up` changes, and what was added to its group", () => {
+    const web = app("/shop/web", { env: { TOKEN: { secret: { env: "TOKEN" } } } });
+    const situation = { from: withApps(shop(web, cart)), has: [web, cart, db], restores: false };
+    const changed = assess({ ...situation, withOldSecret: "/shop/web" });
+    assert.deepEqual([changed.lost, changed.mayLose], [[...byHand, "app-tasks /shop/web"], ["/shop/cart"]]);
+    assert.deepEqual(assess({ ...situation, from: withApps(web), withOldSecret: "/shop/web" }).lost, [
+      "app-tasks /shop/web",
+    ]);
+    assert.deepEqual(assess(situation).lost, []);
+    assert.deepEqual(assess({ from: withApps(web), has: undefined, restores: false }).mayLose, ["/shop/web"]);
+  });
 
   it("include the tasks of one that a new entry of the file overwrites", () => {
     const situation = { from: withApps(), to: withApps(db) };

@@ -38,8 +38,8 @@ export interface InMarathon {
   readonly apps: ReadonlyMap<string, JsonObject>;
   /** By the id of the entry, for those of `entriesToCompare`. */
   readonly drift: ReadonlyMap<string, AppDrift>;
-  /** The ids of those of `groupsToCheck` that lack one of their apps, or have another secret. */
-  readonly incomplete: ReadonlySet<string>;
+  /** The ids of the apps of `entriesToCheck` that Marathon lacks, or has with another secret. */
+  readonly outdated: ReadonlySet<string>;
 }
 
 const inMarathon = "nothing: done in Marathon";
@@ -51,10 +51,14 @@ export function entriesToCompare(update: AppUpdate): AppPlan[] {
   );
 }
 
-/** Lists the unchanged groups that the update sends only if Marathon lacks a part of them. */
-export function groupsToCheck(update: AppUpdate): AppPlan[] {
+/** Lists the entries for which `pulumi up` does more than their definitions show, if Marathon lacks an app or a secret. */
+export function entriesToCheck(update: AppUpdate): AppPlan[] {
   const sent = sentEntries(update);
-  return update.wanted.filter((entry) => update.resends && entry.kind === "group" && !sent.includes(entry));
+  return update.wanted.filter((entry) =>
+    entry.secretEnv === undefined
+      ? update.resends && entry.kind === "group" && !sent.includes(entry)
+      : !update.restores,
+  );
 }
 
 /** @param found undefined if Marathon does not answer */
@@ -107,7 +111,13 @@ export function withLiveApps(
   return [
     ...settled,
     ...deleted,
-    ...(found === undefined ? unseen(update) : [...overwritten(update, found), ...restored(update, found)]),
+    ...(found === undefined
+      ? unseen(update)
+      : [
+          ...overwritten(update, found),
+          ...restored(update, found),
+          ...withNewSecrets(update, found, losses),
+        ]),
   ];
 }
 
@@ -124,7 +134,7 @@ function whyDeleted(
   const removed = removedGroups(update).find(contains);
   if (removed !== undefined) return `the group ${removed.id} is removed with all that is in it`;
   const isSent = (entry: AppPlan): boolean =>
-    sentEntries(update).includes(entry) || found?.incomplete.has(entry.id) === true;
+    sentEntries(update).includes(entry) || appIds(entry.definition).some((one) => found?.outdated.has(one));
   const group = update.wanted.find((entry) => entry.kind === "group" && contains(entry) && isSent(entry));
   return group && `the file's group ${group.id} does not list it`;
 }
@@ -173,10 +183,34 @@ function restored(update: AppUpdate, { drift }: InMarathon): Change[] {
   });
 }
 
+/** If nothing else makes the update send its apps, the difference may also be an edit in Marathon, which then stays. */
+function withNewSecrets(update: AppUpdate, { apps, outdated }: InMarathon, named: readonly Loss[]): Change[] {
+  const isNamed = (id: string): boolean =>
+    named.some(({ what, node, certainty }) => what === "app-tasks" && node === id && certainty === "certain");
+  const hasNewSecret = (id: string): boolean => outdated.has(id) && apps.has(id) && !isNamed(id);
+  const why = "Marathon gets the app again, with the present secret";
+  return entriesToCheck(update).flatMap((entry) => {
+    const [first] = appIds(entry.definition).filter(hasNewSecret);
+    if (first === undefined) return [];
+    // The whole group is sent again, which may undo the scaling of its other apps.
+    const losses = lossesOfRestoring(entry).map((loss): Loss => {
+      const isCertain = update.resends && loss.what === "app-tasks" && hasNewSecret(loss.node ?? "");
+      return { ...loss, why, certainty: isCertain ? "certain" : "possible" };
+    });
+    return appChange(
+      first,
+      { what: `Marathon has another value of a secret of ${first}`, key: "apps" },
+      losses,
+    );
+  });
+}
+
 /** `mesos-matrix up` deletes no app that it has not named, whereas `pulumi up` may. */
 function unseen(update: AppUpdate): Change[] {
   const reason = { what: "Marathon does not answer, so the app cannot be compared", key: inMarathon };
-  const restorable = update.restores ? entriesToCompare(update) : [];
+  const restorable = update.restores
+    ? entriesToCompare(update)
+    : update.wanted.filter(({ secretEnv }) => secretEnv !== undefined);
   const groups = [...removedGroups(update), ...sentEntries(update).filter(({ kind }) => kind === "group")];
   const verdict: Pick<Loss, "why" | "danger"> = update.restores
     ? { why: "apps may have been added to this group in Marathon; the update stops if it finds any" }
