@@ -22,6 +22,7 @@ import { choosePorts, covers, deployedPorts, type PortTaken, type TakenPorts } f
 import type { ClusterPlan } from "../plan/types";
 import { lockReservations, reservationsOf, reserve, type ReservedKind } from "../system/reservation";
 import { type HostedNode, portsHeldBy } from "./neighbours";
+import { shortDigest } from "../base/short-digest";
 
 export interface PortOptions {
   readonly say: (text: string) => void;
@@ -43,7 +44,7 @@ export interface HostPorts {
 /** Thrown if a cluster that must not share a port would do so. */
 export class PortsHeldError extends PreconditionError {
   constructor(
-    clashes: readonly Clash[],
+    readonly clashes: readonly Clash[],
     /** The ports that are taken on each of the cluster's hosts, by the host's name. */
     readonly held: ReadonlyMap<string, readonly HeldPorts[]>,
     /** The containers of those hosts. A holder without any has only reserved its ports so far. */
@@ -144,8 +145,9 @@ function isHeld(held: readonly HeldPorts[], port: number): boolean {
   return held.some(({ range: [first, last] }) => first <= port && port <= last);
 }
 
-function reservations({ ip }: RemoteHost): ReservedKind {
-  return `ports-${ip}`;
+/** The machines of different pools have the same private addresses, but each has its own pinned host key. */
+function reservations({ ip, login: { hostKey } }: RemoteHost): ReservedKind {
+  return hostKey === undefined ? `ports-${ip}` : `ports-${ip}-${shortDigest(hostKey)}`;
 }
 
 function portTaken(

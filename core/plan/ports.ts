@@ -32,7 +32,7 @@ export interface ChosenPorts {
 /** Each additional cluster or node on a host gets ports that are 100 higher than those of the previous one. */
 const step = 100;
 /** Task port ranges for agents that share a host, all below the ephemeral range. */
-const taskBlocks = [...blocks(31_000, 32_700), ...blocks(21_000, 30_900)];
+export const taskBlocks = [...blocks(31_000, 32_700), ...blocks(21_000, 30_900)];
 
 /**
  * Chooses ports for containers that use host networking. Existing containers keep their ports. New containers get the

@@ -31,10 +31,14 @@ export async function lostHostOf(
     return goesWithPool ? { ...outcome, left: [] } : outcome;
   }
   const { engineStop, up } = outcome.facts;
-  const wasCutShort = engineStop?.kind === "host" || up.kind === "precondition";
+  const wasCutShort = engineStop !== undefined || up.kind === "precondition";
   if (!wasCutShort && outcome.left.length === 0) return outcome;
   const lost = await findLostHosts(attempt, spec.target.hosts);
   const [first] = lost;
+  const isBack =
+    first === undefined && engineStop !== undefined && outcome.left.length === 0 && !outcome.kept;
+  // We cannot tell any more which of the hosts it was.
+  if (isBack) return { lostMachine: spec.target.hosts.map(({ name }) => name).join(" or ") };
   if (first === undefined || !(await canGoOn(attempt, target))) return outcome;
 
   for (const host of lost) noteLoss(attempt, host);

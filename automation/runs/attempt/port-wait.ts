@@ -8,6 +8,7 @@ import { chooseHosts } from "../../../core/plan/hosts/cell-hosts";
 import { type Clash, clashRemedy, clashText, type HeldPorts } from "../../../core/plan/hosts/port-claims";
 import { livenessOf } from "../../../core/system/process-name";
 import { type Attempt, reportProgress } from "./context";
+import { taskBlocks } from "../../../core/plan/ports";
 
 /** How many seconds a cell waits before it asks the hosts again. A cell of its own run that ends wakes it sooner. */
 const recheckSeconds = 10;
@@ -30,8 +31,13 @@ export class PortWait {
     return this.#held.get(name) ?? [];
   }
 
-  learn({ held, containers }: PortsHeldError): void {
-    for (const [host, ports] of held) this.#held.set(host, ports);
+  learn({ clashes, held, containers }: PortsHeldError): void {
+    for (const [host, ports] of held) {
+      // The host may still have a free block, but not one for each of the cell's agents.
+      const last = clashes.find(({ node }) => node.host === host && node.role === "agent" && !node.claims);
+      const blocks = last === undefined ? [] : taskBlocks.map((range) => ({ range, holder: last.holder }));
+      this.#held.set(host, [...ports, ...blocks]);
+    }
     for (const name of new Set([...held.values()].flat().flatMap(({ holder }) => holder ?? []))) {
       const node = containers.find(({ cluster }) => cluster === name);
       const why = this.#whyStaying(name, node);

@@ -4,6 +4,8 @@ import type { ClusterSpec, Placement, SshHostSpec, SshTarget } from "../../confi
 import { placements } from "../../config/targets/agent-placement";
 import { placementOf } from "../host-choice";
 import { type ClaimingNode, claimingNodes, type Clash, clashesOf, type HeldPorts } from "./port-claims";
+import { overlap } from "../../config/compatibility/port-ranges";
+import { taskBlocks } from "../ports";
 
 /** A host that answers. */
 export interface CandidateHost {
@@ -106,7 +108,14 @@ function assign(
 /** Returns undefined if the host lacks a role for the nodes. */
 function clashesOn({ host, held }: CandidateHost, nodes: readonly ClaimingNode[]): Clash[] | undefined {
   if (!rolesOf(nodes).every((role) => host.roles.includes(role))) return undefined;
-  return movedTo(host, nodes).flatMap((node) => clashesOf(node, held));
+  const ranges = held.map(({ range }) => range);
+  // Without a free block, an agent is left with Mesos' default range.
+  const chosen = taskBlocks.some((block) => overlap([block], ranges) === undefined)
+    ? undefined
+    : { listen: [] };
+  return movedTo(host, nodes).flatMap((node) =>
+    clashesOf(node, held, node.role === "agent" ? chosen : undefined),
+  );
 }
 
 function movedTo({ name }: SshHostSpec, nodes: readonly ClaimingNode[]): ClaimingNode[] {

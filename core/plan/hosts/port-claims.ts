@@ -31,6 +31,11 @@ export interface Clash extends HeldPorts {
   readonly node: ClaimingNode;
 }
 
+interface ChosenForNode {
+  readonly listen: readonly number[];
+  readonly tasks?: Range | undefined;
+}
+
 /** The range that an agent offers if its resources name no ports. Source: apache/mesos src/slave/constants.hpp. */
 const offeredByDefault: Range = [31_000, 32_000];
 
@@ -52,7 +57,7 @@ export function portsTakenOn(
  * Lists all the ports that a node takes on its host.
  * @param chosen the ports that were chosen for it. Without them, only the ports that cannot move are listed.
  */
-export function portsTakenBy(node: ClaimingNode, chosen?: Pick<ContainerPlan, "listen" | "tasks">): Range[] {
+export function portsTakenBy(node: ClaimingNode, chosen?: ChosenForNode): Range[] {
   const listen = chosen?.listen ?? (node.isPinned === true ? node.listen : []);
   const block = node.role === "agent" && chosen !== undefined ? [chosen.tasks ?? offeredByDefault] : [];
   return [...listen.map((port): Range => [port, port]), ...(node.claims ?? block)];
@@ -77,7 +82,7 @@ export function portsOfExisting(node: ExistingNode, marathon: ExistingNode | und
 }
 
 /** Finds the held ports among those that a node takes, once for each holder. */
-export function clashesOf(node: ClaimingNode, held: readonly HeldPorts[], chosen?: PortsOf): Clash[] {
+export function clashesOf(node: ClaimingNode, held: readonly HeldPorts[], chosen?: ChosenForNode): Clash[] {
   const taken = portsTakenBy(node, chosen).toSorted((a, b) => a[1] - a[0] - (b[1] - b[0]));
   // The narrowest range comes first, because the user has most likely written that one.
   const all = taken.flatMap((own) =>

@@ -124,6 +124,16 @@ describe("cells that are spread over hosts", () => {
     );
   });
 
+  it("avoid a host that has no free range of task ports for each of their agents", async () => {
+    const wide = (ports: string) =>
+      containersOf(onHosts("wide", 1, `agents: [{ resources: "ports:[${ports}]" }]`));
+    betweenChecks(() => assert.fail("it waited"));
+    machines.engines.h1 = wide("20000-40000");
+    await assert.rejects(start(onHosts("a", 1)), /wide holds ports 31000-32000 on h1, which agent-1 needs/);
+    machines.engines.h1 = wide("21100-40000");
+    await assert.rejects(start(onHosts("b", 1, "agents: [{ count: 2 }]")), /wide is a lasting cluster/);
+  });
+
   it("wait for a cell of another run, but not forever", async () => {
     const theirs = containersOf(onHosts("theirs", 1), { owner: ownProcess(), run: "ffffffff" });
     machines.engines.h1 = theirs;
@@ -211,6 +221,11 @@ describe("cells that are spread over hosts", () => {
 
     it("keep their error and their stack if no other host can hold them", async () => {
       assert.deepEqual([await lose(onHosts("a", 1), failed), removals], [failed, []]);
+    });
+
+    it("run again if their host has restarted, and is back already", async () => {
+      const facts = { up: { kind: "ready" }, engineStop: { kind: "restarted" } };
+      assert.deepEqual(await lose(onHosts("a", 1), { facts, left: [], kept: false }, "none"), again);
     });
 
     it("do not run again if the lost host had none of their nodes", async () => {
