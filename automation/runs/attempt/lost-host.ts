@@ -35,16 +35,19 @@ export async function lostHostOf(
   if (!wasCutShort && outcome.left.length === 0) return outcome;
   const lost = await findLostHosts(attempt, spec.target.hosts);
   const [first] = lost;
-  const isBack =
-    first === undefined && engineStop !== undefined && outcome.left.length === 0 && !outcome.kept;
-  // We cannot tell any more which of the hosts it was.
-  if (isBack) return { lostMachine: spec.target.hosts.map(({ name }) => name).join(" or ") };
-  if (first === undefined || !(await canGoOn(attempt, target))) return outcome;
+  if (first === undefined) return afterRestart(outcome, spec.target.hosts);
+  if (!(await canGoOn(attempt, target))) return outcome;
 
   for (const host of lost) noteLoss(attempt, host);
   const left = await removeFromOthers(attempt, spec.name, lost);
   if (wasCutShort && left.length === 0) return { lostMachine: first.name };
   return { ...outcome, kept: false, left, engineStop: undefined };
+}
+
+/** All hosts answer, so an engine that stopped under the cell has restarted. We can no longer tell which one. */
+function afterRestart(outcome: CellOutcome, hosts: readonly SshHostSpec[]): CellOutcome | LostAttempt {
+  const canRunAgain = outcome.facts.engineStop !== undefined && outcome.left.length === 0 && !outcome.kept;
+  return canRunAgain ? { lostMachine: hosts.map(({ name }) => name).join(" or ") } : outcome;
 }
 
 async function canGoOn(attempt: Attempt, target: SshTarget): Promise<boolean> {
