@@ -22,7 +22,8 @@ export class MarathonStore {
     const entries = await Promise.all(
       names.map(async (name): Promise<[string, JsonObject] | undefined> => {
         const data = await this.session.read(`${this.folder}/${name}`);
-        if (data === undefined) return undefined;
+        // A node is empty if its leader stopped between creating and writing it.
+        if (data === undefined || data.length === 0) return undefined;
         const value = JSON.parse(data.toString()) as Json;
         return isObject(value) ? [decodeURIComponent(name), value] : undefined;
       }),

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { api, leading, settled, type MarathonTask } from "./marathon-client";
 import { exitOf, leaderOf, Programs, read, needsZooKeeper, zooKeeper, type Program } from "./programs";
+import { inZookeeper } from "../../../../core/engine/zookeeper-session";
 import { until } from "../../../../test/helpers/until";
 
 needsZooKeeper();
@@ -41,6 +42,22 @@ describe("simulated Marathons on simulated masters and a real ZooKeeper", functi
     assert.match(response.headers.get("server") ?? "", /Marathon 1\.6\.549, simulated/);
     assert.deepEqual(await read(other, "/v2/leader"), { leader: `127.0.0.1:${leader.port}` });
     assert.equal(await (await fetch(`http://127.0.0.1:${other.port}/ping`)).text(), "pong\n");
+  });
+
+  it("lead although the previous leader stopped in the middle of a write", async () => {
+    await using programs = new Programs();
+    await mesos(programs, "1.7.3", 1);
+    const node = `${programs.path}-marathon/simulated-state/framework%3A`;
+    await inZookeeper(
+      zooKeeper(),
+      30,
+      (client) =>
+        new Promise((resolve, reject) =>
+          client.mkdirp(node, Buffer.alloc(0), (error: unknown) => (error ? reject(error) : resolve(true))),
+        ),
+    );
+    const { marathon } = await leading([await programs.marathon({ tag: "1.7.216", flags: quick })]);
+    assert.deepEqual(await read(marathon, "/v2/apps"), { apps: [] });
   });
 
   it("run an app of three on three hosts, scale it, restart it, and stop it", async () => {
