@@ -31,7 +31,13 @@ interface Inspected {
     readonly Env: readonly string[] | null;
   };
   readonly Mounts: readonly { readonly Name?: string; readonly Destination: string }[];
-  readonly NetworkSettings: { readonly Networks: Readonly<Record<string, { readonly IPAddress: string }>> };
+  readonly NetworkSettings: { readonly Networks: Readonly<Record<string, Endpoint>> };
+}
+
+interface Endpoint {
+  /** Empty while Docker restarts the container, as it does with a Marathon that has lost its master. */
+  readonly IPAddress: string;
+  readonly IPAMConfig: { readonly IPv4Address?: string } | null;
 }
 
 const usualPorts: Readonly<Record<string, number>> = {
@@ -75,8 +81,9 @@ export class Site implements Disposable {
       const volumes = Mounts.flatMap(({ Name = "", Destination }) =>
         Name.startsWith(prefix) ? [[Name.slice(prefix.length), Destination] as const] : [],
       );
+      const [endpoint] = Object.values(NetworkSettings.Networks);
       // An agent with Docker tasks may share another container's network.
-      const ip = flagIn(Args, "ip") ?? Object.values(NetworkSettings.Networks)[0]?.IPAddress;
+      const ip = flagIn(Args, "ip") ?? endpoint?.IPAMConfig?.IPv4Address ?? endpoint?.IPAddress;
       return {
         key: Labels["mesos-matrix.node"] ?? "",
         role,
