@@ -99,7 +99,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
   });
 
   needsClusters(2).it(
-    "keeps two runs apart that start together, and share only the hosts @long",
+    "keeps two runs apart that start together, and share only the hosts @soak",
     async () => {
       const [, file = ""] = matrix(["1.11.0"]);
       const runs = ["one", "two"].map((machine) => {
@@ -114,7 +114,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
   );
 
   needsClusters(2).it(
-    "warns a lasting cluster of a taken service port, and does not call it ready @long",
+    "warns a lasting cluster of a taken service port, and does not call it ready @soak",
     async () => {
       const settings = {
         target: target(1),
