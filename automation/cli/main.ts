@@ -2,6 +2,8 @@
 import "./node-check";
 import "../../core/system/patches";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
+import { withoutPassword } from "../../core/pulumi/backend-url";
+import { repeatBackend } from "../../core/system/invocation";
 import { missingVariables } from "../../core/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
 import { expectedFailure } from "../../core/engine/failure";
@@ -39,8 +41,11 @@ async function main(args: readonly string[]): Promise<number> {
 function applyGlobalOptions(root: Command): void {
   const { backend: url, ...view } = root.opts<{ backend?: string } & ViewOptions>();
   configureLogger(view);
+  if (url === undefined) return;
   // Set the backend URL in the environment, so that every child process that starts Pulumi inherits it.
-  if (url !== undefined) process.env.PULUMI_BACKEND_URL = url;
+  process.env.PULUMI_BACKEND_URL = url;
+  // A message must not show a password, and the URL would not work without it.
+  if (withoutPassword(url) === url) repeatBackend(url);
 }
 
 const exitCodes = { tool: 1, config: 2, precondition: 3 };

@@ -1,6 +1,6 @@
+import { forThisShell } from "../../core/system/invocation";
 import type { Caller } from "../operations/caller";
 import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
-import { withInvokedName } from "./typed";
 import { widthOf, wrapped } from "../terminal/wrap";
 
 export { ignoreBrokenPipes } from "../terminal/interruption";
@@ -25,17 +25,17 @@ export function answer(
 
 /** Prints human-readable text on standard output. */
 export function print(text: string): void {
-  process.stdout.write(wrapped(withInvokedName(text), widthOf(process.stdout)));
+  process.stdout.write(wrapped(forThisShell(text), widthOf(process.stdout)));
 }
 
 /** Reports progress on standard error, unless --quiet is set. */
 export function say(text: string): void {
-  logger.say(withInvokedName(text));
+  logger.say(forThisShell(text));
 }
 
 /** Shows the current activity on the terminal's last line, until `rest` is called. */
 export function working(text: string): void {
-  logger.working(withInvokedName(text));
+  logger.working(forThisShell(text));
 }
 
 /** Clears the status line that `working` displays. */
@@ -45,7 +45,7 @@ export function rest(): void {
 
 /** Prints a warning on standard error, even with --quiet. */
 export function warn(text: string): void {
-  logger.warn(withInvokedName(text));
+  logger.warn(forThisShell(text));
 }
 
 /** Connects an operation to this command's output and signals. */

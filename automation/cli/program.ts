@@ -1,4 +1,6 @@
 import { Command, Option } from "commander";
+import { forThisShell } from "../../core/system/invocation";
+import { advise } from "../../core/base/advice";
 import { packageVersion } from "../../core/system/paths";
 import { logFormats } from "./progress/choose";
 import { addClusterCommands } from "./cluster/commands";
@@ -6,7 +8,6 @@ import { addHelp } from "./help";
 import { addInfoCommands } from "./info/commands";
 import { addMatrixCommands } from "./matrix/commands";
 import { type Act, backend } from "./options";
-import { withInvokedName } from "./typed";
 
 /**
  * Defines the CLI's commands and options. Parsing has no side effects, because each command only hands a callback
@@ -34,7 +35,7 @@ export function program(act: Act): Command {
       outputError: (text, write) =>
         write(
           text.replace(/missing required argument 'name'/, (said) =>
-            withInvokedName(`${said}; to see the names: mesos-matrix ls`),
+            forThisShell(`${said}; to see the names: ${advise("ls")}`),
           ),
         ),
     })

@@ -1,4 +1,5 @@
 import { gte, valid } from "semver";
+import { advise } from "../../core/base/advice";
 import { PodmanClientError } from "../../core/engine/podman";
 import { cgroupV1Boot, hostRequirements, refusesOldClients } from "../../core/mesos/host-needs";
 import { blocker, good, warning, type DoctorFinding } from "./finding";
@@ -76,7 +77,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): DoctorFi
       const other =
         plugins[name] === undefined ? "is not installed" : `is installed as ${plugins[name].join(", ")} only`;
       const what = `the plugin ${name} ${wanted} ${other}`;
-      const mend = `pulumi plugin install resource ${name} ${wanted}`;
+      const mend = advise("pulumi", "plugin", "install", "resource", name, wanted);
       return fetchesPlugins
         ? warning(check, what, "Pulumi downloads it during the first up, which needs internet access", mend)
         : blocker(
@@ -94,7 +95,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): DoctorFi
         check,
         `the plugin ${name} ${wanted} is not installed`,
         "target: gcp needs it, and Pulumi's automatic downloads are off",
-        `pulumi plugin install resource ${name} ${wanted}`,
+        advise("pulumi", "plugin", "install", "resource", name, wanted),
       );
     }),
   ];

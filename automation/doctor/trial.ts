@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { advise } from "../../core/base/advice";
 import { defaultCluster } from "../../core/config/load";
 import type { ClusterSpec } from "../../core/config/spec";
 import { containerStates } from "../../core/engine/container-state";
@@ -163,7 +164,8 @@ async function remove(name: string, image: string, { say }: Work): Promise<void>
   const left = await removeCluster(name, { onProgress: say, isTemporary: true }).catch((error: unknown) => [
     failureMessage(error),
   ]);
-  if (left.length > 0) say(`could not remove ${left.join(", ")}\nrun mesos-matrix down ${name}`);
+  if (left.length > 0)
+    say(`could not remove ${left.join(", ")}\nrun ${advise("down", { name, kind: "temporary" })}`);
   else await docker(["image", "rm", image]);
 }
 

@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import { fileJsonSchema } from "../../core/config/json-schema";
 import type { TopicLine, TopicProvider, Topic } from "./topic";
 
@@ -27,7 +28,10 @@ export const keySubject: TopicProvider = {
     const facts: TopicLine[] = [
       ...first.facts,
       ...(others.length === 0 ? [] : [{ label: "also", text: others.join(", ") }]),
-      { label: "more", text: "docs/configuration.md; mesos-matrix init writes a starter file" },
+      {
+        label: "more",
+        text: `docs/configuration.md; ${advise("init", "matrix.yaml")} writes a starter file`,
+      },
     ];
     return { ...first, facts };
   },

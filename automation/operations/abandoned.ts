@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
 import type { Deployed } from "../../core/plan/cluster-change";
@@ -39,12 +40,12 @@ function checkMayStay(cluster: KnownCluster, owner: string, caller: Caller): voi
   const { name } = cluster;
   if (!cluster.kept && !cluster.extended && livenessOf(owner) === "elsewhere") {
     throw new PreconditionError(
-      `${name} is the temporary cluster of a command on another machine, or from before a reboot\nchoose another name, or first run: mesos-matrix down ${name}`,
+      `${name} is the temporary cluster of a command on another machine, or from before a reboot\nchoose another name, or first run: ${advise("down", { name, kind: "temporary" })}`,
     );
   }
   if (cluster.expires !== undefined)
     caller.say(
-      `${name} was created as a temporary cluster, and still expires\nto keep it longer: mesos-matrix extend ${name} --ttl 48h`,
+      `${name} was created as a temporary cluster, and still expires\nto keep it longer: ${advise("extend", name, "--ttl", "48h")}`,
     );
 }
 
@@ -62,7 +63,9 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   );
   if (left.length === 0) return;
   caller.warn(`could not be removed: ${left.join(", ")}`);
-  throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);
+  throw new PreconditionError(
+    `${name} could not be replaced\nfirst run: ${advise("down", { name, kind: "temporary" })}`,
+  );
 }
 
 function isAbandoned(cluster: KnownCluster): boolean {

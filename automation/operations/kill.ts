@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { advise } from "../../core/base/advice";
 import { type HostLinks, withHosts } from "../../core/engine/hosts";
 import { PreconditionError } from "../../core/base/errors";
 import { marathonSessionSeconds } from "../../core/plan/drills/facts";
@@ -71,7 +72,7 @@ export async function killNode(
     // Undoing the fault would run it again.
     if (seen.some((one) => one.node === node && hasFinished(one)))
       throw new PreconditionError(
-        `${wanted} has finished, so there is nothing to kill\nname a node that runs; mesos-matrix status ${name} lists them`,
+        `${wanted} has finished, so there is nothing to kill\nname a node that runs; ${advise("status", name)} lists them`,
       );
     const down = findDownNodes(seen).filter((one) =>
       node === undefined

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { advise } from "../../core/base/advice";
 import { byTime, DockerError, dockerStream, stamp, timedLines } from "../../core/engine/docker";
 import { LogPosition } from "../../core/engine/log-position";
 import { fileText } from "../../core/engine/container-log";
@@ -79,8 +80,8 @@ export async function readLogs(
   if (containers.length === 0)
     throw new PreconditionError(
       isOfOthers
-        ? `there is no cluster ${name} on this machine\nsee mesos-matrix ls`
-        : `${name} has no containers\nsee mesos-matrix status ${name}`,
+        ? `there is no cluster ${name} on this machine\nsee ${advise("ls")}`
+        : `${name} has no containers\nsee ${advise("status", name)}`,
     );
   const key = node === "leader" ? ((await leaderOf(name)) ?? node) : node;
   const wanted =

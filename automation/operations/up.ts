@@ -1,4 +1,5 @@
 // Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
+import { advise } from "../../core/base/advice";
 import type { ClusterSpec } from "../../core/config/spec";
 import type { TestLibmesos } from "../../core/plan/test-libmesos";
 import type { ClusterChange, PreparedCluster } from "../../core/plan/cluster-change";
@@ -158,7 +159,7 @@ export function lostLeader(name: string): Error {
 function requireExtendable(name: string, existing: Ownership | undefined): void {
   if (existing === undefined || existing.expires !== undefined) return;
   throw new PreconditionError(
-    `${name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: mesos-matrix down ${name}`,
+    `${name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: ${advise("down", { name, kind: "lasting" })}`,
   );
 }
 

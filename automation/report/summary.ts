@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import { count, plural } from "../../core/base/text";
 import { groupBy } from "../../core/base/collections";
 import { strayTasksText } from "./agents";
@@ -83,7 +84,7 @@ export function remarks(report: RunReport): string[] {
     ...unexplained(cells),
     ...withoutFramework(cells),
     ...keptClusters(cells).map(
-      (name) => `the cluster ${name} is kept; to remove it: mesos-matrix down ${name}`,
+      (name) => `the cluster ${name} is kept; to remove it: ${advise("down", { name, kind: "temporary" })}`,
     ),
     ...report.warnings,
   ];
@@ -349,9 +350,9 @@ function unexplained(cells: readonly CellResult[]): string[] {
 export function keptClusterLines(name: string): string[] {
   return [
     `the cluster ${name} is kept`,
-    `  addresses: mesos-matrix env ${name}`,
-    `  logs:      mesos-matrix logs ${name}`,
-    `  to remove: mesos-matrix down ${name}`,
+    `  addresses: ${advise("env", name)}`,
+    `  logs:      ${advise("logs", name)}`,
+    `  to remove: ${advise("down", { name, kind: "temporary" })}`,
   ];
 }
 

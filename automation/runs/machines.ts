@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { advise } from "../../core/base/advice";
 import type { CellSpec, SshTarget } from "../../core/config/spec";
 import { poolKey, type MachinePool } from "../../core/plan/hosts/pools";
 import { keepCluster } from "../../core/inventory/lease";
@@ -144,16 +145,17 @@ async function keepPool({ name }: Pool, { say }: CloseOptions): Promise<string[]
   const warning = await keepInProject(name);
   if (warning !== undefined) say(warning);
   say(
-    `the machines of ${name} are left running for the clusters that were kept\nremove both with: mesos-matrix down ${name}`,
+    `the machines of ${name} are left running for the clusters that were kept\nremove both with: ${advise("down", { name, kind: "temporary" })}`,
   );
   return [];
 }
 
 async function removePool({ name }: Pool, { say, giveUp }: CloseOptions): Promise<string[]> {
-  if (giveUp.aborted) return [`the machines of ${name} (remove them with: mesos-matrix down ${name})`];
+  if (giveUp.aborted)
+    return [`the machines of ${name} (remove them with: ${advise("down", { name, kind: "temporary" })})`];
   say(`removing the machines of ${name}`);
   const ifDied = (how: string): string =>
-    `the machines of ${name} (${how}; remove them with: mesos-matrix down ${name})`;
+    `the machines of ${name} (${how}; remove them with: ${advise("down", { name, kind: "temporary" })})`;
   return [...(await delegateRemoval(name, {}, { giveUp, working: say }, ifDied)).left];
 }
 

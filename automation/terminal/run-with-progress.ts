@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import type { MatrixSpec } from "../../core/config/spec";
 import { runMatrixSpec } from "../runs/run";
 import type { RunnerOptions } from "../runs/run-options";
@@ -22,7 +23,7 @@ export async function runWithProgress(
     const what = count(clusters.size, "cluster");
     const them = plural(clusters.size, "it", "them");
     if (work.reuse === true) return `ending the tests on ${what}; Ctrl-C again stops at once`;
-    return `removing ${what}; Ctrl-C again leaves ${them} to mesos-matrix gc`;
+    return `removing ${what}; Ctrl-C again leaves ${them} to ${advise("gc")}`;
   };
   view.show({ kind: "images", text: "looking for images" });
   try {

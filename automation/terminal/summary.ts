@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { advise } from "../../core/base/advice";
 import { leftoversOf } from "../../core/inventory/engine-labels";
 import { verdictTable } from "../report/formats/table";
 import type { CellResult, RunReport } from "../report/run-report";
@@ -25,7 +26,7 @@ export async function leftoverLines(report: RunReport): Promise<string[]> {
     const left = await leftoversOf(cell.name);
     if (left.length === 0) continue;
     lines.push(`left: ${left.map(({ kind, name }) => `${kind} ${name}`).join(", ")}`);
-    lines.push(`  remove it with: mesos-matrix down ${cell.name}`);
+    lines.push(`  remove it with: ${advise("down", { name: cell.name, kind: "temporary" })}`);
   }
   return lines;
 }

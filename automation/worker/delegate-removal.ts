@@ -1,3 +1,5 @@
+import { advise } from "../../core/base/advice";
+import { advisedCluster } from "../../core/inventory/advised-cluster";
 import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster";
 import { startWorker, withSignalForwarding } from "./spawn";
 
@@ -18,7 +20,7 @@ export async function delegateRemoval(
   options: RemoveOptions,
   { signal = new AbortController().signal, giveUp, working }: Remover,
   ifDied = (how: string): string =>
-    `unknown (the removal ended with ${how})\nto remove the rest: mesos-matrix down ${name}`,
+    `unknown (the removal ended with ${how})\nto remove the rest: ${advise("down", advisedCluster(name))}`,
 ): Promise<Removal> {
   const worker = startWorker({ kind: "down", name, ...options }, ({ text }) => {
     if (text !== "") working(text);

@@ -89,11 +89,11 @@ function statusOf(state: ObservedApp, inFile: number, isUndeployed: boolean): Ap
       : {
           id,
           ready: true,
-          text: `${id}: deleted in Marathon; mesos-matrix up restores it`,
+          text: `${id}: deleted in Marathon; the next update restores it`,
           changed: "deleted",
         };
   if (instances >= inFile) return { id, ready: healthy, text };
   // The surplus tasks may still be ending.
-  const scaled = `${text}; scaled down from ${inFile} in Marathon, which mesos-matrix up undoes`;
+  const scaled = `${text}; scaled down from ${inFile} in Marathon, which the next update undoes`;
   return { id, ready: good >= instances, text: scaled, changed: "scaled" };
 }

@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { objects } from "../config/services/app-json";
 import type { JsonObject } from "../config/spec";
 import { list, plural } from "../base/text";
@@ -38,5 +39,5 @@ export async function requireDeletable(
 
 export function unnamedAppsText(ids: readonly string[]): string {
   const were = plural(ids.length, "was", "were");
-  return `${list(ids)} ${were} not among this update's losses, and ${were} not deleted\nreview the update with mesos-matrix preview, and run it again`;
+  return `${list(ids)} ${were} not among this update's losses, and ${were} not deleted\nreview the update with ${advise("preview", "FILE")}, and run it again`;
 }

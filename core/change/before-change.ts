@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { PreconditionError, refuseWith } from "../base/errors";
 import { withHosts } from "../engine/hosts";
 import type { ClusterChange } from "../plan/cluster-change";
@@ -66,7 +67,7 @@ async function prepareNodes(change: ClusterChange, options: RetryOptions): Promi
   const hasHandedOver = options.isRetry && (await areAnyDown(readiness, going));
   if (going.size > 0 && !hasHandedOver && !(await handOver(readiness, going, options)))
     throw new PreconditionError(
-      `nothing changed: none of the remaining masters became leader, and only the leader is sure to have the whole registry\ncheck mesos-matrix status ${after.cluster}, then try again`,
+      `nothing changed: none of the remaining masters became leader, and only the leader is sure to have the whole registry\ncheck ${advise("status", after.cluster)}, then try again`,
     );
   await vacateHosts(change, options);
   if (!resumesFirst) await requireNoUnseenApps(change, before, options);
@@ -119,7 +120,7 @@ async function requireZookeeperServers(cluster: string, readiness: ReadinessPlan
   throw new PreconditionError(
     [
       `nothing changed: ${silent.map(({ key }) => key).join(" and ")} ${plural(silent.length, "is", "are")} down, and ZooKeeper servers can join or leave only while all of them are up`,
-      `run mesos-matrix start ${cluster}, then try again`,
+      `run ${advise("start", cluster)}, then try again`,
     ].join("\n"),
   );
 }

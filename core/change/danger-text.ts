@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { count, printableLines } from "../base/text";
 import { keptLines, lossLines } from "../plan/changes/losses/text";
 import type { Change } from "../plan/changes/types";
@@ -5,18 +6,26 @@ import type { ClusterChange } from "../plan/cluster-change";
 
 type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
 
+/** Where `up` has the cluster's settings from. */
+interface Origin {
+  readonly file: string | undefined;
+  readonly hasOverrides?: boolean;
+}
+
 /**
  * Returns the error message that `up` prints when it refuses a dangerous change, or undefined if the config
  * confirms every risk.
  */
-export function dangerRefusal(change: Risks): string | undefined {
+export function dangerRefusal(change: Risks, { file, hasOverrides = false }: Origin): string | undefined {
   if (change.dangers.length === 0) return undefined;
   const { lines, ids } = unconfirmed(change);
+  // `preview` takes no options that override the file, so it would show another change.
+  const review = file === undefined || hasOverrides ? "" : `review it with ${advise("preview", file)}; `;
   return [
     `this change to ${change.after.spec.name} is dangerous, so nothing was changed:`,
     ...lines,
     ...lossLines(change.diff.changes.flatMap(({ losses }) => losses)).map((line) => `    ${line}`),
-    `review it with mesos-matrix preview; to apply it, pass --yes or write confirm: [${ids}]`,
+    `${review}to apply it, pass --yes${file === undefined ? "" : ` or write confirm: [${ids}]`}`,
   ]
     .map(printableLines)
     .join("\n");
@@ -82,7 +91,7 @@ function changeLines({ subject, reasons, consequences, losses, kept }: Change): 
  */
 function unconfirmed({ dangers, tasksAtRisk }: Risks): { lines: string[]; ids: string } {
   const risks = dangers.flatMap(({ id, title }) => [
-    `${title} (details: mesos-matrix explain ${id})`,
+    `${title} (details: ${advise("explain", id)})`,
     ...(id === "tasks-lost" ? tasksAtRisk : []),
   ]);
   return { lines: risks.map((risk) => `  ! ${risk}`), ids: dangers.map(({ id }) => id).join(", ") };

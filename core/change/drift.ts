@@ -1,3 +1,5 @@
+import { programCluster } from "../inventory/advised-cluster";
+import { advise } from "../base/advice";
 import { expectedFailure } from "../engine/failure";
 import { withHosts } from "../engine/hosts";
 import { type ClusterChange, readdressedIn } from "../plan/cluster-change";
@@ -39,8 +41,8 @@ export async function driftWarning(
     const keys = down.map(({ node }) => node.key).join(", ");
     const them = plural(down.length, "it", "them");
     const remedy = down.some(({ state }) => state === "missing")
-      ? `create ${them} again with: pulumi up --refresh`
-      : `start ${them} with: mesos-matrix start ${cluster}`;
+      ? `create ${them} again with: ${advise("up", programCluster(cluster), "--refresh")}`
+      : `start ${them} with: ${advise("start", cluster)}`;
     return `${keys} of ${cluster} ${plural(down.length, "is", "are")} down\n${remedy}`;
   }
   const stored = await readPublishedPorts();
@@ -52,5 +54,5 @@ export async function driftWarning(
   });
   if (moved.length === 0) return undefined;
   const keys = moved.map(({ node }) => node.key).join(", ");
-  return `${keys} of ${cluster} restarted, so the stack's outputs name old ports\nupdate them with: pulumi up --refresh`;
+  return `${keys} of ${cluster} restarted, so the stack's outputs name old ports\nupdate them with: ${advise("up", programCluster(cluster), "--refresh")}`;
 }

@@ -1,5 +1,6 @@
 // Ends a Marathon before Pulumi removes or replaces its containers. Mesos would otherwise keep its tasks for a week, and
 // the next Marathon would find state that it cannot use. Each step can be repeated after an interruption.
+import { advise } from "../base/advice";
 import { postAsUser } from "../engine/authorized-get";
 import { docker } from "../engine/docker";
 import { errorMessage, PreconditionError } from "../base/errors";
@@ -35,7 +36,7 @@ export async function endMarathon(
   const marathons = [plan, applied].flatMap(
     (one) => one?.containers.filter(({ role }) => role === "marathon") ?? [],
   );
-  const remedy = `run mesos-matrix start ${cluster}, then try again`;
+  const remedy = `run ${advise("start", cluster)}, then try again`;
   await withHosts(
     readiness.hosts,
     async (links) => {

@@ -1,5 +1,6 @@
 // Takes the agents that are removed, and the nodes that change hosts, out of a running cluster before Pulumi starts. A node on
 // a dead host leaves in the same way, with less to stop. Each step looks at what runs, so that an interrupted update can go on.
+import { advise } from "../base/advice";
 import { docker, DockerError } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
@@ -153,6 +154,6 @@ async function requireVoters(
   );
   if (silent.length > 0)
     throw new PreconditionError(
-      `nothing changed: ${list(silent)} cannot vote now, so stopping another node could cost the quorum\nsee mesos-matrix status ${cluster}, and repair that with the old hosts first`,
+      `nothing changed: ${list(silent)} cannot vote now, so stopping another node could cost the quorum\nsee ${advise("status", cluster)}, and repair that with the old hosts first`,
     );
 }

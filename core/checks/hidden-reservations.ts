@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { PreconditionError } from "../base/errors";
 import { list, plural } from "../base/text";
 import { linkOf, withHosts } from "../engine/hosts";
@@ -28,7 +29,7 @@ export async function requireNoHiddenReservations(
   throw new PreconditionError(
     [
       `nothing changed: no master lists the reservations of ${list(reserved)}, so they may not fit in ${plural(reserved.length, "its", "their")} new resources`,
-      `first repair ${cluster} with the old resources (see mesos-matrix status ${cluster}), then try again`,
+      `first repair ${cluster} with the old resources (see ${advise("status", cluster)}), then try again`,
     ].join("\n"),
   );
 }

@@ -1,3 +1,5 @@
+import { advisedCluster } from "../inventory/advised-cluster";
+import { advise } from "../base/advice";
 import { type HostLinks, withHosts } from "../engine/hosts";
 import { PreconditionError } from "../base/errors";
 import { hostIdOf } from "../plan/hosts/moves";
@@ -5,9 +7,7 @@ import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
 import type { NodeObservation } from "../readiness/observation";
 import { observeContainers } from "../readiness/observe";
 import { hasFinished } from "../readiness/judge-user";
-import { readRecord } from "../inventory/cluster-record";
 import type { VisibleDeployment } from "../inventory/deployed";
-import { programPlace } from "../inventory/program-record";
 import { hostId } from "../plan/logical-names";
 import { silentHostRemedies } from "../hosts/host-remedies";
 import { plural } from "../base/text";
@@ -45,9 +45,9 @@ export function downLines(cluster: string, down: readonly DownNode[]): string[] 
   const missing = keys(true);
   const lines: string[] = [];
   if (stopped.length === 1)
-    lines.push(`${stopped.join()} is down`, `start it with: mesos-matrix start ${cluster} ${stopped.join()}`);
+    lines.push(`${stopped.join()} is down`, `start it with: ${advise("start", cluster, stopped.join())}`);
   if (stopped.length > 1)
-    lines.push(`${stopped.join(", ")} are down`, `start them with: mesos-matrix start ${cluster}`);
+    lines.push(`${stopped.join(", ")} are down`, `start them with: ${advise("start", cluster)}`);
   if (missing.length === 0) return lines;
   const containers = `the ${plural(missing.length, "container")} of ${missing.join(", ")}`;
   return [
@@ -57,11 +57,13 @@ export function downLines(cluster: string, down: readonly DownNode[]): string[] 
   ];
 }
 
-/** Names the command that recreates a cluster's containers. `mesos-matrix up` does not change a program's stack. */
-export function recreateRemedy(cluster: string): string {
-  return programPlace(cluster) === undefined || readRecord(cluster) !== undefined
-    ? `run mesos-matrix up again with the file or options of ${cluster}`
-    : "run pulumi up --refresh in its project";
+/** Says how to recreate a cluster's containers. */
+export function recreateRemedy(name: string): string {
+  const cluster = advisedCluster(name);
+  if (cluster.kind === "program") return `run ${advise("up", cluster, "--refresh")}`;
+  return cluster.kind === "lasting"
+    ? `run ${advise("up")} again with the file or options of ${name}`
+    : `run its test again; to remove this cluster: ${advise("down", cluster)}`;
 }
 
 /** Checks which of the cluster's nodes are down now, and builds the lines that report them. */
@@ -74,7 +76,7 @@ export async function withoutLeader({ cluster, readiness }: ClusterPlan): Promis
   const down = await downLinesNow(cluster, readiness);
   const first = `${cluster} has no leading master now`;
   return new PreconditionError(
-    down.length === 0 ? `${first}\nsee mesos-matrix logs ${cluster}` : [first, ...down].join("\n"),
+    down.length === 0 ? `${first}\nsee ${advise("logs", cluster)}` : [first, ...down].join("\n"),
   );
 }
 

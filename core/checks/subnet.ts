@@ -1,3 +1,5 @@
+import { advise } from "../base/advice";
+import { advisedCluster } from "../inventory/advised-cluster";
 import type { ClusterSpec } from "../config/spec";
 import { networkName } from "../plan/logical-names";
 import { subnetBits } from "../plan/subnet";
@@ -28,7 +30,7 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
     if (wanted === undefined || overlaps(own, wanted)) return own;
     throw new PreconditionError(
       `${name} is running in ${own} and cannot move to target.subnet ${wanted}\n` +
-        `remove it first (mesos-matrix down ${name}), or write subnet: ${own}`,
+        `remove it first (${advise("down", advisedCluster(name))}), or write subnet: ${own}`,
     );
   }
   const used = [...networks, ...machineRanges()];
@@ -92,7 +94,7 @@ function noFreeSubnetError(wanted: string | undefined, used: readonly UsedRange[
     wanted === undefined ? "name an unused range as target.subnet" : "name a larger or another range";
   return new NoSubnetError(
     `no /${subnetBits} is free in ${where}: it is taken by ${by}\n` +
-      `${other}, or remove clusters (mesos-matrix ls) or networks (docker network ls) that you no longer need`,
+      `${other}, or remove clusters (${advise("ls")}) or networks (docker network ls) that you no longer need`,
   );
 }
 

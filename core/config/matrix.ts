@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { mergeSimilar } from "./problems/repeated-faults";
 import { type Axis, cellView, readAxes } from "./axes/axes";
 import { type Coordinates, describe, readCells } from "./axes/cells";
@@ -213,6 +214,6 @@ function testSpec({
 function gradleWarnings([program = "", ...args]: readonly string[]): string[] {
   if (!/(?:^|\/)gradlew?$/.test(program) || !args.includes("cleanTest")) return [];
   return [
-    "test.command: Gradle may replay cached tests despite cleanTest, and parallel cells delete each other's results\n  copy command, build and junit from a new file: mesos-matrix init new-matrix.yaml",
+    `test.command: Gradle may replay cached tests despite cleanTest, and parallel cells delete each other's results\n  copy command, build and junit from a new file: ${advise("init", "new-matrix.yaml")}`,
   ];
 }

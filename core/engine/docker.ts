@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { collectOutput, type ProgramEnd, runProgram, startProgram } from "./program";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
@@ -175,7 +176,7 @@ export function dockerFailure(args: readonly string[], end: ProgramEnd, timeout:
   const text = stderr.replace(/\s*(?:Run|See) 'docker [\w ]*--help'.*$/, "");
   if (args[0] === "run" && text.includes(attachFailed))
     return new DockerError(
-      `the engine could not start a container (${text})\nrun mesos-matrix doctor to see why`,
+      `the engine could not start a container (${text})\nrun ${advise("doctor")} to see why`,
     );
   return new DockerError(`${command}: ${text === "" ? silent : text}`);
 }

@@ -1,6 +1,7 @@
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { advise } from "../base/advice";
 import { errorMessage, isError, PreconditionError } from "../base/errors";
 import { ConfigError } from "../config/problems/problem";
 import { DockerError, NoEngineError } from "./docker";
@@ -23,7 +24,7 @@ const fileProblems: Readonly<Record<string, readonly [problem: string, remedy: s
   EPERM: ["operation not permitted", "change its owner"],
   EROFS: ["the file system is read-only", "use another path"],
   ENOTDIR: ["a part of the path is a file", "remove that file, or use another path"],
-  ENOSPC: ["the disk is full", "free some space there (see mesos-matrix gc)"],
+  ENOSPC: ["the disk is full", `free some space there (see ${advise("gc")})`],
   EDQUOT: ["the disk quota is used up", "free some space and try again"],
   EMFILE: ["too many open files", "raise the limit with ulimit -n"],
 };

@@ -1,5 +1,5 @@
+import { advise } from "../base/advice";
 import { hostName, isMade } from "../plan/hosts/moves";
-import { shellWord } from "../base/shell";
 import type { SshHostPlan } from "../plan/types";
 
 /** Lists the ways past a host that does not answer. The one that keeps its data comes first. */
@@ -9,11 +9,11 @@ export function silentHostRemedies(cluster: string, host: SshHostPlan): string[]
 }
 
 export function forgetHostRemedy(cluster: string, host: SshHostPlan): string {
-  return `if that machine is gone for good: mesos-matrix forget-host ${cluster} ${shellWord(hostName(host))}`;
+  return `if that machine is gone for good: ${advise("forget-host", cluster, hostName(host))}`;
 }
 
 /** The stack keeps neither the name nor the login of a former host, so the command that cleans it spells the login out. */
 export function cleanHostCommand(cluster: string, { login }: Pick<SshHostPlan, "login">): string {
   const destination = `${login.user}@${login.address}:${login.port}`;
-  return `mesos-matrix forget-host ${cluster} ${shellWord(destination)}`;
+  return advise("forget-host", cluster, destination);
 }

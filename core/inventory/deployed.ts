@@ -1,5 +1,7 @@
 // Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
 import type { Stack } from "@pulumi/pulumi/automation";
+import { advise } from "../base/advice";
+import { programCluster } from "./advised-cluster";
 import { PreconditionError } from "../base/errors";
 import { HostError } from "../engine/ssh/host-error";
 import { withReplacements } from "../plan/applied-plan";
@@ -224,7 +226,7 @@ export async function deployedPlan(name: string, { toUpgrade = false } = {}): Pr
   const cluster = await usable(answer);
   if (!toUpgrade || !cluster.isOfProgram) return planOf(cluster);
   throw new PreconditionError(
-    `${name} belongs to a Pulumi program, whose stack only Pulumi changes\nchange the version in the stack's config, and run pulumi up in its project`,
+    `${name} belongs to a Pulumi program, whose stack only Pulumi changes\nchange the version in the stack's config, and run ${advise("up", programCluster(name))}`,
   );
 }
 
@@ -281,8 +283,8 @@ function planOf(cluster: FoundCluster): ClusterPlan {
   if (plan !== undefined) return plan;
   throw new PreconditionError(
     isPool(record)
-      ? `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`
-      : `${name} never became ready, so its stack has no outputs\nsee mesos-matrix logs ${name}, or remove it with mesos-matrix down ${name}`,
+      ? `${name} is a set of machines, not a cluster\nsee ${advise("ls")} for the clusters on it`
+      : `${name} never became ready, so its stack has no outputs\nsee ${advise("logs", name)}, or remove it with ${advise("down", cluster.isOfProgram ? programCluster(name) : { name, kind: "lasting" })}`,
   );
 }
 

@@ -1,5 +1,6 @@
 // Every command finds its cluster here. The stack's state is the truth, the record points to it and caches it, and the
 // engines show what is left of it.
+import { advise } from "../base/advice";
 import { PreconditionError } from "../base/errors";
 import { namesNoEngine, otherEngineProblem } from "./own-engine";
 import { identityIn } from "../plan/identity";
@@ -174,7 +175,7 @@ export async function usable(cluster: FoundCluster | AbsentCluster | UnknownClus
   }
   if (cluster.record !== undefined)
     throw new PreconditionError(
-      `there is no cluster ${name} any more: it was removed from ${backendText(backendAt(cluster.stored.backend))}\nto delete this machine's record: mesos-matrix down ${name}`,
+      `there is no cluster ${name} any more: it was removed from ${backendText(backendAt(cluster.stored.backend))}\nto delete this machine's record: ${advise("down", { name, kind: "lasting" })}`,
     );
   const known = [...new Set((await labelledClusters()).map((one) => one.name))].filter((one) => one !== name);
   throw new PreconditionError(
@@ -192,7 +193,7 @@ export function requireChangeable(cluster: FoundCluster): void {
       [
         `${name} is a local cluster of ${printable(stored.identity?.creator ?? "another machine")}, and this Docker engine has nothing of it`,
         "run this on that machine, or choose another name",
-        `if its engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+        `if its engine is gone for good: ${advise("down", { name, kind: "lasting" }, "--forget-host", localHost)}`,
       ].join("\n"),
     );
   if (otherBackend !== undefined)

@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { nameRule } from "../config/fields/name";
 import { list } from "../base/text";
 import type { CloudGroup } from "../plan/hosts/gcp-groups";
@@ -37,7 +38,7 @@ export function judgeGarbage(
   if (cluster.mayRunElsewhere === true)
     return {
       remove: false,
-      why: `it may run on another Docker engine; if it is gone, \`mesos-matrix down ${name} --forget-host local\` deletes its record`,
+      why: `it may run on another Docker engine; if it is gone, \`${advise("down", { name, kind: "lasting" }, "--forget-host", "local")}\` deletes its record`,
     };
   if (warm?.state === "dirty")
     return { remove: true, why: "it was warm, but its last test or reset did not finish" };
@@ -66,7 +67,7 @@ export function judgeGarbage(
   return {
     remove: false,
     why: gone
-      ? `its containers are gone; \`mesos-matrix down ${name}\` removes its record`
+      ? `its containers are gone; \`${advise("down", { name, kind: "lasting" })}\` removes its record`
       : "it has no expiry date",
   };
 }
@@ -111,9 +112,15 @@ export function judgeConfirmed(
   if (found === undefined)
     return judged.remove
       ? judged
-      : { ...judged, why: `it was removed elsewhere; \`mesos-matrix down ${name}\` removes its record` };
+      : {
+          ...judged,
+          why: `it was removed elsewhere; \`${advise("down", { name, kind: "lasting" })}\` removes its record`,
+        };
   if (found.isOfProgram && target === "gcp")
-    return { remove: false, why: "only `pulumi destroy` can delete its machines" };
+    return {
+      remove: false,
+      why: `only \`${advise("down", { name, kind: "program" })}\` can delete its machines`,
+    };
   if (judged.remove && found.isOfProgram && !found.hasResources)
     return {
       remove: false,
@@ -126,11 +133,11 @@ export function judgeConfirmed(
   if (judged.remove && (owner ?? warm) === undefined && !found.hasResources && found.seen?.containers === 0)
     return {
       remove: false,
-      why: `its volumes may have been retained; \`mesos-matrix down ${name}\` removes them`,
+      why: `its volumes may have been retained; \`${advise("down", { name, kind: "lasting" })}\` removes them`,
     };
   if (found.seen !== undefined) return judgeGarbage({ ...found.seen, stack, worker, warm }, now, life);
   if (!(judged.remove && isShared && owner === undefined && found.hasSilentHost)) return judged;
-  const why = `no host answers, and a colleague may have extended it; to remove it: mesos-matrix down ${name}`;
+  const why = `no host answers, and a colleague may have extended it; to remove it: ${advise("down", { name, kind: found.isOfProgram ? "program" : "lasting" })}`;
   return { kind: "unknown", why };
 }
 
@@ -155,11 +162,13 @@ export function judgeStamped(
   if (owner === undefined) {
     if (stamp.isOfProgram === true)
       return stays(
-        `it belongs to a Pulumi program${stamp.creator === undefined ? "" : ` of ${creator}`}; \`pulumi destroy\` removes it`,
+        `it belongs to a Pulumi program${stamp.creator === undefined ? "" : ` of ${creator}`}; \`${advise("down", { name, kind: "program" })}\` removes it`,
       );
     const isEmpty = resources.every(({ kind }) => kind !== "machine");
     if (isOver && isEmpty && record === undefined) return expired;
-    return stays(`it is a cluster of ${creator}; \`mesos-matrix down ${name}\` removes it, given its stack`);
+    return stays(
+      `it is a cluster of ${creator}; \`${advise("down", { name, kind: "lasting" })}\` removes it, given its stack`,
+    );
   }
   // Machines that were cloned from one snapshot may share a boot id, and would take each other's processes for dead.
   const lives = isCreatedBy(stamp, here.creator) ? life(owner) : "elsewhere";
@@ -169,7 +178,9 @@ export function judgeStamped(
   if (isKept) return stays(`it is kept until ${expires ?? "it is removed"}`);
   if (lives === "dead") return { remove: true, why: `its runner, process ${pidOf(owner)}, is dead` };
   const remedy =
-    record === undefined ? "" : `; if that run is over, \`mesos-matrix down ${name}\` removes it`;
+    record === undefined
+      ? ""
+      : `; if that run is over, \`${advise("down", { name, kind: "temporary" })}\` removes it`;
   return {
     ...stays(`a run of ${creator} may use it until ${expires ?? "it is removed"}${remedy}`),
     mayBeAbandoned: true,

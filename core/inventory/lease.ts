@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { LABEL } from "../plan/labels";
 import { docker } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
@@ -87,7 +88,7 @@ async function extensible(name: string): Promise<KnownCluster> {
   if (found.own === undefined && found.record === undefined) {
     const reasons = found.unreachable.map(({ why }) => why);
     throw new PreconditionError(
-      [`no engine shows when ${name} expires`, ...reasons, `see mesos-matrix status ${name}`].join("\n"),
+      [`no engine shows when ${name} expires`, ...reasons, `see ${advise("status", name)}`].join("\n"),
     );
   }
   return knownOf(found);

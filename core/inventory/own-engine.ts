@@ -1,4 +1,5 @@
 import { realpathSync } from "node:fs";
+import { advise } from "../base/advice";
 import { clientAddress } from "../engine/docker-address";
 import { orUndefined, PreconditionError, refuseWith } from "../base/errors";
 import { localHost } from "../plan/host-choice";
@@ -53,7 +54,7 @@ export async function otherEngineProblem(name: string): Promise<string | undefin
   return [
     `${name} is on the Docker engine ${engine}, but ${selected} is selected`,
     `run this again with DOCKER_HOST=${shellWord(engine)}`,
-    `if that engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+    `if that engine is gone for good: ${advise("down", { name, kind: "lasting" }, "--forget-host", localHost)}`,
   ].join("\n");
 }
 
@@ -65,7 +66,7 @@ export async function requireRemovableHere(name: string): Promise<void> {
     [
       `this Docker engine has nothing of ${name}, and its record names no engine`,
       "if it runs on another engine, select that one and run this again",
-      `if it is gone: mesos-matrix down ${name} --forget-host ${localHost}`,
+      `if it is gone: ${advise("down", { name, kind: "lasting" }, "--forget-host", localHost)}`,
     ].join("\n"),
   );
 }

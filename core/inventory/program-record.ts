@@ -22,6 +22,8 @@ export interface ProgramPlace {
   readonly stack: string;
   /** From `pointerTo`. Undefined if Pulumi chose it by the project or the login, and did not tell us. */
   readonly backend: string | undefined;
+  /** Whether the clone's `bin/pulumi` ran the program. The stack may need its plugins and its passphrase. */
+  readonly usesLauncher?: boolean;
 }
 
 export function recordProgramPlace(name: string, place: ProgramPlace): void {

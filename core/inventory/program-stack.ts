@@ -69,7 +69,8 @@ export async function findInPrograms(name: string): Promise<Search<InProgram> | 
 export async function recordOwnPlace(name: string, stack: string): Promise<void> {
   const { PULUMI_BACKEND_URL: given = "" } = process.env;
   const url = given === "" ? await usersBackend(projectAround()) : given;
-  recordProgramPlace(name, ownPlace(process.cwd(), stack, url, given !== ""));
+  const launcher = process.env.MESOS_MATRIX_PULUMI_ROOT === undefined ? {} : { usesLauncher: true };
+  recordProgramPlace(name, { ...ownPlace(process.cwd(), stack, url, given !== ""), ...launcher });
 }
 
 /** @param isGiven whether the backend is in the program's environment, rather than the answer of `pulumi whoami` */

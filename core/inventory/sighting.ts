@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { printable } from "../base/text";
 import { someOf } from "../plan/guards/recovery";
 import { byOwner, type Proof } from "../plan/identity";
@@ -66,7 +67,7 @@ export function namesakeText(name: string, others: readonly Namesake[]): string 
 
 /** The command that removes a cluster whose state is lost. */
 export function withoutStateCommand(name: string, needsHosts: boolean): string {
-  return `mesos-matrix down ${name} --without-state${needsHosts ? " --file FILE" : ""}`;
+  return advise("down", name, "--without-state", ...(needsHosts ? ["--file", "FILE"] : []));
 }
 
 /** Rethrows an error, unless it says that this machine has no engine. A pool of cloud machines needs none. */

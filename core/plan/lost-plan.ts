@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { printableLines } from "../base/text";
 import type { DangerId } from "../mesos/dangers";
 import type { ClusterChange, Deployed } from "./cluster-change";
@@ -68,7 +69,7 @@ export function recoveryRefusal(
     [
       `nothing changed: a failed update lost the plan of ${spec.name}, and without it`,
       ...fates.map(({ line }) => `  ${line}`),
-      "run `pulumi up` once with the earlier settings, which restores the plan,",
+      `run \`${advise("pulumi", "up")}\` once with the earlier settings, which restores the plan,`,
       `or accept the loss with confirm: [${ids}]`,
     ].join("\n"),
   );

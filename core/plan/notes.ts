@@ -1,3 +1,4 @@
+import { advise } from "../base/advice";
 import { noteLine, reviewCluster } from "../config/compatibility/review";
 import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";
 import { sharedFolderWarnings } from "../config/containers/shared-folders";
@@ -108,7 +109,7 @@ function warning(note: RuleNote): string {
 /** Explains why another `ttl` does nothing to a cluster that exists. */
 export function ttlNote(cluster: string, expires: boolean): string {
   const remedy = expires
-    ? `to keep it longer, run mesos-matrix extend ${cluster}`
+    ? `to keep it longer, run ${advise("extend", cluster, "--ttl", "48h")}`
     : `${cluster} does not expire`;
   return `a new ttl has no effect on a cluster that exists; ${remedy}`;
 }

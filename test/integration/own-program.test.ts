@@ -112,7 +112,7 @@ describe("a user's own program", function () {
     await command(0, "wait");
     assert.match(await command(0, "logs", "leader"), /Elected as the leading[^]*Elected as the leading/);
     assert.ok(!stackNames().includes(name), "the cluster must not get a folder among the CLI's stacks");
-    assert.match(await command(3, "upgrade", "--to", "1.8.1"), /run pulumi up in its project/);
+    assert.match(await command(3, "upgrade", "--to", "1.8.1"), /and run .*pulumi up --stack /);
   });
 
   it("has nothing to change after `drill` and `start` @long", async () => {

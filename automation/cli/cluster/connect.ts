@@ -1,4 +1,5 @@
 import { hostname } from "node:os";
+import { advise } from "../../../core/base/advice";
 import { aborted } from "../../../core/base/wait";
 import { PreconditionError } from "../../../core/base/errors";
 import { usesTls } from "../../../core/plan/scheme";
@@ -79,15 +80,13 @@ async function serve(
 function browserSteps(plan: ClusterPlan, { port, pageUrl, proxyScriptUrl }: Gateway): string {
   const { cluster } = plan;
   return [
-    `To browse the cluster: mesos-matrix connect ${cluster} --open`,
+    `To browse the cluster: ${advise("connect", cluster, "--open")}`,
     "Or set up a browser yourself:",
     "  1. if it is on another machine, run this there:",
     `       ssh -NL ${port}:127.0.0.1:${port} ${hostname()}`,
     `  2. set its automatic proxy configuration to ${proxyScriptUrl}`,
     `  3. open ${pageUrl}`,
-    ...(usesTls(plan)
-      ? [`  4. let it trust the MESOS_MATRIX_CA_FILE from: mesos-matrix env ${cluster}`]
-      : []),
+    ...(usesTls(plan) ? [`  4. let it trust the MESOS_MATRIX_CA_FILE from: ${advise("env", cluster)}`] : []),
   ].join("\n");
 }
 

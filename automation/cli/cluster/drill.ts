@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { buildDrill, type DrillInput } from "../../../core/config/drills/drill-schema";
 import { momentTexts } from "../../drills/moment";
 import { drillDoubt, drillProblem } from "../../drills/problem";
@@ -53,7 +54,7 @@ export async function drillCommand(
   );
   if (missed !== undefined && problem?.of === "framework")
     warn(`${reason}\nstart your framework within ${momentSeconds} s of this command, or add --when now`);
-  else if ((missed ?? outcome.ineffective) !== undefined) warn(`${reason}\nsee mesos-matrix logs ${cluster}`);
+  else if ((missed ?? outcome.ineffective) !== undefined) warn(`${reason}\nsee ${advise("logs", cluster)}`);
   else if (doubt !== undefined)
     warn(
       `the drill is unverified, because a claim could not be checked\n${passed ? "--strict makes that a failure, and " : ""}--waive accepts it`,

@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { printableLines } from "../../../core/base/text";
 import { cleanHostCommand } from "../../../core/hosts/host-remedies";
 import { lossLines } from "../../../core/plan/changes/losses/text";
@@ -35,7 +36,7 @@ export async function forgetHostCommand(
     warn(
       [
         `cleaning ${host} is dangerous, so nothing was changed:`,
-        "  ! data is deleted (details: mesos-matrix explain data-deleted)",
+        `  ! data is deleted (details: ${advise("explain", "data-deleted")})`,
         ...lost,
         "copy what you need from its volumes; to delete them, pass --yes",
       ].join("\n"),

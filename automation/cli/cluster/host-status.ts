@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { hostName } from "../../../core/plan/hosts/moves";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { unguardedHosts } from "../../../core/hosts/restore-firewalls";
@@ -37,7 +38,7 @@ export async function hostStatus(
     lines: [
       ...unguarded.map(
         (host) =>
-          `${host} has lost its firewall rules, so the cluster's ports are open\n  restore them with: mesos-matrix start ${plan.cluster}`,
+          `${host} has lost its firewall rules, so the cluster's ports are open\n  restore them with: ${advise("start", plan.cluster)}`,
       ),
       ...crowdingNotes(plan).map((note) => note.replaceAll("\n", "\n  ")),
     ],

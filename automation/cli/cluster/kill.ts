@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
@@ -37,9 +38,9 @@ export async function killCommand(
     { cluster: name, killed: key, leader: leader ?? null },
     [
       `${key} was killed${led}`,
-      `${key} starts again at its old address (only its port at 127.0.0.1 may change); to wait for it: mesos-matrix wait ${name}`,
+      `${key} starts again at its old address (only its port at 127.0.0.1 may change); to wait for it: ${advise("wait", name)}`,
       ...(wasLeader && hasMarathon ? [marathonFailover] : []),
-      ...(failover !== undefined ? [`for a test that begins now:  eval "$(mesos-matrix env ${name})"`] : []),
+      ...(failover !== undefined ? [`for a test that begins now:  eval "$(${advise("env", name)})"`] : []),
       "",
     ].join("\n"),
   );

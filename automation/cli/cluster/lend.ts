@@ -2,13 +2,13 @@ import { addAbortListener } from "node:events";
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { InvalidArgumentError } from "commander";
+import { forThisShell } from "../../../core/system/invocation";
 import { expectedFailure } from "../../../core/engine/failure";
 import { ClusterError } from "../../library/lending/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
 import { defaultIdleTimeout } from "../../clusters/warm/policy";
 import type { Interruption } from "../../terminal/interruption";
 import { rest, say, warn } from "../messages";
-import { withInvokedName } from "../typed";
 import { watchBorrower } from "./borrower";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 
@@ -56,7 +56,7 @@ export async function lendCommand(
     const failure = failureOf(error, signal.aborted, unwanted.signal.aborted);
     if (failure === undefined) throw error;
     warn(failure.error);
-    answer({ ...failure, error: withInvokedName(failure.error) });
+    answer({ ...failure, error: forThisShell(failure.error) });
     return failure.exitCode;
   }
 }

@@ -1,3 +1,5 @@
+import { advise } from "../../../core/base/advice";
+import { advisedCluster } from "../../../core/inventory/advised-cluster";
 import { urlOf, type Endpoints } from "../../clusters/access/endpoints";
 import { containerRows } from "../../clusters/access/container-endpoints";
 
@@ -32,9 +34,9 @@ export function readyText(endpoints: Endpoints): string {
     ...(leader.published === undefined
       ? []
       : [
-          `for a test:  eval "$(mesos-matrix env ${cluster})"   # MESOS_MATRIX_MASTER is ${unrouted === true ? leader.published : leader.address}`,
+          `for a test:  eval "$(${advise("env", cluster)})"   # MESOS_MATRIX_MASTER is ${unrouted === true ? leader.published : leader.address}`,
         ]),
-    `to remove:   mesos-matrix down ${cluster}`,
+    `to remove:   ${advise("down", advisedCluster(cluster))}`,
   ];
   return `${rows.join("\n")}\n`;
 }
@@ -42,7 +44,7 @@ export function readyText(endpoints: Endpoints): string {
 /** Explains how to open the addresses that were just printed, if this machine is outside the cluster's network. */
 export function connectLines({ cluster, leader, connectCommand }: Endpoints): string[] {
   if (connectCommand === undefined) return [];
-  const [browse, run] = [`to browse:   ${connectCommand}`, `mesos-matrix connect ${cluster} -- CMD`];
+  const [browse, run] = [`to browse:   ${connectCommand}`, advise("connect", cluster, "--", "CMD")];
   return leader.published === undefined
     ? [
         "these addresses are inside the cluster's network, so connect to it first",

@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { LABEL } from "../../../core/plan/labels";
 import { kindOfImage } from "../../../core/plan/mesos-kind";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -49,7 +50,7 @@ td:first-child { width: 20% } td:last-child { width: 30% }
 <h1>${cluster}: ${kind} Mesos ${mesos}</h1>
 ${notes(plan, endpoints)}
 ${sections.map(([title, links]) => markup`<h2>${title}</h2>\n<table>${links.map(row)}</table>\n`)}
-<p>These links work while <code>mesos-matrix connect</code> runs. In a browser that it did not start, set the automatic
+<p>These links work while <code>${advise("connect", cluster)}</code> runs. In a browser that it did not start, set the automatic
 proxy configuration to <code>${proxyScriptUrl}</code>.</p>
 </html>
 `.text;
@@ -69,9 +70,9 @@ function notes({ containers, readiness }: ClusterPlan, { cluster, kind }: Endpoi
   return [
     kind === "real" && markup`<p>Each master's page lists the tasks, and links to their sandboxes.</p>`,
     containers.some(hasGeneratedLogins) &&
-      markup`<p>Log in as <code>test</code>, with MESOS_MATRIX_SECRET from <code>mesos-matrix env ${cluster}</code>.</p>`,
+      markup`<p>Log in as <code>test</code>, with MESOS_MATRIX_SECRET from <code>${advise("env", cluster)}</code>.</p>`,
     readiness.nodes.some(({ tls }) => tls?.key !== undefined) &&
-      markup`<p>The nodes require a client certificate. Import the one that <code>mesos-matrix env ${cluster}</code> names.</p>`,
+      markup`<p>The nodes require a client certificate. Import the one that <code>${advise("env", cluster)}</code> names.</p>`,
   ].filter((note) => note !== false);
 }
 

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { advise } from "../../../core/base/advice";
 import { identityOf } from "../../../core/plan/identity";
 import { dangerRefusal } from "../../../core/change/danger-text";
 import { findOpenPorts } from "../../../core/hosts/open-ports";
@@ -44,7 +45,8 @@ export async function upCommand(
     caller,
   );
 
-  const refusal = options.yes === true ? undefined : dangerRefusal(planned.change);
+  const origin = { file: given.file, hasOverrides: hasOverrides(options) };
+  const refusal = options.yes === true ? undefined : dangerRefusal(planned.change, origin);
   if (refusal !== undefined) {
     warn(refusal);
     return 2;
@@ -70,13 +72,18 @@ export async function upCommand(
   return 0;
 }
 
+function hasOverrides({ name, mesos, image, fixedPorts }: UpCommandOptions): boolean {
+  return (name ?? mesos ?? image ?? fixedPorts) !== undefined;
+}
+
 /** Prints why the cluster did not become ready and whether it still exists, and returns the exit code. */
 async function reportFailure(
   up: UpFailure,
   { spec: { name, target }, keep }: PlannedUp,
   { signal, giveUp }: Interruption,
 ): Promise<number> {
-  if (giveUp.aborted) warn(`${name} was not removed\nremove it with: mesos-matrix down ${name}`);
+  if (giveUp.aborted)
+    warn(`${name} was not removed\nremove it with: ${advise("down", { name, kind: "lasting" })}`);
   if (signal.aborted) {
     // Only the local engine is checked for leftovers, so nothing is claimed about other hosts.
     if (target.kind === "local" && !keep && (await leftoversOf(name)).length === 0) say(`${name} is removed`);
@@ -118,6 +125,6 @@ async function testAndRemove(
 /** Suggests how to investigate a cluster that did not become ready. */
 function inspectionHint(name: string, kept: boolean): string {
   if (!kept) return `it was removed; to keep it for inspection: ${currentCommandLine("up", ["--keep"])}`;
-  const [status, logs, down] = ["status", "logs", "down"].map((verb) => `mesos-matrix ${verb} ${name}`);
-  return `it still exists; inspect it with ${status} or ${logs}\nto remove it: ${down}`;
+  const down = advise("down", { name, kind: "lasting" });
+  return `it still exists; inspect it with ${advise("status", name)} or ${advise("logs", name)}\nto remove it: ${down}`;
 }

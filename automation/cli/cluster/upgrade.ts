@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { InvalidArgumentError } from "commander";
+import { advise } from "../../../core/base/advice";
 import { releaseBetween } from "../../../core/mesos/upgrades";
 import { isVersion } from "../../../core/mesos/versions";
 import { PreconditionError } from "../../../core/base/errors";
@@ -51,7 +52,7 @@ export async function upgradeCommand(
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {
     throw new PreconditionError(
-      `cannot find the file from which ${name} was created\npass it: mesos-matrix upgrade ${name} --to ${typed} --file FILE`,
+      `cannot find the file from which ${name} was created\npass it: ${advise("upgrade", { name, kind: "lasting" }, "--to", typed, "--file", "FILE")}`,
     );
   }
   requireDirectUpgrade(before, version, typed);
@@ -89,7 +90,7 @@ function requireDirectUpgrade({ cluster, readiness }: ClusterPlan, to: string, t
     if (between === undefined) continue;
     const { release, rule } = between;
     throw new InvalidArgumentError(
-      `Mesos ${from} cannot change to ${to} in one step: ${rule.fact}\nrun mesos-matrix upgrade ${cluster} --to ${release}, then again with --to ${typed}`,
+      `Mesos ${from} cannot change to ${to} in one step: ${rule.fact}\nrun ${advise("upgrade", { name: cluster, kind: "lasting" }, "--to", release)}, then again with --to ${typed}`,
     );
   }
 }

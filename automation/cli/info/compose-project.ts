@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
+import { advise } from "../../../core/base/advice";
 import { nodeSettings } from "../../../core/config/compose/node-settings";
 import { unsettingRefused } from "../../../core/config/compose/overrides";
 import type { ComposeProject, ComposeRequest } from "../../../core/config/compose/request";
@@ -218,7 +219,7 @@ export function withComposeKeys(
       ([service, entry]) => `${service}: ${changesIn(entry as Mapping)}`,
     ),
     ...(last instanceof ConfigError ? [] : (last[0]?.composeReview?.notes ?? [])),
-    ...(isClean ? [] : [`before you go on, see what else needs changing: mesos-matrix check ${config}`]),
+    ...(isClean ? [] : [`before you go on, see what else needs changing: ${advise("check", config)}`]),
   );
 }
 

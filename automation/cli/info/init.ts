@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { advise } from "../../../core/base/advice";
 import { printable } from "../../../core/base/text";
 import { packageRoot } from "../../../core/system/paths";
 import { PreconditionError } from "../../../core/base/errors";
@@ -54,7 +55,7 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   const chosen = options.kind !== undefined || /cluster/i.test(file ?? "");
   const hints =
     service !== undefined
-      ? [`the test is the service ${service}`, `next: mesos-matrix run ${name}`]
+      ? [`the test is the service ${service}`, `next: ${advise("run", name)}`]
       : hasCommand
         ? matrixHints(name, test, variable)
         : clusterHints(name, chosen);
@@ -112,7 +113,7 @@ function matrixHints(
     ...(test?.turns === undefined ? [] : [`the cells take turns, because ${printable(test.turns)}`]),
     ...(test?.note === undefined ? [] : [test.note]),
     master,
-    `next: ${test === undefined ? "write the command, then " : ""}mesos-matrix run ${file}`,
+    `next: ${test === undefined ? "write the command, then " : ""}${advise("run", file)}`,
   ];
 }
 
@@ -121,12 +122,12 @@ function matrixHints(
  * @param chosen whether the user explicitly asked for a cluster file; if not, they may have wanted a matrix
  */
 function clusterHints(file: string, chosen: boolean): string[] {
-  const next = `next: mesos-matrix up ${file}`;
+  const next = `next: ${advise("up", file)}`;
   if (chosen) return [next];
   const test = testCommand(process.cwd());
   const matrix =
     test === undefined ? "for a matrix of versions" : `to run "${commandLine(test)}" against many versions`;
-  return [`${file} describes one cluster`, next, `${matrix}: mesos-matrix init matrix.yaml`];
+  return [`${file} describes one cluster`, next, `${matrix}: ${advise("init", "matrix.yaml")}`];
 }
 
 /**

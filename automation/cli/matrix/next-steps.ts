@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { amongKnownVersions } from "../../../core/config/axes/version-order";
 import { findVersion } from "../../../core/mesos/versions";
 import { seriesBetween } from "../../runs/bisect/series";
@@ -100,9 +101,7 @@ export function bisectStep(
     ...(on === undefined ? [] : ["--on", on]),
     ...(out === defaultOut ? [] : ["--out", out]),
   ];
-  return [
-    `to find the version that changed the result: ${currentCommandLine("bisect", words, ["bisect", file])}`,
-  ];
+  return [`to find the version that changed the result: ${advise("bisect", file, ...words)}`];
 }
 
 /** Suggests `compare` after `--rerun`, whose report has no comparison because it lacks the cells that passed. */
@@ -116,9 +115,7 @@ export function compareStep(
   if (failed === undefined || passed === undefined) return [];
   const run = previous === undefined ? "" : `${runFolderOf(previous)}/`;
   const words = [failed.displayName, run + passed.displayName, ...(out === defaultOut ? [] : ["--out", out])];
-  return [
-    `to compare it with a cell that passed earlier: ${currentCommandLine("compare", words, ["compare"])}`,
-  ];
+  return [`to compare it with a cell that passed earlier: ${advise("compare", ...words)}`];
 }
 
 /** Returns a note about the clusters that `--reuse` left running, including how to remove them. */
@@ -128,5 +125,5 @@ export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[
   const warm = [...clusters].filter((cluster) => readWarm(cluster) !== undefined).length;
   if (warm === 0) return [];
   const what = `${warm} ${plural(warm, "cluster stays", "clusters stay")}`;
-  return [`${what} warm; to remove all warm clusters: mesos-matrix down --warm`];
+  return [`${what} warm; to remove all warm clusters: ${advise("down", "--warm")}`];
 }

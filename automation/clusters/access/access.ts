@@ -2,6 +2,7 @@
 // variables here.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { advise } from "../../../core/base/advice";
 import type { MountSpec, TestSpec } from "../../../core/config/spec";
 import { impliedEnvironment } from "../../../core/engine/container-environment";
 import { PreconditionError } from "../../../core/base/errors";
@@ -64,7 +65,7 @@ export async function shellAccess(plan: ClusterPlan, options: AccessOptions): Pr
   const endpoints = await requireEndpoints(plan, options);
   if (endpoints.unrouted === true && endpoints.leader.published === undefined) {
     throw new PreconditionError(
-      `${plan.cluster} is on a network that this shell cannot reach\nrun your command through a relay: mesos-matrix connect ${plan.cluster} -- CMD`,
+      `${plan.cluster} is on a network that this shell cannot reach\nrun your command through a relay: ${advise("connect", plan.cluster, "--", "CMD")}`,
     );
   }
   return accessAt(plan, endpoints, await shellCredentials(plan, endpoints), options);

@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { withHosts } from "../../../core/engine/hosts";
 import { findLeader } from "../../../core/readiness/ask";
 import { visiblePlan } from "../../../core/inventory/deployed";
@@ -11,6 +12,6 @@ export async function leaderOf(name: string): Promise<string | undefined> {
 /** Builds the error message for an unknown node name, or for the name `leader` if there is currently no leader. */
 export function unknownNode(cluster: string, wanted: string, nodes: readonly string[]): string {
   return wanted === "leader"
-    ? `${cluster} has no leading master now\nsee mesos-matrix status ${cluster}`
+    ? `${cluster} has no leading master now\nsee ${advise("status", cluster)}`
     : `${cluster} has no node ${wanted}\nwrite leader, or one of ${nodes.join(", ")}`;
 }

@@ -1,4 +1,6 @@
 import type { Stack } from "@pulumi/pulumi/automation";
+import { advisedCluster } from "../../../core/inventory/advised-cluster";
+import { advise } from "../../../core/base/advice";
 import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import type { GcpTargetSpec } from "../../../core/config/spec";
 import { catchRefusal } from "../../../core/pulumi/program-refusal";
@@ -27,5 +29,5 @@ export async function updateSshRule(
 /** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */
 export function unreachableMachinesRemedy(cluster: string, { sshFrom }: GcpTargetSpec): string {
   const from = sshFrom === undefined ? "this machine's address" : `${sshFrom.join(", ")} (sshFrom)`;
-  return `the machines of ${cluster} accept ssh only from ${from}\nset sshFrom to your public address, or remove them with mesos-matrix down ${cluster}`;
+  return `the machines of ${cluster} accept ssh only from ${from}\nset sshFrom to your public address, or remove them with ${advise("down", advisedCluster(cluster))}`;
 }

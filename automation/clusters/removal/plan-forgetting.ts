@@ -1,4 +1,5 @@
 // The decisions of `forget-host`. Everything here is pure.
+import { advise } from "../../../core/base/advice";
 import { printable } from "../../../core/base/text";
 import type { SshLogin } from "../../../core/config/spec";
 import { destinationOf } from "../../../core/config/targets/destination";
@@ -50,7 +51,9 @@ export function planForgetting({ name, wanted, host, found, seen }: ForgettingFa
   if (!hosts.includes(self)) return { action: "clean" };
   const [guard] = guardsIn(resources.filter(({ urn, protect }) => protect && hostOfResource(urn) === self));
   if (guard !== undefined)
-    return { refusal: `nothing changed: the ${guard.name} is protected\nfirst run pulumi state unprotect` };
+    return {
+      refusal: `nothing changed: the ${guard.name} is protected\nfirst run ${advise("pulumi", "state", "unprotect")}`,
+    };
   return { action: "drop", staying: hosts.filter((id) => id !== self) };
 }
 

@@ -1,5 +1,5 @@
 // Decides whether and how a cluster is removed, from the facts that remove-cluster.ts has gathered. Everything here is pure.
-import { shellWord } from "../../../core/base/shell";
+import { advise, type ProgramCluster } from "../../../core/base/advice";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";
 import { hasCluster, type StackOfCluster } from "../../../core/inventory/find-stack";
@@ -41,7 +41,11 @@ export interface RemovalRequest {
   /** The keys of hosts that no longer exist, so the removal should skip them. */
   readonly forget?: readonly string[];
   /** For `check-down`: what has the name, and why the CLI must not change its stack, if that is so. */
-  readonly named?: (FoundCluster | AbsentCluster) & { readonly objection: string | undefined };
+  readonly named?: (FoundCluster | AbsentCluster) & {
+    readonly objection: string | undefined;
+    /** How to run Pulumi on its stack, if it is a program's. */
+    readonly advised?: ProgramCluster;
+  };
 }
 
 export interface RemovalFacts extends RemovalRequest {
@@ -121,12 +125,12 @@ function ownerRefusal({ name, named }: RemovalFacts): string | undefined {
   const ifLost = `if its state is lost: ${withoutStateCommand(name, false)}`;
   if (named.kind === "absent") {
     if (named.others.length === 0 || named.record !== undefined) return undefined;
-    return `nothing changed: ${namesakeText(name, named.others)}\nremove it with that stack's --backend, or with pulumi destroy\nin Pulumi Cloud, ${waysToStack.service}\n${ifLost}`;
+    return `nothing changed: ${namesakeText(name, named.others)}\nremove it with that stack's --backend, or with ${advise("down", { name, kind: "program" })}\nin Pulumi Cloud, ${waysToStack.service}\n${ifLost}`;
   }
   if (!named.isOfProgram) return named.objection;
   if (named.unseen !== undefined) return `nothing changed: ${unseenText(name, named.unseen)}`;
-  const stack = named.program === undefined ? "" : ` --stack ${shellWord(named.program.stack)}`;
-  return `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with pulumi destroy${stack}\n${ifLost}`;
+  const destroy = advise("down", { name, kind: "program", ...named.advised, stack: named.program?.stack });
+  return `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with ${destroy}\n${ifLost}`;
 }
 
 /** Refuses to forget a host that the cluster does not have. */
@@ -157,7 +161,7 @@ function stackRefusal(facts: RemovalFacts): string | undefined {
   const { unseen, record } = found;
   if (place === "machines" && unseen?.isInService === true) return unseenText(name, unseen);
   if (place === "machines" && record !== undefined && record.backend === undefined)
-    return `its stack was not found, and only that can delete its machines\npass its --backend, or run: mesos-matrix down ${name} --without-state`;
+    return `its stack was not found, and only that can delete its machines\npass its --backend, or run: ${advise("down", name, "--without-state")}`;
   if (unseen === undefined || facts.seen.own === undefined) return undefined;
   // A test's stack in a folder is really gone, but in Pulumi Cloud it may only be hidden from this login.
   return isTemporary && !unseen.isInService ? undefined : unseenText(name, unseen);

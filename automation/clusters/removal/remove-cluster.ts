@@ -1,5 +1,6 @@
 // A removal, from top to bottom: hold the cluster, find it, gather the facts, let `planRemoval` decide, and take its steps.
 import { existsSync } from "node:fs";
+import { programCluster } from "../../../core/inventory/advised-cluster";
 import { PreconditionError } from "../../../core/base/errors";
 import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
 import { expectedFailure, failureMessage } from "../../../core/engine/failure";
@@ -242,7 +243,8 @@ async function findNamed(name: string, options: DownOptions): Promise<RemovalReq
   if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return giveUp();
   const objection =
     cluster.kind === "found" ? await objectionOf(() => requireChangeable(cluster)) : undefined;
-  return { mode: "check-down", found: stackOf(cluster), forget, named: { ...cluster, objection } };
+  const named = { ...cluster, objection, advised: programCluster(name) };
+  return { mode: "check-down", found: stackOf(cluster), forget, named };
 }
 
 /** Whether the selected engine is the cluster's own, and answers. */

@@ -3,6 +3,7 @@
 // drift apart.
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { advise } from "../../../core/base/advice";
 import { runsOnPodman } from "../../../core/engine/podman";
 import { engineRequest } from "../../../core/engine/docker-api";
 import { inspectContainers, listVolumes } from "../../../core/engine/docker-queries";
@@ -75,7 +76,7 @@ export function readBlueprint(cluster: string): Blueprint {
 export function requireNeverWarm(cluster: string): void {
   if (!hasBlueprint(cluster)) return;
   throw new PreconditionError(
-    `${cluster} was created by run --reuse or by a sweep, and such a cluster cannot be changed\ncreate a cluster of your own with mesos-matrix up`,
+    `${cluster} was created by run --reuse or by a sweep, and such a cluster cannot be changed\ncreate a cluster of your own with ${advise("up")}`,
   );
 }
 

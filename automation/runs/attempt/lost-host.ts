@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { list, withRemedy } from "../../../core/base/text";
 import type { SshHostSpec, SshTarget } from "../../../core/config/spec";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
@@ -72,7 +73,7 @@ async function removeFromOthers(
     attempt.run.note(
       withRemedy(
         `${list(forget)} may still have containers of ${attempt.displayName}`,
-        `to remove them when it is back: mesos-matrix down ${cluster} --without-state --file MATRIX_FILE`,
+        `to remove them when it is back: ${advise("down", cluster, "--without-state", "--file", "MATRIX_FILE")}`,
       ),
     );
   return left;

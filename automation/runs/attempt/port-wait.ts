@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { PreconditionError } from "../../../core/base/errors";
 import { withRemedy } from "../../../core/base/text";
 import type { SshHostSpec } from "../../../core/config/spec";
@@ -73,7 +74,7 @@ export class PortWait {
   #whyStaying(name: string, node: HostedNode | undefined): string | undefined {
     const { run, cell } = this.attempt;
     if (run.targetHosts.isRunning(name)) return undefined;
-    const remove = `remove it with: mesos-matrix down ${name}`;
+    const remove = `remove it with: ${advise("down", { name, kind: "temporary" })}`;
     if (node !== undefined) {
       if (node.owner === undefined) return `${name} is a lasting cluster; add a host for the cells`;
       if (readRecord(name)?.kept === true) return `${name} was kept; ${remove}`;

@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import type { Run } from "../run-context";
 import { delegateRemoval } from "../../worker/delegate-removal";
 
@@ -8,7 +9,7 @@ import { delegateRemoval } from "../../worker/delegate-removal";
  */
 export async function removeInWorker({ options, note }: Run, name: string): Promise<readonly string[]> {
   const { giveUp } = options;
-  const remedy = `remove it with: mesos-matrix down ${name}`;
+  const remedy = `remove it with: ${advise("down", { name, kind: "temporary" })}`;
   if (giveUp.aborted) return [`all of ${name} (${remedy})`];
   const ifDied = (how: string): string => `all of ${name} (${how}; ${remedy})`;
   return (await delegateRemoval(name, {}, { giveUp, working: note }, ifDied)).left;

@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { clip, count, plural, printableLines } from "../../../core/base/text";
 import { comparisonLines, confounderLines, withoutPreamble } from "../../report/explanation";
 import { marks, standingOf } from "../../report/summary";
@@ -70,7 +71,7 @@ function answerLines(bisection: Bisection): string[] {
       back,
       (list) => `the verdict changes more than once: after ${first}, it is that of ${good} again in ${list}`,
     ),
-    `what changed in Mesos: mesos-matrix explain ${before}..${first}`,
+    `what changed in Mesos: ${advise("explain", `${before}..${first}`)}`,
   ];
 }
 

@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { errorMessage } from "../../../core/base/errors";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
@@ -73,6 +74,6 @@ async function remove({ plan, progress }: Cell, knownStop: EngineStop | undefine
 /** Describes a cluster whose removal has thrown an error. */
 export function leftAfter(error: unknown, name: string, engineStop: EngineStop | undefined): string {
   return engineStop === undefined
-    ? `all of ${name} (${errorMessage(error)}; remove it with: mesos-matrix down ${name})`
+    ? `all of ${name} (${errorMessage(error)}; remove it with: ${advise("down", { name, kind: "temporary" })})`
     : leftOnStoppedEngine(name);
 }

@@ -3,6 +3,7 @@
 import { addAbortListener } from "node:events";
 import { availableParallelism } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
+import { advise } from "../../../core/base/advice";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { count, list } from "../../../core/base/text";
 import { within } from "../../../core/base/wait";
@@ -246,5 +247,5 @@ function noMachineError(errors: readonly unknown[]): PreconditionError {
 }
 
 function gcCommand({ machine: { login } }: MachineConnection): string {
-  return `mesos-matrix gc --on ${loginText(login)}`;
+  return advise("gc", "--on", loginText(login));
 }

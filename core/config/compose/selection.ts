@@ -1,4 +1,5 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
+import { advise } from "../../base/advice";
 import { usableName } from "../containers/names";
 import { type Mapping, nonEmpty, valueAt } from "../../base/json";
 import { type Fault, type Finding, type Path, show, type View } from "../problems/fault";
@@ -115,7 +116,7 @@ export function selectionFaults(
   return [
     fault([], {
       message: `${file} has nothing but Mesos (${selection.replaced.join(", ")}), which the cluster's nodes replace`,
-      cure: `remove containers; mesos-matrix init --compose ${file} carries that Mesos' settings over`,
+      cure: `remove containers; ${advise("init", "--compose", file)} carries that Mesos' settings over`,
     }),
   ];
 }

@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { isMapping } from "../../base/json";
 import type { Path } from "../problems/fault";
 import { isExtension, withoutUnknownKeys } from "../problems/schema-walk";
@@ -71,7 +72,7 @@ export function ignoredKeyNotes(spec: ClusterSpec): string[] {
 export function containerRemarks(spec: ClusterSpec): string[] {
   const { replaced = [], fixes } = spec.composeReview ?? {};
   const remedy =
-    fixes === undefined ? [] : ["mesos-matrix check prints the lines that correct these addresses"];
+    fixes === undefined ? [] : [`${advise("check", "FILE")} prints the lines that correct these addresses`];
   return [...asNote([replaced, remarksOf(spec)].flat()), ...addressWarnings(spec), ...remedy];
 }
 

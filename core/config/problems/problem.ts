@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { printable, withRemedy } from "../../base/text";
 
 /**
@@ -63,5 +64,5 @@ export function problemText({ path, message, cure, rule }: Problem): string {
 
 /** Returns the hint that tells the user where to read more about a rule. */
 export function explainHint(rule: string): string {
-  return `details: mesos-matrix explain ${rule}`;
+  return `details: ${advise("explain", rule)}`;
 }

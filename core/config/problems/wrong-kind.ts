@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import type { Fault, View } from "./fault";
 import { isMapping, valueAt } from "../../base/json";
 
@@ -9,7 +10,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
       path: ["kind"],
       at: "value",
       message: "this file describes one cluster, and a matrix is needed here",
-      cure: "use `mesos-matrix up` for one cluster, or write kind: Matrix and add axes: and test:",
+      cure: `use \`${advise("up", "FILE")}\` for one cluster, or write kind: Matrix and add axes: and test:`,
     };
   }
   if (wanted === "Cluster" && documentKind(value) === "Matrix") {
@@ -17,7 +18,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
       path: ["kind"],
       at: "value",
       message: "this file describes a matrix, and one cluster is needed here",
-      cure: "use `mesos-matrix run` for a matrix, or write kind: Cluster and remove axes: and test:",
+      cure: `use \`${advise("run", "FILE")}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
     };
   }
   if ("config" in value && !("kind" in value)) {
@@ -25,7 +26,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
       path: ["config"],
       at: "key",
       message: "this looks like a stack's config (Pulumi.<stack>.yaml)",
-      cure: `write a file with apiVersion: mesos-matrix/v1 and kind: ${wanted}, or use \`pulumi up\` with the stack`,
+      cure: `write a file with apiVersion: mesos-matrix/v1 and kind: ${wanted}, or use \`${advise("pulumi", "up")}\` with the stack`,
     };
   }
   return undefined;

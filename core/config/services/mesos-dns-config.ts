@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import {
   mesosDnsBuilt,
   mesosDnsImageVersions,
@@ -96,7 +97,7 @@ function nameFinding(version: string, key: string): Finding | undefined {
       message: `Mesos-DNS ${version} reads no key ${show(key)}, and would ignore it silently`,
       cure:
         near === undefined
-          ? `to list its keys, run mesos-matrix explain mesos-dns:${version}`
+          ? `to list its keys, run ${advise("explain", `mesos-dns:${version}`)}`
           : `did you mean ${near}?`,
     };
   }

@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { type Fault, formatPath, type Path, show } from "../problems/fault";
 import { isMapping, valueAt } from "../../base/json";
 import { isVariablePath } from "../services/app-env";
@@ -55,7 +56,7 @@ export function encryptedValueFaults(path: Path, key: string, decrypted: unknown
     {
       ...place,
       message,
-      cure: `set it again: pulumi config set --secret --path '${key}.${formatPath(variable)}'`,
+      cure: `set it again: ${setSecret(`${key}.${formatPath(variable)}`)}`,
     },
   ];
 }
@@ -74,13 +75,13 @@ function refusal(path: Path, key: string): Pick<Fault, "message" | "cure"> {
   if (path.length === 0) {
     return {
       message: "the whole cluster is encrypted, so it cannot be read or reviewed",
-      cure: `write the cluster in clear text, and encrypt single values: pulumi config set --secret --path '${key}.masters.flags.credentials'`,
+      cure: `write the cluster in clear text, and encrypt single values: ${setSecret(`${key}.masters.flags.credentials`)}`,
     };
   }
   if (path[0] === "marathon" && path[1] === "env") {
     return {
       message: `${show(path.at(-1))} would be visible in docker inspect, because Marathon cannot read a variable from a file`,
-      cure: `encrypt a flag that names a file: pulumi config set --secret --path '${key}.marathon.flags.mesos_authentication_secret_file'`,
+      cure: `encrypt a flag that names a file: ${setSecret(`${key}.marathon.flags.mesos_authentication_secret_file`)}`,
     };
   }
   return {
@@ -106,4 +107,8 @@ export function withoutEncrypted(value: unknown, sealed: readonly Path[]): unkno
     return Object.fromEntries(Object.entries(at).map(([key, child]) => [key, copy(child, [...path, key])]));
   };
   return copy(value, []) ?? {};
+}
+
+function setSecret(path: string): string {
+  return advise("pulumi", "config", "set", "--secret", "--path", path);
 }

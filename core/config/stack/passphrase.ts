@@ -1,6 +1,7 @@
 // Decrypts a stack's config as Pulumi's passphrase provider does. Asking Pulumi would need the stack itself, and so
 // its backend. Source: docs/contributing/outside-services.md.
 import { createDecipheriv, pbkdf2Sync } from "node:crypto";
+import { advise } from "../../base/advice";
 import { orUndefined } from "../../base/errors";
 import { valueAt } from "../../base/json";
 import type { Finding } from "../problems/fault";
@@ -35,7 +36,7 @@ export function decrypt(
   return (
     opened(ciphertext, key) ?? {
       message: "this value is damaged, or was encrypted for another stack",
-      cure: "set it again with pulumi config set --secret --path",
+      cure: `set it again with ${advise("pulumi", "config", "set", "--secret", "--path")}`,
     }
   );
 }

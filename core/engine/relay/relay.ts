@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import * as path from "node:path";
 import { Duplex, PassThrough } from "node:stream";
+import { advise } from "../../base/advice";
 import { LABEL } from "../../plan/labels";
 import { relayAddresses } from "../../plan/subnet";
 import { apiVariable, checkedApiVariable, docker } from "../docker";
@@ -38,7 +39,7 @@ export function notStarted(
   { cluster }: ClusterNetwork,
   why: string = timedOut(startSeconds),
 ): PreconditionError {
-  return new PreconditionError(`the relay into ${cluster} did not start: ${why}\nrun mesos-matrix doctor`);
+  return new PreconditionError(`the relay into ${cluster} did not start: ${why}\nrun ${advise("doctor")}`);
 }
 
 /** The id of a relay image, if the engine has one. */

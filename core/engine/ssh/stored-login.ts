@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
+import { advise } from "../../base/advice";
 import type { SshLogin } from "../../config/spec";
 import { ownFiles } from "../../plan/hosts/logins";
 import { ownerOf } from "../../plan/logical-names";
@@ -150,7 +151,7 @@ async function exported(host: Reachable, { stack, cluster }: StoredIn): Promise<
   const why = startError?.message ?? /^error: (.*)/m.exec(stderr)?.[1] ?? "pulumi stack export failed";
   const remedy = /passphrase/i.test(why)
     ? "set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to the stack's passphrase"
-    : `check that this works here: pulumi stack export --stack ${stack}`;
+    : `check that this works here: ${advise("pulumi", "stack", "export", "--stack", stack)}`;
   throw new HostError(`${where(host)}: its ssh key cannot be read from the stack (${why})\n  ${remedy}`);
 }
 

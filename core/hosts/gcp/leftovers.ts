@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { printable } from "../../base/text";
 import { exportState } from "../../pulumi/stack-state";
 import { googleRefusalsIn } from "./refusals";
@@ -24,6 +25,6 @@ export async function gcpLeftoversMessage(name: string, failure: string): Promis
       ? `the machines of ${name}`
       : `${left.map(({ text }) => text).join(", ")} in Google Cloud`,
     ...(refusals.length > 0 ? refusals : [printable(failure.split("\n")[0] ?? "")]),
-    `To remove the rest, run: mesos-matrix down ${name}`,
+    `To remove the rest, run: ${advise("down", { name, kind: "lasting" })}`,
   ].join("\n");
 }

@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { PreconditionError } from "../../base/errors";
 import { lastingAddress, onMachine, selectedMachine } from "../../engine/remote/selection";
 import { HostError } from "../../engine/ssh/host-error";
@@ -22,7 +23,7 @@ export async function onMachineOf<T>(cluster: string, work: () => Promise<T>): P
   const { reconnect } = await import("./connect.js");
   await using connection = await reconnect(machine).catch((error: unknown) => {
     if (!(error instanceof HostError)) throw error;
-    const giveUp = `if that machine is gone for good: mesos-matrix down ${cluster} --forget-host ${localHost}`;
+    const giveUp = `if that machine is gone for good: ${advise("down", { name: cluster, kind: "lasting" }, "--forget-host", localHost)}`;
     throw new UnreachableMachineError(`${cluster} is on ${error.message}\n${giveUp}`, { cause: error });
   });
   return await onMachine(connection.machine, work);

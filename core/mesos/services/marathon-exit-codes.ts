@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { compareMarathon } from "./marathon-flags";
 
 /** The meaning of a Marathon exit code. */
@@ -23,7 +24,7 @@ const startOver =
   "remove marathon, apps and loadBalancer in one update, which ends the apps' tasks and erases Marathon's state, and add them again in the next";
 const ifRemoved = `if it keeps logging "Framework has been removed", ${startOver}`;
 const ifRefused = "correct the role, credentials or ACL that its log names";
-const ifTooOld = "for masters that are too old, see mesos-matrix explain marathon-master-too-old";
+const ifTooOld = `for masters that are too old, see ${advise("explain", "marathon-master-too-old")}`;
 const ifKilled = "if its machine ran out of memory, set a smaller heap in marathon.env.JAVA_OPTS";
 const checkZookeeper = "check whether the ZooKeeper servers run and answer";
 

@@ -1,4 +1,5 @@
 // The last guard of `mesos-matrix up`: it deletes no volume and no app that the user has not seen it plan to delete.
+import { advise } from "../../base/advice";
 import { list, plural } from "../../base/text";
 import { same } from "../../base/same";
 import type { ClusterChange, Deletions } from "../cluster-change";
@@ -46,6 +47,6 @@ export function deletionRefusal(
   if (others.length === 0) return undefined;
   return [
     `nothing changed: the update would delete the ${plural(others.length, "volume", "volumes")} ${list(others)}, which its losses did not include`,
-    "review the update with mesos-matrix preview, and run it again",
+    `review the update with ${advise("preview", "FILE")}, and run it again`,
   ].join("\n");
 }

@@ -1,5 +1,6 @@
 // A stack that we cannot see is not absent. Pulumi Cloud gives the same answer for a stack that was deleted, and for one
 // that the login may not read.
+import { advise } from "../../base/advice";
 
 /** A stack that was created, and was not found. */
 export interface UnseenStack {
@@ -39,6 +40,6 @@ export function unseenText(cluster: string, { stack, backend, isInService }: Uns
     `${cluster} may still run, but ${finding}`,
     ...(isInService ? [waysToStack.service] : []),
     waysToStack.backend,
-    `if its state is lost, remove the cluster: mesos-matrix down ${cluster} --without-state`,
+    `if its state is lost, remove the cluster: ${advise("down", cluster, "--without-state")}`,
   ].join("\n");
 }

@@ -1,4 +1,5 @@
 // Features that a running cluster does not get by itself, because adding them would replace its containers.
+import { advise } from "../../base/advice";
 import type { ClusterSpec } from "../../config/spec";
 import type { ClusterPlan } from "../types";
 import { leaderAddressUse, leaderName } from "../../config/leader-address";
@@ -8,7 +9,7 @@ import type { PlanInputs } from "../inputs";
 
 /** Says how to ask for such a feature, both with the CLI and with a program's stack. */
 export function renewalRemedy(effect: string): string {
-  return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true pulumi up; ${effect}`;
+  return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true ${advise("pulumi", "up")}; ${effect}`;
 }
 
 /** A new name replaces a node, so a cluster of an earlier release gets none until the user writes the roles. */

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { Command } from "commander";
+import { withEnv } from "../../helpers/with-env";
+import { forThisShell } from "../../../core/system/invocation";
+import { asTyped } from "../../../core/base/advice";
 import { addClusterCommands } from "../../../automation/cli/cluster/commands";
 import { addHelp } from "../../../automation/cli/help";
 import { completion } from "../../../automation/cli/info/completion";
@@ -13,20 +16,21 @@ import {
   confirmCommand,
   suggestedCommand,
 } from "../../../automation/cli/matrix/next-steps";
-import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
+import { currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/terminal/wrap";
 import { cellResult } from "../report/fixtures";
 
 describe("a message that suggests a command", () => {
   it("uses the program name that the user typed, so that the command can be pasted", () => {
     const message = "remove it with: mesos-matrix down a; see mesos-matrix's docs, or npx mesos-matrix run";
-    assert.equal(withInvokedName(message, "mesos-matrix"), message);
+    assert.equal(asTyped(message, { cli: "mesos-matrix" }), message);
     assert.equal(
-      withInvokedName("to remove: mesos-matrix down mesos-matrix", "bin/mesos-matrix"),
+      asTyped("to remove: mesos-matrix down mesos-matrix", { cli: "bin/mesos-matrix" }),
       "to remove: bin/mesos-matrix down mesos-matrix",
     );
-    assert.equal(withInvokedName("mesos-matrix ls", "/my $x/it's"), "'/my $x/it'\\''s' ls");
-    assert.equal(withInvokedName("mesos-matrix ls", "npx mesos-matrix"), "npx mesos-matrix ls");
+    using _typed = withEnv({ MESOS_MATRIX_TYPED: "/my $x/it's" });
+    assert.equal(forThisShell("mesos-matrix ls"), "'/my $x/it'\\''s' ls");
+    assert.equal(asTyped("mesos-matrix ls", { cli: "npx mesos-matrix" }), "npx mesos-matrix ls");
   });
 
   it("inserts the suggested option between the user's arguments and the test command", () => {

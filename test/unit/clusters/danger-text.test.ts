@@ -59,7 +59,7 @@ describe("the warning about a dangerous change", () => {
     const db = (volumes: string, more = ""): ClusterSpec =>
       of("a", `\ncontainers: { db: { image: "postgres:16", volumes: [${volumes}] } }${more}`);
     const refusal = (confirm: string): string | undefined =>
-      dangerRefusal(changeTo(db("", `\nconfirm: [${confirm}]`), [], db('"rows:/data"')));
+      dangerRefusal(changeTo(db("", `\nconfirm: [${confirm}]`), [], db('"rows:/data"')), { file: "c.yaml" });
     const text = refusal("tasks-lost, container-data-loss") ?? "";
     assert.match(text, /^ {2}! data is deleted \(the volume rows of db on this machine\)/m);
     assert.match(text, /^ {4}loses the volume rows of db on this machine: no container mounts it any more$/m);
@@ -68,7 +68,8 @@ describe("the warning about a dangerous change", () => {
 
   it("mentions tasks that would be lost, unless the config file accepts their loss", () => {
     const tasks = ["the framework \u001b[2Jhasty loses 1 task"];
-    for (const textOf of [dangerRefusal, dangerWarning]) {
+    const refusal: typeof dangerWarning = (change) => dangerRefusal(change, { file: "c.yaml" });
+    for (const textOf of [refusal, dangerWarning]) {
       const text = textOf(changeTo(of("b"), tasks)) ?? "";
       assert.match(text, /^ {2}! the framework .*hasty loses 1 task\n[^]*confirm: \[tasks-lost\]/m);
       assert.ok(!text.includes("\u001b"), text);
@@ -76,9 +77,26 @@ describe("the warning about a dangerous change", () => {
     }
   });
 
+  it("suggests a preview and a key only if the file describes the whole change", () => {
+    const remedy = (origin: Parameters<typeof dangerRefusal>[1]): string | undefined =>
+      dangerRefusal(changeTo(of("b")), origin)
+        ?.split("\n")
+        .at(-1);
+    assert.equal(remedy({ file: undefined }), "to apply it, pass --yes");
+    const confirm = "to apply it, pass --yes or write confirm: [tasks-lost]";
+    assert.equal(remedy({ file: "c.yaml", hasOverrides: true }), confirm);
+    assert.equal(
+      remedy({ file: "my c.yaml" }),
+      `review it with mesos-matrix preview 'my c.yaml'; ${confirm}`,
+    );
+  });
+
   it("prints nothing for a harmless change", () => {
     const change = changeTo(of("a", "\nreadyTimeout: 5m"));
-    assert.deepEqual([dangerRefusal(change), dangerWarning(change)], [undefined, undefined]);
+    assert.deepEqual(
+      [dangerRefusal(change, { file: "c.yaml" }), dangerWarning(change)],
+      [undefined, undefined],
+    );
   });
 });
 

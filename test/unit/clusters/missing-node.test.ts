@@ -13,7 +13,7 @@ describe("the remedy for a node whose container was removed", () => {
     const node = planCluster(clusterSpec(), planInputs()).readiness.nodes[0]!;
     const remedy = (cluster: string): string => downLines(cluster, [{ node, state: "missing" }]).join("\n");
     recordProgramPlace("of-program", { folder: scratch.path, stack: "dev", backend: "local" });
-    assert.match(remedy("of-program"), /run pulumi up --refresh/);
+    assert.match(remedy("of-program"), /run \S*pulumi up --refresh --stack dev --cwd /);
     assert.match(remedy("of-cli"), /run mesos-matrix up/);
   });
 });

@@ -60,7 +60,7 @@ describe("what an update deletes beyond the edits of its file", () => {
       engineHas("test-volume-rows");
       for (const change of [await plan(withDb, pruned), await plan(withDb, anew), await plan({}, anew)]) {
         assert.match(
-          dangerRefusal(change) ?? "",
+          dangerRefusal(change, { file: "c.yaml" }) ?? "",
           /data is deleted \(the volume rows of db on this machine\)/,
         );
         assert.equal(guard(change), undefined);

@@ -175,7 +175,7 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
       });
       const caller = { say: quiet, working: quiet, signal } as unknown as Caller;
       const { change } = await planUp(spec, { given: undefined }, caller);
-      const refusal = dangerRefusal(change);
+      const refusal = dangerRefusal(change, { file: "c.yaml" });
       // The last guard must never stop an update that the rules have judged.
       assert.deepEqual(deletionsOf(change), deletionsOf({ diff: change.diff }));
       choose(false);

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { advise } from "../../../../core/base/advice";
 import { errorMessage, PreconditionError } from "../../../../core/base/errors";
 import { runChild } from "../../../../core/system/child-process";
 import { guardedFolder } from "../../../../core/system/temp-folders";
@@ -73,7 +74,7 @@ export async function runBrowser(
 }
 
 function otherBrowser(cluster: string): string {
-  return `to use a browser elsewhere, follow the steps from: mesos-matrix connect ${cluster}`;
+  return `to use a browser elsewhere, follow the steps from: ${advise("connect", cluster)}`;
 }
 
 /** Ubuntu's browsers are snaps, which cannot see this machine's /tmp. Returns a folder that such a browser can use. */
