@@ -63,7 +63,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, stackFile(keys), {
       path: `${KEY}.marathon.env.PASSWORD`,
       message: /"PASSWORD" would be visible in docker inspect/,
-      cure: /--secret --path 'mesos-matrix:cluster\.marathon\.flags\.mesos_authentication_secret_file'$/,
+      cure: /--secret --path mesos-matrix:cluster\.marathon\.flags\.mesos_authentication_secret_file$/,
     });
   });
 
@@ -80,7 +80,7 @@ describe("Pulumi stack config", () => {
     assertRefused(read, text, {
       path: `${KEY}.masters.env.MESOS_CREDENTIALS`,
       message: /^Pulumi returned no text for this encrypted value$/,
-      cure: /pulumi config set --secret --path 'mesos-matrix:cluster\.masters\.env\.MESOS_CREDENTIALS'$/,
+      cure: /pulumi config set --secret --path mesos-matrix:cluster\.masters\.env\.MESOS_CREDENTIALS$/,
     });
   });
 
