@@ -7,7 +7,14 @@ import { within } from "../../core/base/wait";
 import type { ReadinessPlan } from "../../core/plan/types";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
-import { clusterNotReady, type DrillSubject, isMomentReached, momentTexts, type Sightings } from "./moment";
+import {
+  clusterNotReady,
+  type DrillSubject,
+  isMomentReached,
+  momentTexts,
+  type Sightings,
+  subjectAfter,
+} from "./moment";
 import { poll } from "./poll";
 
 export interface Waiting {
@@ -17,6 +24,12 @@ export interface Waiting {
   /** How many seconds to wait for the moment. */
   readonly momentSeconds: number;
   readonly onWaiting: (text: string) => void;
+}
+
+/** What the leading master reported at a drill's moment, and what counted as the test's then. */
+export interface Moment {
+  readonly view: LeaderView;
+  readonly subject: DrillSubject;
 }
 
 /** Why a drill's moment never came. */
@@ -35,20 +48,23 @@ const leaderSeconds = 30;
 /**
  * Waits for a task or a framework, and then for the drill's delay. The masters are asked only if the record shows
  * that the moment has come, or cannot tell.
- * @returns the state that the leading master reported at that time, or the reason why the moment never came
+ * @returns the moment, or the reason why the moment never came
  */
 export async function awaitMoment(
   { when, after }: { readonly when: DrillMoment; readonly after: number },
   subject: DrillSubject,
   sightings: Sightings | undefined,
   waiting: Waiting,
-): Promise<LeaderView | Miss> {
+): Promise<Moment | Miss> {
   const { signal, momentSeconds, onWaiting } = waiting;
+  const began = performance.now();
   let wasReady: boolean | undefined;
-  const look = async (moment: DrillMoment): Promise<LeaderView | undefined> => {
+  const look = async (moment: DrillMoment, known = subject): Promise<Moment | undefined> => {
     const view = await fullView(waiting);
-    wasReady = view !== undefined && isMomentReached("now", view, subject);
-    return view !== undefined && isMomentReached(moment, view, subject) ? view : undefined;
+    wasReady = view !== undefined && isMomentReached("now", view, known);
+    if (view === undefined) return undefined;
+    const now = subjectAfter((performance.now() - began) / 1000, moment, view, known);
+    return isMomentReached(moment, view, now) ? { view, subject: now } : undefined;
   };
   // A framework can neither subscribe nor run a task in a cluster that is not ready.
   const because = (reason: string): Miss => ({ missed: wasReady === false ? clusterNotReady : reason });
@@ -65,11 +81,15 @@ export async function awaitMoment(
   if (after === 0) return first;
   onWaiting(`waiting ${after} s before the fault`);
   await pause(after * 1000, undefined, { signal }).catch(() => undefined);
-  const later = await poll(() => look("now"), leaderSeconds, signal);
+  const later = await poll(
+    () => look("now", when === "now" ? subject : first.subject),
+    leaderSeconds,
+    signal,
+  );
   return later ?? because(`its delay of ${after} s had not passed`);
 }
 
-/** Waits until the gate holds the exchange at its message. Returns the same as `awaitMoment`. */
+/** Waits until the gate holds the exchange at its message. Returns the leading master's state then, or why it never did. */
 export async function awaitMessage(
   moment: MessageMoment,
   { gate, master, ended }: OpenGate,

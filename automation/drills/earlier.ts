@@ -6,12 +6,13 @@ import * as path from "node:path";
 import { withHosts } from "../../core/engine/hosts";
 import { PreconditionError } from "../../core/base/errors";
 import { beforeAll, type Earlier } from "../../core/plan/drills/earlier";
+import { marathonFlag } from "../../core/plan/node-settings";
 import type { ClusterPlan } from "../../core/plan/types";
 import { located } from "../../core/inventory/host-addresses";
 import { stackFolder } from "../../core/pulumi/stack-folder";
 import { livenessOf, ownProcess } from "../../core/system/process-name";
 import { replaceFile } from "../../core/system/replace-file";
-import { leaderView } from "./leader-view";
+import { type LeaderView, leaderView } from "./leader-view";
 import { poll } from "./poll";
 import { tryReadJson } from "../../core/system/try-read";
 
@@ -47,9 +48,17 @@ export async function recordEarlier(
     (links) => poll(() => leaderView(readiness, links), answerSeconds, signal),
     signal,
   ).catch(() => undefined);
-  if (view === undefined || isFresh) return saveEarlier(cluster, view?.present);
+  if (view === undefined) return saveEarlier(cluster, undefined);
+  if (isFresh) return saveEarlier(cluster, { ...view.present, residents: residentsIn(view, plan) });
   // Leave out disconnected frameworks, because the test may subscribe with the id that it had in an earlier run.
   return saveEarlier(cluster, { ...view.present, frameworks: view.frameworks });
+}
+
+/** In a fresh cluster, every framework but Marathon has come with the file's apps. */
+function residentsIn({ names }: LeaderView, { containers }: ClusterPlan): string[] {
+  const marathon = containers.find(({ role }) => role === "marathon");
+  const ours = (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";
+  return [...names].flatMap(([id, name]) => (name === ours ? [] : id));
 }
 
 export function saveEarlier(cluster: string, earlier: Earlier | undefined): Disposable {

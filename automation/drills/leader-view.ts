@@ -16,6 +16,8 @@ export interface LeaderView {
   readonly tasks: readonly (TaskId & { readonly agent: string })[];
   /** All frameworks and tasks, including disconnected frameworks and tasks that are not running yet. */
   readonly present: Earlier;
+  /** The name of each of those frameworks, by its id. */
+  readonly names: ReadonlyMap<string, string | undefined>;
 }
 
 /** The part of the master's `/state` that we read. */
@@ -23,6 +25,7 @@ interface MasterState {
   readonly slaves?: readonly { readonly id: string; readonly pid: string }[];
   readonly frameworks?: readonly {
     readonly id: string;
+    readonly name?: string;
     readonly active: boolean;
     readonly tasks?: readonly { readonly id: string; readonly state: string; readonly slave_id: string }[];
   }[];
@@ -61,6 +64,7 @@ export function viewOf(
     tasks: tasks
       .filter(({ state }) => state === "TASK_RUNNING")
       .map(({ framework, id, slave_id }) => ({ framework, id, agent: slave_id })),
+    names: new Map(frameworks.map(({ id, name }) => [id, name])),
     present: {
       frameworks: frameworks.map(({ id }) => id),
       tasks: tasks.map(({ framework, id }) => ({ framework, id })),

@@ -1,5 +1,5 @@
 import type { DrillMoment } from "../../core/config/drills/drill-spec";
-import { type Earlier, isOwnFramework, isOwnTask } from "../../core/plan/drills/earlier";
+import { type Earlier, isOwnFramework, isOwnTask, withoutResidents } from "../../core/plan/drills/earlier";
 import type { LeaderView } from "./leader-view";
 import { statusIn } from "../observation/claims/fields";
 import type { Recording } from "../observation/exchange/recording";
@@ -9,6 +9,8 @@ export interface DrillSubject {
   readonly earlier: Earlier;
   /** Whether the drill is only meaningful while a framework of the test is subscribed. */
   readonly needsFramework: boolean;
+  /** The test's timeout, if it has one. */
+  readonly testSeconds?: number | undefined;
 }
 
 /**
@@ -25,6 +27,34 @@ export const momentTexts: Readonly<
 
 /** The reason for a missed drill if the cluster, not the test, is to blame. */
 export const clusterNotReady = "no leading master with a registered agent answered";
+
+/** How many seconds a test gets to bring its own framework or task, before those that were there already count. */
+export const headStartSeconds = { framework: 10, task: 60 } as const;
+
+/**
+ * Decides what counts as the test's after it has run for some seconds. A scheduler among the apps is the one under
+ * test, unless the test brings a framework of its own.
+ */
+export function subjectAfter(
+  seconds: number,
+  when: DrillMoment,
+  view: LeaderView,
+  subject: DrillSubject,
+): DrillSubject {
+  if (hasOwnFramework(view, subject)) return subject;
+  const { earlier, needsFramework, testSeconds = Infinity } = subject;
+  const isAfter = (limit: number): boolean => seconds >= Math.min(limit, testSeconds / 3);
+  const isOwed = !needsFramework && when === "task" && ownTasks(view, subject).length === 0;
+  // A test without a framework may only watch the apps of its file.
+  if (isOwed && isAfter(headStartSeconds.task))
+    return { ...subject, earlier: { ...withoutResidents(earlier), tasks: [] } };
+  const adopted = { ...subject, earlier: withoutResidents(earlier) };
+  // A task that a resident framework has launched since shows that the test uses that framework.
+  const isUsed = view.tasks.some(
+    (task) => earlier.residents?.includes(task.framework) && isOwnTask(task, earlier),
+  );
+  return isUsed || when === "now" || isAfter(headStartSeconds.framework) ? adopted : subject;
+}
 
 export function isMomentReached(when: DrillMoment, view: LeaderView, subject: DrillSubject): boolean {
   if (view.agents.length === 0) return false;
@@ -80,6 +110,8 @@ export function sightingsIn(recording: Recording): Sightings {
     mayHaveCome: async (when, { earlier, needsFramework }) => {
       // Without a framework of its own, a test's task is one of Marathon's that only the masters can tell apart.
       if (when === "now" || (when === "task" && !needsFramework)) return true;
+      // A resident framework subscribed before the record began.
+      if ((earlier.residents ?? []).length > 0) return true;
       const shows = (): boolean =>
         recording.gaps.some(({ minor }) => minor !== true) ||
         [...frameworks[when]].some((id) => id === undefined || isOwnFramework(id, earlier));

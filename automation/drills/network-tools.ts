@@ -42,8 +42,14 @@ export async function findConnections(
   site: FaultSite,
 ): Promise<NodeConnection[]> {
   const shared = plan.network === undefined;
+  // A scheduler that Marathon has started shares its agent's address.
+  const hasMarathon = plan.readiness.nodes.some(({ role }) => role === "marathon");
   const list = async (node: ReadinessNode): Promise<NodeConnection[]> => {
-    const access = ["--network", `container:${node.container}`, ...(shared ? processesOf(node) : [])];
+    const access = [
+      "--network",
+      `container:${node.container}`,
+      ...(shared || node !== leader ? processesOf(node) : []),
+    ];
     const ss = ["ss", "--no-header", "--tcp", "--all", "--numeric", "--processes", "--ipv4"];
     return connectionsOf(
       node,
@@ -54,7 +60,8 @@ export async function findConnections(
   // framework.
   const ofLeader = await list(leader);
   const others = plan.readiness.nodes.filter(
-    ({ key, role }) => shared && key !== leader.key && (role === "master" || role === "agent"),
+    ({ key, role }) =>
+      key !== leader.key && ((shared && role === "master") || ((shared || hasMarathon) && role === "agent")),
   );
   const listed = await Promise.all(others.map(async (node) => [node.key, await list(node)] as const));
   return frameworkConnections(plan, ofLeader, new Map(listed));

@@ -3,7 +3,8 @@ import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/config
 import { momentText, stepText } from "../../core/config/drills/message-moment";
 import { PreconditionError } from "../../core/base/errors";
 import { leaderProxyOf } from "../../core/plan/containers/leader-proxy";
-import { faultsOf, schedulerOf } from "../../core/plan/drills/faults";
+import { withoutResidents } from "../../core/plan/drills/earlier";
+import { faultsOf, schedulerAppOf, schedulerOf } from "../../core/plan/drills/faults";
 import { faultText, undoText } from "../../core/plan/drills/wording";
 import type { ClusterPlan } from "../../core/plan/types";
 import { monitorCluster } from "../observation/claims/monitor";
@@ -13,19 +14,19 @@ import type { DrillOutcome } from "../observation/evidence/facts";
 import type { Message } from "../observation/exchange/message";
 import { faultMoment } from "../report/fault-moment";
 import type { DrillResult } from "../report/run-report";
-import { awaitMessage, awaitMoment, type Miss } from "./await-moment";
+import { awaitMessage, awaitMoment, type Miss, type Moment } from "./await-moment";
 import { readEarlier } from "./earlier";
 import { type FaultEffect, effectiveSeconds, effectOf } from "./effects";
 import type { OpenGate } from "./gate/open";
-import type { LeaderView } from "./leader-view";
 import { busiestAgent, type DrillSubject, hasOwnFramework, type Sightings } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
-import { killScheduler } from "./scheduler-process";
+import { killApp } from "./scheduler-app";
+import { hasPidFile, killScheduler } from "./scheduler-process";
 import type { StepOutcome } from "./step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
 
-export interface PerformOptions extends Pick<DrillSubject, "needsFramework"> {
+export interface PerformOptions extends Pick<DrillSubject, "needsFramework" | "testSeconds"> {
   /** Aborting this signal undoes the fault and rejects the drill's promise. */
   readonly signal: AbortSignal;
   /** A signal that aborts when the test exits. The fault is then undone early, but recovery is still checked. */
@@ -101,13 +102,16 @@ export async function performDrill(
   signal.throwIfAborted();
   if (name === "connection-cut" && connections.length === 0)
     throw new PreconditionError(
-      `${leader.key} has no connection from outside the cluster to cut\nrun the scheduler outside the cluster's nodes`,
+      `${leader.key} has no connection to a framework to cut\nkeep the scheduler running until the drill is over`,
     );
   if (cell?.gate?.gate.hasGivenUp === true && !testEnded.aborted)
     throw new PreconditionError(
       "the scheduler hung up before the fault was in place, so the moment was not exact\nlower --concurrency, or lengthen the scheduler's timeouts",
     );
   const scheduler = schedulerOf(plan, drill);
+  const isApp = name === "scheduler-dies" && scheduler === undefined && !isHeld;
+  const app =
+    isApp && (drill.app !== undefined || !hasPidFile(cell?.out)) ? schedulerAppOf(plan, drill) : undefined;
   const faults = faultsOf(name, plan, { leader, agent: agent.node, connections, scheduler });
   // A message can be held only if it is recorded.
   if (!isHeld && faults.some(({ kind }) => kind === "erase")) await cell?.beforeErase();
@@ -116,7 +120,12 @@ export async function performDrill(
     const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
     const released = Date.now();
-    await completeFault(drill, scheduler && [scheduler.address, leaderProxyOf(plan)?.address], options);
+    if (app === undefined)
+      await completeFault(drill, scheduler && [scheduler.address, leaderProxyOf(plan)?.address], options);
+    else {
+      await killApp(app, plan, view.agents, links);
+      onStep(`the task of the app ${app} is killed`);
+    }
     const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
     const ineffective = await hold(drill, effect, { ...options, signal: stop });
     return { ineffective, released, seconds: (performance.now() - injected) / 1000 };
@@ -184,18 +193,21 @@ function lossesAt(
 /** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */
 async function momentOf(
   { cluster, readiness }: ClusterPlan,
-  { name, when, after }: DrillSpec,
+  { name, when, after, app }: DrillSpec,
   { links }: FaultSite,
   options: PerformOptions,
-): Promise<
-  { readonly view: LeaderView; readonly subject: DrillSubject; readonly unsaved?: readonly string[] } | Miss
-> {
-  const { needsFramework, cell, onStep } = options;
+): Promise<(Moment & { readonly unsaved?: readonly string[] }) | Miss> {
+  const { needsFramework, testSeconds, cell, onStep } = options;
   const waiting = { ...options, readiness, links };
   if (!isAtMessage(when) || cell?.gate === undefined) {
-    const subject: DrillSubject = { earlier: readEarlier(cluster), needsFramework };
-    const view = await awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
-    return "missed" in view ? view : { view, subject };
+    const earlier = readEarlier(cluster);
+    // A drill that names an app leaves no doubt about the scheduler under test.
+    const subject = {
+      earlier: app === undefined ? earlier : withoutResidents(earlier),
+      needsFramework,
+      testSeconds,
+    };
+    return awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
   }
   const view = await awaitMessage(when, cell.gate, waiting);
   if ("missed" in view) return view;

@@ -2,7 +2,7 @@ import { drillMoments, type DrillSpec, schedulerContainer } from "../../core/con
 import { show } from "../../core/config/problems/fault";
 import { withHosts } from "../../core/engine/hosts";
 import { PreconditionError } from "../../core/base/errors";
-import { schedulerOf } from "../../core/plan/drills/faults";
+import { schedulerAppOf, schedulerOf } from "../../core/plan/drills/faults";
 import { usesTls } from "../../core/plan/scheme";
 import type { ClusterPlan } from "../../core/plan/types";
 import { reportsRecovery } from "../observation/claims/judge";
@@ -63,7 +63,8 @@ function obstacleOutsideCell(plan: ClusterPlan, drill: DrillSpec): string | unde
   const { name, when, container = schedulerContainer } = drill;
   if (name === "message-lost" || !drillMoments.some((moment) => moment === when))
     return "a drill at a message must be in place before the scheduler connects\nwrite it under test.drill in a matrix file";
-  if (name !== "scheduler-dies" || schedulerOf(plan, drill) !== undefined) return undefined;
+  if (name !== "scheduler-dies" || (schedulerOf(plan, drill) ?? schedulerAppOf(plan, drill)) !== undefined)
+    return undefined;
   return `${plan.cluster} has no container ${show(container)} for ${name} to kill\nname one of the cluster's containers as the drill's container`;
 }
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { PreconditionError } from "../../core/base/errors";
 import { runProgram } from "../../core/engine/program";
@@ -6,6 +6,11 @@ import { parentOf } from "../../core/system/process-name";
 
 /** The file in the test's output folder that has the process id of a scheduler without a container. */
 export const pidFile = "scheduler.pid";
+
+/** @param out the test's output folder, if the drill is a cell's */
+export function hasPidFile(out: string | undefined): boolean {
+  return out !== undefined && existsSync(path.join(out, pidFile));
+}
 
 /**
  * Kills the scheduler that a test runs as a process. The test starts it again.
@@ -31,7 +36,7 @@ function pidIn(out: string): number {
     return Number(readFileSync(path.join(out, pidFile), "utf8").trim());
   } catch (error) {
     throw new PreconditionError(
-      `the cluster has no container called scheduler, and the test wrote no ${pidFile}\nname the scheduler's container in the drill, or write its process id into $MESOS_MATRIX_OUT/${pidFile}`,
+      `the cluster has no container called scheduler, and the test wrote no ${pidFile}\nname the scheduler's container or app in the drill, or write its process id into $MESOS_MATRIX_OUT/${pidFile}`,
       { cause: error },
     );
   }

@@ -13,7 +13,7 @@ import { logFault } from "../../core/inventory/fault-log";
 import { cause } from "../drills/actions";
 import { readEarlier } from "../drills/earlier";
 import { leaderView } from "../drills/leader-view";
-import { isMomentReached } from "../drills/moment";
+import { isMomentReached, subjectAfter } from "../drills/moment";
 import { poll } from "../drills/poll";
 import { asPrecondition, withFaults } from "../drills/with-faults";
 import { holdCluster } from "../../core/inventory/holds/hold";
@@ -140,6 +140,7 @@ async function waitForTask(
   { signal, warn, working, rest }: Caller,
 ): Promise<string | undefined> {
   const subject = { earlier: readEarlier(name), needsFramework: false };
+  const began = performance.now();
   working(`waiting until a task runs on ${name}`);
   // Keep waiting if something is hidden, because the test's own task may be visible.
   let hidden: string | undefined;
@@ -150,7 +151,9 @@ async function waitForTask(
   const runs = await poll(
     async () => {
       const view = await leaderView(readiness, links, onHidden);
-      return view !== undefined && isMomentReached("task", view, subject) ? view : undefined;
+      const seconds = (performance.now() - began) / 1000;
+      const now = view && subjectAfter(seconds, "task", view, subject);
+      return view && now && isMomentReached("task", view, now) ? view : undefined;
     },
     taskSeconds,
     signal,

@@ -4,7 +4,7 @@ import type { Case } from "../observation/exchange/difference/cases";
 import { withoutIds } from "../observation/exchange/mask";
 import { groupBy } from "../../core/base/collections";
 import type { CellDifference, CellResult } from "./run-report";
-import { badCases, noOfferCause, unknownCause } from "./summary";
+import { abortedDriverCause, badCases, noOfferCause, unknownCause } from "./summary";
 
 type Finding = CellDifference["findings"][number];
 type Compared = Omit<CellDifference, "against">;
@@ -34,8 +34,8 @@ export function explanation(cell: CellResult): string {
 /** Formats a cell's causes and leads, the best supported first. */
 export function answerLines(cell: CellResult): string[] {
   const compared = cell.difference?.outcome === "found" ? differenceLines(cell) : [];
-  // Without offers, a framework sees nothing of what the other cell saw, so the differences follow from that.
-  return cell.cause?.id === noOfferCause
+  // Without offers or a driver, a framework sees nothing of what the other cell saw, so the differences follow from that.
+  return cell.cause?.id === noOfferCause || cell.cause?.id === abortedDriverCause
     ? [...causeLines(cell), ...compared]
     : [...compared, ...causeLines(cell)];
 }

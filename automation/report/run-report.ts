@@ -213,7 +213,7 @@ const lane = z.strictObject({
       z.strictObject({
         at: time.describe("When the state was observed."),
         state: verbatim.describe(
-          "A master's name or `none`; `subscribed`, `disconnected` or `removed`; a task's state or `unknown`.",
+          "A master's name or `none`; `subscribed`, `inactive`, `disconnected` or `removed`; a task's state or `unknown`.",
         ),
       }),
     )

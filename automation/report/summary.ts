@@ -194,6 +194,9 @@ export const unknownCause = "unknown";
 /** The cause id for a framework that got no offer. */
 export const noOfferCause = "no-offer";
 
+/** The cause id for a scheduler whose driver has aborted. */
+export const abortedDriverCause = "driver-aborted";
+
 /** The warning that is shown if no framework registered with Mesos during a cell's test. */
 export const noFramework = "no framework registered with Mesos while the test ran";
 

@@ -4,7 +4,7 @@ import { type Axis, cellView, readAxes } from "./axes/axes";
 import { type Coordinates, describe, readCells } from "./axes/cells";
 import { buildCluster, checkCluster } from "./cluster";
 import { stemOf } from "./cluster-file";
-import { cellDrill, drillFaults } from "./drills/cell-drills";
+import { cellDrill, drillFaults, drillNotes } from "./drills/cell-drills";
 import { buildMounts } from "./fields/mounts";
 import { unlistedNodes } from "./fields/unlisted-versions";
 import type { FlagCheckOptions } from "./flags/flag-check";
@@ -144,6 +144,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
       ...gradleWarnings(command),
+      ...drillNotes(specs),
       ...(typeof upgradeTo === "string" ? upgradeNotes(specs, upgradeTo) : []),
     ],
   };

@@ -27,6 +27,8 @@ export interface OperatorFramework {
     readonly capabilities?: readonly { readonly type?: string }[];
   };
   readonly connected?: boolean;
+  /** False for a connected framework only if its driver has aborted. Suppressing offers does not change it. */
+  readonly active?: boolean;
   /** Absent or zero if the framework has never subscribed to this master. */
   readonly registered_time?: Time;
   readonly reregistered_time?: Time;

@@ -82,9 +82,12 @@ export function ownFrameworks({ history, earlier }: Pick<Facts, "history" | "ear
   return [...history.frameworks.values()].filter(({ id }) => isOwnFramework(id, earlier));
 }
 
-/** Returns the test's own frameworks that were subscribed when the fault began. */
+/** Returns the test's own frameworks that were subscribed and active when the fault began. */
 export function drilledFrameworks(facts: Pick<Facts, "before" | "history" | "earlier">): FrameworkHistory[] {
-  return ownFrameworks(facts).filter(({ id }) => isSubscribed(facts.before.frameworks.get(id)));
+  return ownFrameworks(facts).filter(({ id }) => {
+    const before = facts.before.frameworks.get(id);
+    return isSubscribed(before) && before?.inactiveSince === undefined;
+  });
 }
 
 export function isSubscribed(framework: FrameworkHistory | undefined): boolean {

@@ -42,6 +42,8 @@ export interface FrameworkHistory {
   readonly partitionAware: boolean;
   readonly failoverSeconds: number;
   readonly changes: readonly FrameworkChange[];
+  /** Set while it is connected, but Mesos has deactivated it. */
+  readonly inactiveSince?: number;
 }
 
 export interface FrameworkChange {
@@ -145,11 +147,14 @@ function frameworksAfter(
     state: "subscribed",
     subscription: `${term} ${registered_time?.nanoseconds ?? 0} ${reregistered_time?.nanoseconds ?? 0}`,
   });
-  for (const framework of state.get_frameworks?.frameworks ?? [])
+  for (const framework of state.get_frameworks?.frameworks ?? []) {
+    const settings = settingsOf(framework);
+    const isInactive = framework.connected === true && framework.active === false;
     record(
-      settingsOf(framework),
+      isInactive ? { ...settings, inactiveSince: known.get(settings.id)?.inactiveSince ?? at } : settings,
       framework.connected === true ? subscribed(framework) : { at, state: "disconnected" },
     );
+  }
   for (const framework of state.get_frameworks?.completed_frameworks ?? []) {
     const settings = settingsOf(framework);
     const changes = next.get(settings.id)?.changes;

@@ -9,6 +9,7 @@ import type { PerformedDrill } from "../../../core/plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/plan/types";
 import { gentlePause, waitFor, waitUntil } from "../../../core/base/wait";
 import type { DrillResult } from "../../report/run-report";
+import { owedOffers } from "./activity";
 import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
@@ -173,10 +174,10 @@ async function settle(
       const open = awaitedClaim(facts, testEnded?.aborted === true);
       stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;
       const end = (stableSince ?? Infinity) + stableMilliseconds;
-      // An update that was sent shortly before the end gets its full time, after which it is either answered or overdue.
+      // An update or an offer that was sent shortly before the end gets its full time, after which it is either answered or overdue.
+      const owed = [...owedUpdates(facts).map(({ since }) => since), ...owedOffers(facts)];
       const undecided =
-        testEnded?.aborted !== true &&
-        owedUpdates(facts).some(({ since }) => since < end && !isOverdue(since, facts));
+        testEnded?.aborted !== true && owed.some((since) => since < end && !isOverdue(since, facts));
       // One late answer must not leave a claim unverified, so its evidence has to stay missing for a while.
       const doubted = judgeClaims(facts).filter(({ unverified }) => unverified);
       doubtedSince = new Map(doubted.map(({ id }) => [id, doubtedSince.get(id) ?? facts.after.at]));

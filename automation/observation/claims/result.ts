@@ -11,7 +11,9 @@ const limits = { frameworks: 6, tasks: 12, changes: 40 };
 export function drillResult(facts: Facts): DrillResult {
   const { drill, history, after } = facts;
   const leaders = history.leaders.map(({ at, master }) => ({ at, state: master ?? "none" }));
-  const frameworks = ownFrameworks(facts).map(({ name, changes }) => lane("framework", shown(name), changes));
+  const frameworks = ownFrameworks(facts).map(({ name, changes, inactiveSince: at }) =>
+    lane("framework", shown(name), at === undefined ? changes : [...changes, { at, state: "inactive" }]),
+  );
   const tasks = [...history.tasks.values()]
     .filter((task) => isOwnTask(task, facts.earlier) && task.changes.some(({ state }) => isActive(state)))
     // If there are too many tasks for the report, keep the lost tasks first, then the tasks with the most state

@@ -1,4 +1,5 @@
 import { heartbeats } from "../../../core/mesos/changes/recovery";
+import { inactivityOf, isOnlyHolding } from "./activity";
 import {
   drilledFrameworks,
   failed,
@@ -16,16 +17,21 @@ import type { FrameworkChange, FrameworkHistory, History } from "./history";
 /** How long a scheduler may take to resubscribe after its heartbeat timeout has expired. */
 const graceSeconds = 5;
 
-/** Checks the claim that every framework is subscribed under the same id as before the fault. */
+/** Checks the claim that every framework is subscribed under the same id as before the fault, and can act. */
 export function subscriptionClaim(facts: Facts): ClaimResult {
   const frameworks = drilledFrameworks(facts);
   const [first] = frameworks;
   const isUnharmed = frameworks.every((one) => changesSince(one, facts.before).length === 0);
   if (facts.drill.name === "scheduler-dies" && first !== undefined && isUnharmed)
     return failed(
-      `${shown(first.name)} stayed subscribed, so what was killed is not its scheduler; correct the drill's container, or scheduler.pid`,
+      `${shown(first.name)} stayed subscribed, so what was killed is not its scheduler; correct the drill's container or app, or scheduler.pid`,
     );
-  const findings = frameworks.map((framework) => subscriptionOf(framework, facts));
+  const findings = frameworks.map((framework) => {
+    const found = subscriptionOf(framework, facts);
+    if (found.outcome !== "passed") return found;
+    const holds = isOnlyHolding(framework, facts) ? "; it holds its offers, as it may" : "";
+    return inactivityOf(framework, facts) ?? passed(`${found.message}${holds}`);
+  });
   return worstOf(findings, skipped("no framework of the test was subscribed when the fault began"));
 }
 

@@ -1,8 +1,11 @@
 import type { Recording } from "../exchange/recording";
+import { type Conduct, ConductReader } from "./conduct";
 import { type Duties, Ledger } from "./ledger";
 
 /** The frameworks' recorded activity up to a time, or the reason why it is unknown. */
-export type Testimony = (Duties & { readonly until: number }) | { readonly missing: string };
+export type Testimony =
+  | (Duties & { readonly conducts: ReadonlyMap<string, Conduct>; readonly until: number })
+  | { readonly missing: string };
 
 /** Follows a recording for a drill's claims. */
 export interface Witness extends Disposable {
@@ -20,10 +23,13 @@ export function witnessOf(
   whyOff = "test.record is false",
 ): Witness {
   const ledger = new Ledger();
+  const conduct = new ConductReader();
   let ended = Infinity;
   testEnded.addEventListener("abort", () => (ended = Date.now()), { once: true });
   const listening = recording?.listen((line) => {
-    if (line.kind !== "gap") ledger.add(line);
+    if (line.kind === "gap") return;
+    ledger.add(line);
+    conduct.add(line);
   });
   return {
     testify: async () => {
@@ -31,7 +37,9 @@ export function witnessOf(
       const until = Math.min(Date.now(), ended);
       await recording.catchUp();
       const gap = recording.gaps.find(({ minor }) => minor !== true);
-      return gap === undefined ? { ...ledger.duties(), until } : { missing: gap.text };
+      return gap === undefined
+        ? { ...ledger.duties(), conducts: conduct.conducts(), until }
+        : { missing: gap.text };
     },
     [Symbol.dispose]: () => listening?.[Symbol.dispose](),
   };

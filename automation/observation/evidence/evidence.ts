@@ -2,6 +2,7 @@ import type { AllocatorState } from "../../../core/mesos/allocation";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import type { Exchange } from "../exchange/message";
 import type { IntendedFault } from "../../../core/inventory/fault-log";
+import type { DriverException } from "./driver-exception";
 import type { EngineStop, TestOutcome } from "./facts";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
@@ -36,6 +37,9 @@ export interface MesosState extends AllocatorState {
 }
 
 export interface FrameworkState {
+  readonly id?: string;
+  readonly connected?: boolean;
+  readonly active?: boolean;
   readonly name?: string;
   readonly role?: string;
   readonly roles?: readonly string[];
@@ -148,6 +152,8 @@ export interface Evidence {
   readonly engine: readonly EngineEvent[];
   /** The last lines of the `*.log` files that the test wrote. */
   readonly testLogs?: readonly { readonly file: string; readonly lines: readonly string[] }[];
+  /** The exceptions anywhere in those files or in the test's output that may have aborted a driver. */
+  readonly testExceptions?: readonly { readonly file: string; readonly exception: DriverException }[];
   readonly engineStop?: EngineStop | undefined;
   /** The messages between the test and Mesos. Undefined if they were not recorded. */
   readonly exchange?: Exchange | undefined;

@@ -25,12 +25,12 @@ export function regularFilesIn(folder: string): string[] {
 }
 
 /** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
-export function tail(file: string, lines: number): string[] {
+export function tail(file: string, lines: number, bytes: number = window): string[] {
   const text = orUndefined(() => {
     const fd = openSync(file, "r");
     try {
       const { size } = fstatSync(fd);
-      const start = Math.max(0, size - window);
+      const start = Math.max(0, size - bytes);
       const buffer = Buffer.alloc(size - start);
       const read = readSync(fd, buffer, 0, buffer.length, start);
       const text = buffer.subarray(0, read).toString("utf8");

@@ -13,7 +13,7 @@ const ofCluster = /^\/zookeeper\/|\/(?:(?:json\.)?info_|log_replicas\/)\d+$/;
 /** Filters what was gathered. The state comes first, because it shows which values and which ids the logs may have. */
 export function hideInEvidence(gathered: Gathered, filter: SecretFilter): Gathered {
   const { evidence } = gathered;
-  const { plan, nodes, tasks, test, testLogs = [] } = evidence;
+  const { plan, nodes, tasks, test, testLogs = [], testExceptions = [] } = evidence;
   const answers = new Map([...gathered.answers].map(([file, body]) => [file, inAnswer(body, filter)]));
   const inspected = gathered.inspected.map((one) =>
     withoutSecretValues(one, filter, plan.containers.find(({ name }) => `/${name}` === one.Name)?.env),
@@ -35,6 +35,10 @@ export function hideInEvidence(gathered: Gathered, filter: SecretFilter): Gather
         stderr: filter.text(task.stderr),
       })),
       testLogs: testLogs.map(({ file, lines }) => ({ file, lines: lines.map((line) => filter.quote(line)) })),
+      testExceptions: testExceptions.map(({ file, exception }) => ({
+        file,
+        exception: { ...exception, text: filter.quote(exception.text) },
+      })),
       test: test && { ...test, lines: inLines(test.lines) },
     },
   };

@@ -12,6 +12,7 @@ import type { CellEvent, Claim } from "../../report/run-report";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import type { LikelyCause, KeptEvidence } from "./facts";
 import { likelyCause } from "./causes/table";
+import { driverException } from "./driver-exception";
 import { taskFile, type Evidence, type TestEvidence } from "./evidence";
 import { regularFilesIn, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
@@ -29,6 +30,8 @@ const maxCauseLength = 600;
 /** How much of each of the test's own logs is searched for a crash. */
 const linesOfLog = 300;
 const longestLogLine = 400;
+/** A program lives on after its driver has aborted, so the exception may be far from the end of its log. */
+const bytesForException = 16 * 1024 * 1024;
 
 /** The maximum number of timeline events in a report. */
 const maxEvents = 150;
@@ -51,7 +54,7 @@ export async function keepEvidence(
   const found = await gather(cell, up, test);
   const gathered = {
     ...found,
-    evidence: { ...found.evidence, testLogs: test === undefined ? [] : testLogs(cell) },
+    evidence: { ...found.evidence, ...(test && inTestLogs(cell)) },
   };
   const shared = hideInEvidence(gathered, filter);
   const cause = causeOf(gathered.evidence, shared.evidence, filter);
@@ -90,17 +93,22 @@ function causeOf(raw: Evidence, filtered: Evidence, filter: SecretFilter): Likel
   return { ...cause, text: worded.id === cause.id ? filter.error(worded.text) : filter.quote(cause.text) };
 }
 
-/** Reads the ends of the logs that the test wrote into the cell's folder in this attempt. */
-function testLogs({ plan, out }: EvidenceSource): NonNullable<Evidence["testLogs"]> {
+/** Reads the logs that the test wrote into the cell's folder in this attempt. */
+function inTestLogs({ plan, out }: EvidenceSource): Pick<Evidence, "testLogs" | "testExceptions"> {
   const isOurs = (file: string): boolean =>
     /^(?:test\.log$|cell\.log$|task-.*-std(?:out|err)\.log$)/.test(file) ||
     plan.containers.some(({ name }) => file === `${name}.log`);
-  return regularFilesIn(out)
-    .filter((file) => file.endsWith(".log") && !isOurs(file))
-    .map((file) => ({
+  const files = regularFilesIn(out).filter((file) => file.endsWith(".log") && !isOurs(file));
+  return {
+    testLogs: files.map((file) => ({
       file,
       lines: tail(path.join(out, file), linesOfLog).map((line) => readableLine(line, longestLogLine)),
-    }));
+    })),
+    testExceptions: ["test.log", ...files].flatMap((file) => {
+      const exception = driverException(tail(path.join(out, file), Infinity, bytesForException));
+      return exception === undefined ? [] : { file, exception };
+    }),
+  };
 }
 
 function evidenceFiles(

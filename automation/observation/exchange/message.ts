@@ -9,6 +9,9 @@ export const exchangeFile = "exchange.jsonl";
 /** The type of a request that stands for a TLS connection which ended before its first real one. */
 export const tlsHandshake = "TLS handshake";
 
+/** The type of the call that a libmesos driver makes when it aborts. */
+export const deactivation = "DeactivateFrameworkMessage";
+
 /** The text of the gap that a Mesos without a key log leaves. */
 export const noKeyLog =
   "the exchange is not recorded, because this Mesos logs no TLS keys; it must link OpenSSL dynamically";

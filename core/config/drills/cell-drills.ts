@@ -7,6 +7,7 @@ import type { CellSpec, ClusterSpec } from "../spec";
 import { buildDrill, drillInput, drillNameRule, noDrill } from "./drill-schema";
 import { type DrillSpec, isAtMessage, schedulerContainer } from "./drill-spec";
 import { drillObstacle, factsOfSpec, timeObstacle } from "./obstacles";
+import { appsIn, type DefinedApp, likelySchedulers, onlyScheduler } from "./scheduler-apps";
 import { oneOf } from "../../base/text";
 
 /**
@@ -79,6 +80,37 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
   return [...faults, ...mergeSimilar(obstacles)];
 }
 
+/** Warns of a drill at a message beside an app that seems to be a scheduler. The test may still bring its own. */
+export function drillNotes(cells: readonly CellSpec[]): string[] {
+  const suspects = cells.flatMap(({ drill, cluster }) => {
+    const hasContainer = cluster.containers?.some(
+      ({ name }) => name === (drill?.container ?? schedulerContainer),
+    );
+    if (drill === undefined || !holdsExchange(drill) || hasContainer === true) return [];
+    return [
+      ...likelySchedulers(appsOf(cluster)).map((id) => show(id)),
+      ...cluster.apps.flatMap((app) => ("definition" in app ? [] : `in ${show(app.file)}`)),
+    ];
+  });
+  return suspects
+    .slice(0, 1)
+    .map(
+      (app) =>
+        `test.drill: a drill at a message cannot hold the messages of a scheduler that Marathon starts\n  if the app ${app} is the scheduler under test, ${outsideMarathon}`,
+    );
+}
+
+const outsideMarathon = "write when: task, or run it as a container or a process of the test";
+
+function holdsExchange({ when }: DrillSpec): boolean {
+  return isAtMessage(when) || when === "every";
+}
+
+/** Leaves out the apps that are in files of their own, which are read later. */
+function appsOf({ apps }: ClusterSpec): DefinedApp[] {
+  return apps.flatMap((app) => ("definition" in app ? appsIn(app.definition) : []));
+}
+
 // Why a cell cannot take a drill that holds the exchange at a message, or that kills the scheduler.
 
 interface TestFacts {
@@ -87,15 +119,32 @@ interface TestFacts {
 }
 
 function schedulerObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts): Finding[] {
-  const holds = isAtMessage(drill.when) || drill.when === "every";
+  const holds = holdsExchange(drill);
   return [
+    ...appObstacles(drill, cluster),
     ...(holds ? holdObstacles(drill, cluster, test) : []),
     ...(drill.name === "message-lost" ? lossObstacles(drill, holds) : []),
     ...(drill.name === "scheduler-dies" ? killObstacles(drill, cluster, test) : []),
   ];
 }
 
-function holdObstacles({ after }: DrillSpec, { target }: ClusterSpec, { records }: TestFacts): Finding[] {
+function appObstacles({ app, container }: DrillSpec, cluster: ClusterSpec): Finding[] {
+  if (app === undefined) return [];
+  if (container !== undefined)
+    return [
+      { message: "the drill names both an app and a container as its scheduler", cure: "remove one of them" },
+    ];
+  const ids = appsOf(cluster).map(({ id }) => id);
+  if (ids.includes(app) || cluster.apps.some((one) => !("definition" in one))) return [];
+  const cure = ids.length === 0 ? "add the scheduler under apps:" : `write app: with ${oneOf(ids)}`;
+  return [{ message: `the cluster has no app ${show(app)}`, cure }];
+}
+
+function holdObstacles(
+  { after, app }: DrillSpec,
+  { target }: ClusterSpec,
+  { records }: TestFacts,
+): Finding[] {
   const rows: readonly (readonly [applies: boolean, why: string, cure: string])[] = [
     [
       target.kind !== "local",
@@ -103,6 +152,7 @@ function holdObstacles({ after }: DrillSpec, { target }: ClusterSpec, { records 
       "run locally, or write when: task",
     ],
     [!records, "it needs the record of the exchange", "remove record: false"],
+    [app !== undefined, "Marathon starts the scheduler before its messages can be held", outsideMarathon],
     [after > 0, "its moment is exact", "remove after:, or name a later message"],
   ];
   return rows.flatMap(([applies, why, cure]) =>
@@ -120,10 +170,20 @@ function lossObstacles({ when, for: lasts }: DrillSpec, holds: boolean): Finding
   return lasts === undefined ? [] : [{ message: "message-lost has no duration", cure: "remove for:" }];
 }
 
-function killObstacles(drill: DrillSpec, { containers = [] }: ClusterSpec, test: TestFacts): Finding[] {
-  const names = containers.map(({ name }) => name);
+function killObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts): Finding[] {
+  const names = (cluster.containers ?? []).map(({ name }) => name);
   const wanted = drill.container ?? schedulerContainer;
-  if (names.includes(wanted)) return [];
+  if (drill.app === undefined && names.includes(wanted)) return [];
+  const app = drill.app ?? (drill.container === undefined ? onlyScheduler(appsOf(cluster)) : undefined);
+  if (app !== undefined)
+    return drill.for === undefined
+      ? []
+      : [
+          {
+            message: `Marathon restarts the app ${show(app)} at once, so it cannot be kept down`,
+            cure: "remove for:",
+          },
+        ];
   const cure =
     names.length === 0 ? "add the scheduler under containers:" : `write container: with ${oneOf(names)}`;
   const missing = `the cluster has no container ${show(wanted)}`;

@@ -15,6 +15,7 @@ import {
   type DrillSpec,
 } from "./drill-spec";
 import { buildMoment, messageSchema } from "./message-moment";
+import { absoluteId } from "./scheduler-apps";
 
 const defaultRecovery = 90;
 
@@ -112,6 +113,13 @@ export const drillSchema = field(
         wanted: "the name of the container that scheduler-dies kills",
         example: "scheduler",
       }),
+      app: optional(z.string(), {
+        about: "The Marathon app that is the scheduler under test.",
+        otherwise: "found among `apps`",
+        see: "drills.md#a-scheduler-that-marathon-starts",
+        wanted: "the id of the scheduler's app",
+        example: "/scheduler",
+      }),
     }),
   ]),
   {
@@ -135,7 +143,7 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
   const waivedDifferences = differenceKinds.filter((kind) => input.waive?.includes(kind));
   const guarantee = guarantees.find((one) => one === input.guarantee && one !== "exactly-once");
   const work = parseDuration(input.work ?? "");
-  const { when = "task", container } = input;
+  const { when = "task", container, app } = input;
   return {
     name: name as DrillName,
     when: typeof when === "string" ? (when as DrillMoment | "every") : buildMoment(name as DrillName, when),
@@ -148,6 +156,7 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
     ...(waivedDifferences.length === 0 ? {} : { waivedDifferences }),
     ...(guarantee === undefined ? {} : { guarantee }),
     ...(container === undefined || name !== "scheduler-dies" ? {} : { container }),
+    ...(app === undefined ? {} : { app: absoluteId(app) }),
   };
 }
 

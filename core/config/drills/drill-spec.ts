@@ -105,6 +105,8 @@ export interface DrillSpec {
   readonly guarantee?: Guarantee;
   /** The container that `scheduler-dies` kills, if the user named one. */
   readonly container?: string;
+  /** The absolute id of the Marathon app that is the scheduler, if the user named one. */
+  readonly app?: string;
 }
 
 /** The container that `scheduler-dies` kills by default. */

@@ -21,8 +21,8 @@ export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: st
 
 /**
  * Selects the leading master's connections to frameworks, including Marathon and the user's containers, by excluding its connections to the other
- * cluster nodes. With host networking, a framework may have the same address as a node, so ports are compared too.
- * @param others the connections of the other masters and the agents, by key; only needed with host networking
+ * cluster nodes. With host networking, or as a task, a framework may have the same address as a node, so ports are compared too.
+ * @param others the connections of the other masters and the agents, by key; only needed for a node whose address a framework may have
  */
 export function frameworkConnections(
   { network, readiness }: ClusterPlan,
@@ -32,8 +32,9 @@ export function frameworkConnections(
   const nodes = readiness.nodes.filter(({ role }) => !["marathon", "user", "leader-proxy"].includes(role));
   const leadsTo = ({ peer, peerPort }: NodeConnection, { key, address, port }: ReadinessNode): boolean => {
     if (peer !== address) return false;
-    if (network !== undefined || peerPort === port) return true;
-    return others.get(key)?.some((theirs) => theirs.port === peerPort) === true;
+    const theirs = others.get(key) ?? [];
+    if ((network !== undefined && theirs.length === 0) || peerPort === port) return true;
+    return theirs.some((one) => one.port === peerPort);
   };
   return ofLeader.filter((connection) => !nodes.some((node) => leadsTo(connection, node)));
 }

@@ -2,6 +2,8 @@
 export interface Earlier {
   readonly frameworks: readonly string[];
   readonly tasks: readonly TaskId[];
+  /** Those of `frameworks` whose scheduler the cluster's own file starts, usually as an app. They may be the ones under test. */
+  readonly residents?: readonly string[];
 }
 
 /** Identifies a task. A task id is unique only within its framework. */
@@ -22,11 +24,20 @@ export function isOwnTask({ framework, id }: TaskId, { tasks }: Earlier): boolea
   return !tasks.some((task) => task.id === id && task.framework === framework);
 }
 
+/** Treats the resident frameworks and all their tasks as the test's. */
+export function withoutResidents({ frameworks, tasks, residents = [] }: Earlier): Earlier {
+  return {
+    frameworks: frameworks.filter((id) => !residents.includes(id)),
+    tasks: tasks.filter(({ framework }) => !residents.includes(framework)),
+  };
+}
+
 /** Returns what existed before all of several tests that share a cluster. */
 export function beforeAll(lists: readonly Earlier[]): Earlier {
   const [first = nothingEarlier, ...others] = lists;
   return {
     frameworks: first.frameworks.filter((id) => !others.some((other) => isOwnFramework(id, other))),
     tasks: first.tasks.filter((task) => !others.some((other) => isOwnTask(task, other))),
+    ...(first.residents && { residents: first.residents }),
   };
 }

@@ -4,6 +4,7 @@ import {
   isAtMessage,
   schedulerContainer,
 } from "../../config/drills/drill-spec";
+import { appsIn, onlyScheduler } from "../../config/drills/scheduler-apps";
 import { majorityOf } from "../../mesos/majority";
 import type { ClusterPlan, ReadinessNode } from "../types";
 
@@ -90,10 +91,23 @@ export function faultsOf(
   }
 }
 
-export function schedulerOf({ readiness }: ClusterPlan, { container }: DrillSpec): ReadinessNode | undefined {
+export function schedulerOf(
+  { readiness }: ClusterPlan,
+  { container, app }: DrillSpec,
+): ReadinessNode | undefined {
+  if (app !== undefined) return undefined;
   return readiness.nodes.find(
     ({ role, key }) => role === "user" && key === (container ?? schedulerContainer),
   );
+}
+
+/** Returns the id of the app that `scheduler-dies` kills if the scheduler is neither a container nor a process of the test. */
+export function schedulerAppOf(
+  { apps }: Pick<ClusterPlan, "apps">,
+  { app, container }: DrillSpec,
+): string | undefined {
+  if (app !== undefined || container !== undefined) return app;
+  return onlyScheduler(apps.flatMap(({ id, definition }) => appsIn({ ...definition, id })));
 }
 
 /** Whether a drill needs a helper container with network tools in a node's network namespace. */

@@ -1,3 +1,4 @@
+import { ConductReader } from "../../../automation/observation/claims/conduct";
 import type { Facts } from "../../../automation/observation/claims/facts";
 import {
   type History,
@@ -91,11 +92,14 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
     ...(role === "master" ? { address: `10.0.0.${n}`, port: 5050 } : { address: `10.0.1.${n}`, port: 5051 }),
   });
   const ledger = new Ledger();
-  for (const message of exchangeOf(at(0), options.wire ?? []).messages) ledger.add(message);
+  const conduct = new ConductReader();
+  for (const message of exchangeOf(at(0), options.wire ?? []).messages)
+    for (const reader of [ledger, conduct]) reader.add(message);
   const now = options.after?.at ?? at(Math.max(seconds, last?.second ?? 0) + 1);
   const { missing, until = now } = options;
   return {
-    testimony: missing === undefined ? { ...ledger.duties(), until } : { missing },
+    testimony:
+      missing === undefined ? { ...ledger.duties(), conducts: conduct.conducts(), until } : { missing },
     drill: {
       name,
       targets: [name.startsWith("agent") ? "agent-1" : "master-1"],

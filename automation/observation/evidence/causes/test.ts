@@ -1,4 +1,5 @@
 import { oneLine } from "../../../report/text";
+import { abortedDriver } from "./aborted-driver";
 import { failedTask } from "./failed-task";
 import { despiteFailovers, marathonRestarted } from "./marathon";
 import { jvmCauses, unreachableScheduler } from "./jvm";
@@ -92,6 +93,7 @@ export const testCauses: readonly Cause[] = [
     },
   },
   ...jvmCauses,
+  abortedDriver,
   unreachableScheduler,
   {
     id: "usual-address",

@@ -98,7 +98,7 @@ function label(state: string): string {
 }
 
 function tone({ kind }: Lane, state: string): "up" | "away" | "lost" | "idle" {
-  if (/^(?:none|disconnected|TASK_UNREACHABLE)$/.test(state)) return "away";
+  if (/^(?:none|disconnected|inactive|TASK_UNREACHABLE)$/.test(state)) return "away";
   if (kind === "leader" || state === "subscribed" || state === "TASK_RUNNING") return "up";
   return /^TASK_(?:LOST|FAILED|ERROR|DROPPED|GONE)/.test(state) ? "lost" : "idle";
 }

@@ -126,6 +126,7 @@ async function runDrill(
       testEnded,
       witness,
       needsFramework: test.framework !== false,
+      testSeconds: test.timeout,
       onStep: step,
       onWaiting: say,
       // Otherwise only the test's timeout limits the wait.

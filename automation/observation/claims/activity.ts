@@ -1,0 +1,53 @@
+// Decides whether a framework that is connected after a fault can also act. Pure.
+import { count } from "../../../core/base/text";
+import { declinesOffers, type OfferFate } from "./conduct";
+import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed, shown } from "./facts";
+import type { FrameworkHistory } from "./history";
+import { isOverdue } from "./updates";
+
+/** Returns why a connected framework does not count as recovered. Unacknowledged updates have a claim of their own. */
+export function inactivityOf(framework: FrameworkHistory, facts: Facts): ClaimResult | undefined {
+  const name = shown(framework.name);
+  if (!isSubscribed(framework)) return undefined;
+  if (framework.inactiveSince !== undefined)
+    return failed(
+      `${name} is connected but inactive, because its driver has aborted; let no exception escape a callback, and start a new driver with the old id after an abort`,
+    );
+  const owed = owedBy(framework, facts);
+  if (!owed.some((since) => isOverdue(since, facts))) return undefined;
+  return failed(
+    `${name} is subscribed but has answered nothing since the fault, although it declined offers before, and now has ${count(owed.length, "offer")}; look for a callback or an event loop that is stuck`,
+  );
+}
+
+/** Returns the time from which each offer that a framework of the test has yet to answer could have been answered. */
+export function owedOffers(facts: Facts): number[] {
+  return drilledFrameworks(facts)
+    .filter(isSubscribed)
+    .flatMap((framework) => owedBy(framework, facts));
+}
+
+/** Whether a framework keeps the offers since the fault, so that nothing shows if it can act. */
+export function isOnlyHolding({ id }: FrameworkHistory, facts: Facts): boolean {
+  return unanswered(id, facts).length > 0;
+}
+
+function owedBy({ id }: FrameworkHistory, facts: Facts): number[] {
+  const { testimony, drill } = facts;
+  const conduct = "missing" in testimony ? undefined : testimony.conducts.get(id);
+  if (conduct === undefined || !declinesOffers(conduct, Date.parse(drill.started))) return [];
+  return unanswered(id, facts).map(({ sent }) => Math.max(sent, Date.parse(drill.ended)));
+}
+
+/** Returns the open offers since the fault, unless the framework has answered anything that was sent since then. */
+function unanswered(id: string, { testimony, drill, after }: Facts): OfferFate[] {
+  const conduct = "missing" in testimony ? undefined : testimony.conducts.get(id);
+  if (conduct === undefined) return [];
+  const inEffect = Date.parse(drill.ended) - drill.effectiveSeconds * 1000;
+  // What it did on an earlier subscription, or while the fault was being set up, shows nothing.
+  const since = conduct.subscribed > Date.parse(drill.started) ? conduct.subscribed : inEffect;
+  if (conduct.lastAnswered >= since) return [];
+  return conduct.offers.filter(
+    ({ master, sent, ended }) => master === after.leader && sent >= since && ended === undefined,
+  );
+}

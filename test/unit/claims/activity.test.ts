@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { drillResult } from "../../../automation/observation/claims/result";
+import { framework, scene, verdict } from "./scene";
+import { acknowledge, call, event, type Sent, subscribe, update } from "./wire";
+
+const again = framework({}, { reregistered_time: { nanoseconds: 2 } });
+const before = { second: -1, frameworks: [framework()] };
+const offer = (second: number, id: string): Sent =>
+  event(second, "OFFERS", { offers: [{ id: { value: id } }] });
+const decline = (second: number, id: string): Sent => call(second, "DECLINE", { offer_ids: [{ value: id }] });
+const accept = (second: number, id: string): Sent =>
+  call(second, "ACCEPT", {
+    offer_ids: [{ value: id }],
+    operations: [{ type: "LAUNCH", launch: { task_infos: [{ task_id: { value: "a" } }] } }],
+  });
+
+/** The fault lasts from second 0 to 5, the framework is back at second 6, and the claim is judged at second 20. */
+const after = (earlier: readonly Sent[], later: readonly Sent[] = [offer(7, "new")]): string =>
+  verdict("subscription", "scheduler-dies", [before, { second: 19, frameworks: [again] }], {
+    wire: [...subscribe(-30), ...earlier, ...subscribe(6), ...later],
+  });
+
+describe("a framework that is connected after a fault", () => {
+  const launched = [offer(-20, "1"), accept(-20, "1")];
+  const declines = [...launched, offer(-10, "2"), decline(-10, "2")];
+
+  it("has not recovered if Mesos has deactivated it, and its timeline says so", () => {
+    const steps = [before, { second: 9, frameworks: [{ ...again, active: false }] }];
+    assert.match(verdict("subscription", "scheduler-dies", steps), /^failed: web is connected but inactive/);
+    const lane = drillResult(scene("scheduler-dies", steps)).lanes.find(({ kind }) => kind === "framework");
+    assert.equal(lane?.changes.at(-1)?.state, "inactive");
+    const revived = [...steps, { second: 10, frameworks: [{ ...again, active: true }] }];
+    assert.match(verdict("subscription", "scheduler-dies", revived), /^passed/);
+  });
+
+  it("is not failed for the driver of an earlier test case, which had aborted before the fault", () => {
+    const frameworks = [framework({ id: "old", name: "old" }, { active: false }), framework()];
+    const steps = [-1, 9].map((second) => ({ second, frameworks }));
+    assert.equal(verdict("subscription", "agent-restarts", steps), "passed: web stayed subscribed");
+  });
+
+  it("has not recovered if it used to decline offers, and now answers nothing", () => {
+    assert.match(
+      after(declines),
+      /^failed: web is subscribed but has answered nothing .* has 1 offer; look for/,
+    );
+    assert.match(after([...declines, offer(-0.5, "3")]), /^failed/, "an offer was on its way at the fault");
+    assert.match(after(declines, [call(6, "RECONCILE"), offer(7, "new")]), /^failed/, "a call is no answer");
+    assert.match(
+      after([...declines, offer(1, "3"), decline(1, "3")]),
+      /^failed/,
+      "that was its old subscription",
+    );
+  });
+
+  const fine: Record<string, Parameters<typeof after>> = {
+    "declines again": [declines, [offer(7, "new"), decline(7, "new"), offer(9, "kept")]],
+    "acknowledges an update": [
+      declines,
+      [offer(7, "new"), update(7, "a", "RUNNING"), acknowledge(7, "a", "RUNNING")],
+    ],
+    "suppresses offers, and ignores one that was on its way": [
+      declines,
+      [call(7, "SUPPRESS"), offer(7, "new")],
+    ],
+    "gets no offer": [declines, []],
+    "has only just got its offer": [declines, [offer(19, "new")]],
+    "has lost its offer to a RESCIND": [
+      declines,
+      [offer(7, "new"), event(8, "RESCIND", { offer_id: { value: "new" } })],
+    ],
+    "held an offer at the fault": [[...launched, offer(-10, "2")]],
+    "holds one offer and declines the others": [
+      [...launched, offer(-0.5, "2"), offer(-0.4, "3"), decline(-0.3, "3")],
+    ],
+    "declines offers only after a while": [[...launched, offer(-15, "2"), decline(-5, "2")]],
+    "declined only before its last launch": [[offer(-25, "0"), decline(-25, "0"), ...launched]],
+    "never had an offer to spare": [launched],
+  };
+  for (const [title, wire] of Object.entries(fine))
+    it(`has recovered if it ${title}`, () => assert.match(after(...wire), /^passed: web subscribed again/));
+
+  it("is said to hold its offers if it has answered nothing", () => {
+    assert.match(after(launched), /; it holds its offers, as it may$/);
+    assert.match(after(launched, []), /after the fault began$/);
+  });
+});

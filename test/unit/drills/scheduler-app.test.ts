@@ -1,0 +1,128 @@
+import assert from "node:assert/strict";
+import { viewOf } from "../../../automation/drills/leader-view";
+import { type DrillSubject, isMomentReached, subjectAfter } from "../../../automation/drills/moment";
+import { buildDrill } from "../../../core/config/drills/drill-schema";
+import type { DrillMoment } from "../../../core/config/drills/drill-spec";
+import type { JsonObject } from "../../../core/config/spec";
+import { planCluster } from "../../../core/plan/cluster";
+import { frameworkConnections } from "../../../core/plan/drills/connections";
+import { schedulerAppOf } from "../../../core/plan/drills/faults";
+import { scene } from "../claims/scene";
+import { assertRefused, matrix, matrixFile } from "../config/problems";
+import { clusterSpec, planInputs } from "../fixtures";
+
+const { nodes } = scene("agent-lost", []);
+const framework = (id: string, ...tasks: string[]) => ({
+  id,
+  active: true,
+  tasks: tasks.map((task) => ({ id: task, slave_id: "S1", state: "TASK_RUNNING" })),
+});
+const view = (...frameworks: ReturnType<typeof framework>[]) =>
+  viewOf({ nodes }, nodes[0]!, { slaves: [{ id: "S1", pid: "slave(1)@10.0.1.1:5051" }], frameworks });
+
+describe("the moment of a fault for a scheduler that Marathon has started", () => {
+  const [marathon, resident] = [framework("m", "scheduler.1"), framework("r", "old")];
+  const earlier = { ...view(marathon, resident).present, residents: ["r"] };
+  const comes = (
+    when: DrillMoment,
+    seconds: number,
+    now: ReturnType<typeof view>,
+    more: Partial<DrillSubject> = {},
+  ) =>
+    isMomentReached(when, now, subjectAfter(seconds, when, now, { earlier, needsFramework: true, ...more }));
+
+  it("comes at once with a task that it launches for the test", () => {
+    assert.equal(comes("task", 0, view(marathon, framework("r", "old", "new"))), true);
+  });
+
+  it("comes with what was there already, once the test has had time to bring its own", () => {
+    for (const when of ["task", "framework"] as const) {
+      const now = view(marathon, resident);
+      assert.deepEqual([comes(when, 9, now), comes(when, 10, now)], [false, true]);
+      assert.equal(comes(when, 5, now, { testSeconds: 15 }), true);
+    }
+  });
+
+  it("waits for the task of a framework that the test has brought", () => {
+    assert.equal(comes("task", 100, view(marathon, resident, framework("own"))), false);
+  });
+
+  it("comes with one of Marathon's own tasks only if the test has no framework, and launches nothing", () => {
+    const now = view(marathon);
+    assert.equal(comes("task", 100, now), false);
+    assert.deepEqual(
+      [59, 60].map((seconds) => comes("task", seconds, now, { needsFramework: false })),
+      [false, true],
+    );
+  });
+});
+
+describe("the app that scheduler-dies kills", () => {
+  const chosen = (definitions: readonly JsonObject[], app?: string): string | undefined => {
+    const apps = definitions.map((definition) => ({
+      key: "",
+      id: definition.id as string,
+      kind: "app" as const,
+      definition,
+      timeoutSeconds: 1,
+    }));
+    return schedulerAppOf({ apps }, buildDrill("scheduler-dies", { app }));
+  };
+  const [db, informed] = [{ id: "/db" }, { id: "/es", cmd: "run zk://10.0.0.1:2181/mesos" }];
+
+  it("is the named one, the only one, the one called scheduler, or the only one that knows the masters", () => {
+    assert.equal(chosen([db, informed], "db"), "/db");
+    assert.equal(chosen([db]), "/db");
+    assert.equal(
+      chosen([informed, { id: "/shop", apps: [{ id: "scheduler" }, { id: "web" }] }]),
+      "/shop/scheduler",
+    );
+    assert.equal(chosen([db, informed]), "/es");
+  });
+
+  it("is not guessed among equals", () => {
+    assert.equal(chosen([informed, { ...informed, id: "/kafka" }]), undefined);
+  });
+});
+
+describe("a drill of an app, in a matrix file", () => {
+  const cluster = [
+    'mesos: { version: "1.11.0", image: apache }',
+    'marathon: { version: "1.4.13", image: simulator }',
+    'apps: [{ id: /es, cmd: run, env: { MASTER: "${MESOS_MATRIX_MASTERS}" } }]',
+  ].join("\n");
+  const file = (drill: string): string =>
+    matrixFile(cluster, `axes: { masters.env.AXIS: [a] }\ntest: { command: ["true"], ${drill} }`);
+
+  it("warns that a fault at a message cannot reach it", () => {
+    assert.match(
+      matrix(file("drill: { name: scheduler-dies, when: every }")).notes?.join() ?? "",
+      /if the app "\/es" is the scheduler/,
+    );
+    assert.deepEqual(matrix(file("drill: scheduler-dies")).notes, []);
+  });
+
+  for (const [drill, message, remedy] of [
+    ["app: /es, when: { call: ACCEPT }", /Marathon starts the scheduler/, /when: task/],
+    ["app: /kafka", /no app "\/kafka"/, /\/es/],
+    ["for: 5s", /cannot be kept down/, /remove for/],
+  ] as const)
+    it(`refuses ${drill}`, () =>
+      assertRefused(matrix, file(`«drill: { name: scheduler-dies, ${drill} }`), { message, cure: remedy }));
+});
+
+describe("connection-cut with a scheduler on an agent", () => {
+  it("cuts the scheduler's connection, and spares the agent's own", () => {
+    const plan = planCluster(clusterSpec(), planInputs());
+    const { key, address } = plan.readiness.nodes.find(({ role }) => role === "agent")!;
+    const [ofAgent, ofTask] = [41_000, 42_000].map((peerPort) => ({ port: 5050, peer: address, peerPort }));
+    const cut = (ports: number[]) =>
+      frameworkConnections(
+        plan,
+        [ofAgent!, ofTask!],
+        new Map([[key, ports.map((port) => ({ port, peer: "", peerPort: 5050 }))]]),
+      );
+    assert.deepEqual(cut([41_000]), [ofTask]);
+    assert.deepEqual(cut([]), [], "the agent's sockets could not be listed");
+  });
+});
