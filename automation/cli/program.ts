@@ -23,7 +23,7 @@ export function program(act: Act): Command {
       backend,
     )
     .option("--quiet", "show no progress, only problems")
-    .option("--verbose", "show every change, and what the tests print")
+    .option("--verbose", "show every change, what the tests print, and a preview's details")
     .addOption(
       new Option("--log-format <format>", "format of the progress").choices(logFormats).default("text"),
     )

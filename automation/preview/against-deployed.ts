@@ -36,6 +36,8 @@ export interface ClusterComparison {
   readonly review: Review;
   readonly remarks: readonly string[];
   readonly tasksAtRisk?: readonly string[];
+  readonly cautions?: readonly string[];
+  readonly missingBase?: "stack";
   readonly pulumi: readonly PulumiOperation[] | undefined;
 }
 
@@ -91,7 +93,16 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
   const compared = { against: deployedLabel, steps, review: change.review };
   if (stack === undefined) {
     const remarks = [`there is no stack ${named ?? spec.name} yet: everything will be created`];
-    return { ...compared, doubts: [], changes, remarks, pulumi: undefined };
+    const cautions = [`if ${named ?? spec.name} exists already, check its name, the backend and your login`];
+    return {
+      ...compared,
+      doubts: [],
+      changes,
+      remarks: [...remarks, ...cautions],
+      cautions,
+      missingBase: "stack",
+      pulumi: undefined,
+    };
   }
   if (own) stack.workspace.program = catchRefusal(async () => ({ ...(await clusterProgram(change.after)) }));
   if (asked.refresh === true)

@@ -4,7 +4,8 @@ import type { ClusterSpec, RuleNote } from "../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
 import { withImpact } from "../../core/plan/changes/losses/impacts";
 import { withUnknownPlaces, withUnseenLosses } from "../../core/plan/changes/losses/unseen";
-import { renamingInStack } from "../../core/plan/changes/removal";
+import { settingsOf } from "../../core/plan/changes/edits/values";
+import { renameEdit, renamingInStack } from "../../core/plan/changes/removal";
 import { same } from "../../core/base/same";
 import type { Change } from "../../core/plan/changes/types";
 import { hostsOf } from "../../core/plan/host-choice";
@@ -77,6 +78,11 @@ export function againstSpec(
           `the cluster was named ${before.name}: what is deployed under that name stays, and ${after.name} is another cluster`,
         ]
       : [];
+  const cautions = [
+    ...renamed,
+    ...subnetRemarks,
+    ...(isRenamed || expires !== undefined ? [] : ttlRemarks(before, after)),
+  ];
   return {
     changes: isRenamed
       ? [renaming(before, after.name, isStack)]
@@ -84,7 +90,7 @@ export function againstSpec(
           ...sshRuleChange(before, after),
           ...spreadChange(before, after),
           ...withUnknownPlaces(
-            withUnseenLosses(withFileChanges(withRuleDangers(changes, review), files), old, next, !isStack),
+            withUnseenLosses(withFileChanges(withRuleDangers(changes, review), files), old, next),
             old,
             hosts,
           ),
@@ -92,15 +98,20 @@ export function againstSpec(
     steps,
     review,
     pulumi: undefined,
+    cautions,
     remarks: [
-      ...renamed,
-      ...subnetRemarks,
-      ...(isRenamed || expires !== undefined ? [] : ttlRemarks(before, after)),
+      ...cautions,
+      ...(old.apps.length === 0 ? [] : [editsInMarathon(isStack)]),
       ...(earlier === undefined || same(rolesOf(before), rolesOf(after)) ? [] : [unknownPlaces]),
       ...(replacesHost(...hosts) ? [unknownMachines] : []),
       "this compares two configs only: moved tags, secrets in variables and the deployed cluster are not checked",
     ],
   };
+}
+
+function editsInMarathon(isStack: boolean): string {
+  const apps = isStack ? "the apps that you edit" : "the file's apps";
+  return `the update also undoes any changes that were made in Marathon to ${apps}, such as their scaling`;
 }
 
 const unknownPlaces =
@@ -133,7 +144,13 @@ function reviewChange(before: ClusterSpec | undefined, after: ClusterSpec): Revi
 function sshRuleChange(before: ClusterSpec | undefined, { target }: ClusterSpec): Change[] {
   if (before?.target.kind !== "gcp" || target.kind !== "gcp" || same(before.target.sshFrom, target.sshFrom))
     return [];
-  const reasons = [{ what: "other addresses may log in", key: "target.sshFrom" }];
+  const reasons = [
+    {
+      what: "other addresses may log in",
+      key: "target.sshFrom",
+      edit: { settings: settingsOf("target.sshFrom", before.target.sshFrom, target.sshFrom) },
+    },
+  ];
   return [withImpact({ subject: "Google's firewall", reasons, touched: [], consequences: [], dangers: [] })];
 }
 
@@ -141,7 +158,16 @@ function sshRuleChange(before: ClusterSpec | undefined, { target }: ClusterSpec)
 function spreadChange(before: ClusterSpec | undefined, after: ClusterSpec): Change[] {
   const spreads = ({ target }: ClusterSpec): boolean => target.kind !== "local" && target.spread === true;
   if (before === undefined || spreads(before) || !spreads(after)) return [];
-  const reasons = [{ what: "masters and ZooKeeper servers may move", key: "target.spread" }];
+  const reasons = [
+    {
+      what: "masters and ZooKeeper servers may move",
+      key: "target.spread",
+      edit: {
+        action: "Spread the masters and ZooKeeper over the hosts",
+        settings: settingsOf("target.spread", false, true),
+      },
+    },
+  ];
   const why = "only a preview of the deployed cluster knows whether any node moves";
   return [
     withImpact(
@@ -153,7 +179,7 @@ function spreadChange(before: ClusterSpec | undefined, after: ClusterSpec): Chan
 
 function renaming(before: ClusterSpec, name: string, isStack: boolean): Change {
   if (isStack) return renamingInStack(planCluster(before, unresolvedInputs(before)), name);
-  const reasons = [{ what: `${before.name} -> ${name}`, key: "name" }];
+  const reasons = [{ what: `${before.name} -> ${name}`, key: "name", edit: renameEdit(before.name, name) }];
   const consequences = [
     { about: "endpoints", text: "a second cluster is created, with its own addresses" } as const,
   ];
@@ -211,7 +237,11 @@ function withFileChanges(changes: readonly Change[], files: readonly FileChange[
     const text = mounts.every(({ isInPlace }) => isInPlace)
       ? "the containers stay, and their mounts show the new files"
       : "the containers stay, and keep the old contents until they restart, because git replaces what they mount; mount its parent folder to avoid that";
-    return { ...change, reasons, consequences: [...change.consequences, { about: "data", text }] };
+    return {
+      ...change,
+      reasons,
+      consequences: [...change.consequences, { about: "data", text, brief: `${text}.` }],
+    };
   });
 }
 

@@ -3,6 +3,7 @@ import type { Change, ResourceOperation } from "../../core/plan/changes/types";
 import type { ContainerPlan } from "../../core/plan/types";
 import { onlyPathChanged, onlyTransportChanged } from "./harmless-updates";
 import type { PulumiOperation } from "./pulumi";
+import { capitalized } from "../../core/base/text";
 import { idOf } from "../../core/inventory/resource-ids";
 import { COMMAND } from "../../core/plan/logical-names";
 
@@ -111,7 +112,16 @@ function ends({ kind, operation }: Pick<PulumiOperation, "kind" | "operation">):
 function missingNetwork({ name, operation }: PulumiOperation): Change {
   return withImpact({
     subject: name,
-    reasons: [{ what: "the network is gone from the engine", key: "nothing: done by hand" }],
+    reasons: [
+      {
+        what: "the network is gone from the engine",
+        key: "nothing: done by hand",
+        edit: {
+          action: "Create the network again",
+          note: "No edit causes this: it is gone from the engine.",
+        },
+      },
+    ],
     touched: [{ kind: "network", key: name, operation }],
     consequences: [{ about: "order", text: "it is brought back as planned" }],
     dangers: [],
@@ -128,8 +138,16 @@ function unplannedChange({ type, name, operation }: PulumiOperation): Change {
         ? {
             what: `${operation} of Pulumi's ${type.slice("pulumi:providers:".length)} provider`,
             key: "the engine's address, or a plugin's version",
+            edit: {
+              action: "Update Pulumi's connections",
+              note: "An engine's address or a plugin's version has changed.",
+            },
           }
-        : { what: `${operation} of ${purposeOf(type, name)}`, key: "target" },
+        : {
+            what: `${operation} of ${purposeOf(type, name)}`,
+            key: "target",
+            edit: { action: `${capitalized(operation)} ${purposeOf(type, name)}` },
+          },
     ],
     touched: [],
     consequences: [],

@@ -154,6 +154,7 @@ export async function previewDeployed(spec: ClusterSpec, request: PreviewRequest
   return {
     ...emptyReport(request.file, compared.against),
     doubts: compared.doubts,
+    ...(compared.missingBase && { missingBase: compared.missingBase }),
     cluster: clusterPreview(spec, compared, request.yes),
   };
 }
@@ -220,6 +221,7 @@ async function previewEarlier(
   if (after.kind === "Cluster")
     return {
       ...report,
+      ...(before === "absent" && { missingBase: "config" }),
       cluster: clusterPreview(
         after.cluster,
         compareClusters(after.cluster, versions, stackOfFile(file) !== undefined),
@@ -245,14 +247,15 @@ function compareClusters(
   if (before === "unreadable") return { ...compared, changes: [], steps: [] };
   if (old === undefined) {
     // The cluster may run already, from a file that we did not find.
-    const consequences = [{ about: "tasks", text: "unknown, if this cluster already runs" } as const];
+    const brief = "If this cluster already runs, the effects are unknown.";
+    const consequences = [{ about: "tasks", text: "unknown, if this cluster already runs", brief } as const];
     return { ...compared, changes: compared.changes.map((change) => ({ ...change, consequences })) };
   }
   return compared;
 }
 
 function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): ClusterPreview {
-  const { changes, review, tasksAtRisk = [] } = compared;
+  const { changes, review, tasksAtRisk = [], cautions = [] } = compared;
   return {
     name: spec.name,
     changes,
@@ -264,6 +267,7 @@ function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): Cl
     notes: [...review.refused, ...review.warnings],
     remarks: [...buildNotes(spec), ...billingNotes(spec), ...compared.remarks],
     ...(tasksAtRisk.length === 0 ? {} : { tasksAtRisk }),
+    ...(cautions.length === 0 ? {} : { cautions }),
     pulumi: compared.pulumi,
   };
 }

@@ -2,7 +2,7 @@ import { dangersOf, unconfirmedDangers } from "../../core/plan/changes/dangers";
 import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import type { Impact } from "../../core/plan/changes/losses/types";
 import type { Change, ResourceOperation } from "../../core/plan/changes/types";
-import { count } from "../../core/base/text";
+import { capitalized, count, list } from "../../core/base/text";
 import { ownerOf, resourceName } from "../../core/plan/logical-names";
 import type { Agreement } from "./agreement";
 import type { PlannedNote } from "../../components/program/preview-notes";
@@ -44,7 +44,11 @@ export function combine(
   const open = [...parts.flatMap((one) => unconfirmedDangers(one, one.changes)), ...dangersOf(rest)];
   const all = [
     ...parts.flatMap(({ plan, changes }) =>
-      changes.map((change) => ({ ...change, subject: `${plan.cluster}: ${change.subject}` })),
+      changes.map((change) => ({
+        ...change,
+        cluster: plan.cluster,
+        subject: `${plan.cluster}: ${change.subject}`,
+      })),
     ),
     ...rest,
   ];
@@ -107,6 +111,8 @@ function changesOf({ plan, diff, more }: Compared, steps: readonly PulumiStep[])
   return [...changes, loss("other resources", "no setting explains this", lost, impact)];
 }
 
+const howOf = { create: "added", update: "changed", replace: "changed", delete: "removed" } as const;
+
 function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: readonly Change[]): Change[] {
   const lost = steps.filter(isLoss);
   const owners = new Set(lost.map(({ urn }) => ownerOf(urn)));
@@ -117,6 +123,10 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
     reasons: others.map(({ urn, operation }) => ({
       what: `${operation.operation} ${resourceName(urn)}`,
       key: operation.type,
+      edit: {
+        action: "Change the program's other resources",
+        settings: [{ key: resourceName(urn), how: howOf[operation.operation] }],
+      },
     })),
     touched: [],
     consequences: [{ about: "data", text: "not judged; `pulumi preview --diff` has the details" }],
@@ -139,7 +149,17 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
 /** Without losses from a plan, Pulumi's steps show only that something goes. */
 function loss(subject: string, what: string, steps: readonly PulumiStep[], impact: Impact): Change {
   const touched = operationsOf(steps);
-  const change = { subject, reasons: [{ what, key: "the program" }], touched, consequences: [] };
+  const edit = {
+    action:
+      subject === "other resources"
+        ? `Replace or remove ${list(
+            touched.map(({ key }) => key),
+            4,
+          )}`
+        : `Remove the cluster ${subject}`,
+    note: `${capitalized(what)}.`,
+  };
+  const change = { subject, reasons: [{ what, key: "the program", edit }], touched, consequences: [] };
   if (impact.losses.length + impact.kept.length > 0)
     return withImpact({ ...change, dangers: ["tasks-lost"] }, impact);
   const hasVolumes = touched.some(({ kind }) => kind === "volume");

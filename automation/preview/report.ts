@@ -19,6 +19,8 @@ export interface PreviewReport {
   readonly doubts: readonly string[];
   /** Set if the earlier config cannot be read. The report then lists no changes, and any danger is possible. */
   readonly unreadable?: { readonly confirmed: boolean };
+  /** Set if the base lacks the cluster's stack or config, so that the cluster is shown as new although it may exist. */
+  readonly missingBase?: "stack" | "config";
   /** The config's path in the base, if it has moved since. */
   readonly movedFrom?: string;
   /** Set if only the base has the config. Deleting it removes no cluster, but the next step usually does. */
@@ -53,6 +55,8 @@ export interface ClusterPreview {
   readonly remarks: readonly string[];
   /** The remarks about running tasks that would be lost although their agents stay. Absent if there are none. */
   readonly tasksAtRisk?: readonly string[];
+  /** The other remarks that may decide whether to apply the change. Absent if there are none. */
+  readonly cautions?: readonly string[];
   /** The resource names of a program's clusters whose inputs are unknown until the update. Absent if there are none. */
   readonly unknown?: readonly string[];
   /** The operations in Pulumi's preview, or undefined if it was not run. */

@@ -7,7 +7,7 @@ import { readSource } from "../../core/config/yaml/source";
 import { shortName } from "../../core/pulumi/stack-name";
 
 /** Returns the path of a stack's config, which need not exist. Pulumi gives it the extension of the project's file. */
-export function stackFile(stack: string, folder = process.cwd()): string {
+export function stackFile(stack: string, folder = "."): string {
   return path.join(folder, `Pulumi.${shortName(stack)}${path.extname(projectFile(folder) ?? "Pulumi.yaml")}`);
 }
 

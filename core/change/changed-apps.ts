@@ -2,11 +2,13 @@ import { appDrift, outdatedApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { allApps } from "../apps/guard";
 import { AppError, tryRequest } from "../apps/requests";
+import { appIds } from "../config/services/app-definition";
 import { expectedFailure } from "../engine/failure";
 import { withHosts } from "../engine/hosts";
 import {
   type AppDrift,
   type AppUpdate,
+  editedEntries,
   entriesToCompare,
   entriesToCheck,
   type InMarathon,
@@ -61,6 +63,11 @@ function queryMarathon(
     const outdated = new Set<string>();
     for (const entry of unsure)
       for (const id of await outdatedApps(client, withSecrets(entry, secrets))) outdated.add(id);
-    return { apps: await allApps(client, "/"), drift, outdated };
+    const untouched = new Set<string>();
+    // The earlier values of secrets are not known, so an entry that has any cannot be compared.
+    for (const entry of editedEntries(update).filter(({ secretEnv }) => secretEnv === undefined))
+      if ((await appDrift(client, entry)) === undefined)
+        for (const id of appIds(entry.definition)) untouched.add(id);
+    return { apps: await allApps(client, "/"), drift, outdated, untouched };
   });
 }

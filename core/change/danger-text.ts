@@ -1,7 +1,7 @@
 import { advise } from "../base/advice";
 import { count, printableLines } from "../base/text";
-import { keptLines, lossLines } from "../plan/changes/losses/text";
-import type { Change } from "../plan/changes/types";
+import { type Row, rowsOf } from "../plan/changes/rows/rows";
+import { rowLines } from "../plan/changes/rows/text";
 import type { ClusterChange } from "../plan/cluster-change";
 
 type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
@@ -24,20 +24,17 @@ export function dangerRefusal(change: Risks, { file, hasOverrides = false }: Ori
   return [
     `this change to ${change.after.spec.name} is dangerous, so nothing was changed:`,
     ...lines,
-    ...lossLines(change.diff.changes.flatMap(({ losses }) => losses)).map((line) => `    ${line}`),
     `${review}to apply it, pass --yes${file === undefined ? "" : ` or write confirm: [${ids}]`}`,
   ]
     .map(printableLines)
     .join("\n");
 }
 
-/** Lists the losses with which `up` goes ahead, or returns undefined if there are none. */
+/** Lists the edits with whose losses `up` goes ahead, or returns undefined if there are none. */
 export function acceptedLosses({ after, diff }: Pick<ClusterChange, "after" | "diff">): string | undefined {
-  const lines = lossLines(diff.changes.flatMap(({ losses }) => losses));
+  const lines = editLines(rowsOf(diff.changes).filter(({ losses }) => losses.length > 0));
   if (lines.length === 0) return undefined;
-  return printableLines(
-    [`this update of ${after.spec.name}`, ...lines.map((line) => `  ${line}`)].join("\n"),
-  );
+  return printableLines([`this update of ${after.spec.name} has losses:`, ...lines].join("\n"));
 }
 
 /**
@@ -50,7 +47,6 @@ export function dangerWarning(change: Risks): string | undefined {
   return [
     `this change to ${change.after.spec.name} is dangerous:`,
     ...lines,
-    ...change.diff.changes.filter((one) => isRisky(one, change)).flatMap(changeLines),
     `if that is intended, write confirm: [${ids}] to hide this warning`,
   ]
     .map(printableLines)
@@ -58,8 +54,8 @@ export function dangerWarning(change: Risks): string | undefined {
 }
 
 /**
- * Returns the summary that `pulumi preview` and `pulumi up` print for the changes that `dangerWarning` does not
- * describe, or undefined if there are none.
+ * Returns the summary that `pulumi preview` and `pulumi up` print, or undefined if nothing changes or
+ * `dangerWarning` describes the change.
  */
 export function changeSummary(change: Risks & Pick<ClusterChange, "before">): string | undefined {
   const { name, masters, agents } = change.after.spec;
@@ -68,31 +64,18 @@ export function changeSummary(change: Risks & Pick<ClusterChange, "before">): st
     const agentCount = agents.reduce((sum, group) => sum + group.count, 0);
     return `${name} is a new cluster: Mesos ${[...versions].join(", ")} with ${count(masters.count, "master")} and ${count(agentCount, "agent")}`;
   }
-  const lines = change.diff.changes.filter((one) => !isRisky(one, change)).flatMap(changeLines);
+  const lines = change.dangers.length > 0 ? [] : editLines(rowsOf(change.diff.changes));
   return lines.length === 0 ? undefined : printableLines([`changes to ${name}:`, ...lines].join("\n"));
 }
 
-function isRisky({ dangers }: Change, change: Risks): boolean {
-  return change.dangers.some(({ id }) => dangers.includes(id));
+function editLines(rows: readonly Row[]): string[] {
+  return rowLines(rows).map((line) => `  ${line}`);
 }
 
-function changeLines({ subject, reasons, consequences, losses, kept }: Change): string[] {
-  return [
-    `  ${subject}: ${reasons.map(({ what }) => what).join(", ")}`,
-    ...[...lossLines(losses), ...keptLines(kept), ...consequences.map(({ text }) => text)].map(
-      (line) => `    ${line}`,
-    ),
-  ];
-}
-
-/**
- * Returns a message line for each risk that the config does not confirm, and the ids that the user must add
- * to `confirm`.
- */
-function unconfirmed({ dangers, tasksAtRisk }: Risks): { lines: string[]; ids: string } {
-  const risks = dangers.flatMap(({ id, title }) => [
-    `${title} (details: ${advise("explain", id)})`,
-    ...(id === "tasks-lost" ? tasksAtRisk : []),
-  ]);
-  return { lines: risks.map((risk) => `  ! ${risk}`), ids: dangers.map(({ id }) => id).join(", ") };
+/** Returns the lines that describe a dangerous change, and the ids that the user must add to `confirm`. */
+function unconfirmed({ diff, dangers, tasksAtRisk }: Risks): { lines: string[]; ids: string } {
+  const ids = dangers.map(({ id }) => id);
+  const frameworks = ids.includes("tasks-lost") ? tasksAtRisk.map((line) => `  ${line}`) : [];
+  const details = ids.map((id) => `details: ${advise("explain", id)}`);
+  return { lines: [...editLines(rowsOf(diff.changes)), ...frameworks, ...details], ids: ids.join(", ") };
 }

@@ -57,7 +57,7 @@ export function checkState(state: StackState, plan: ClusterPlan | "unreadable" |
   const absent = [...planned].filter((id) => !known.has(id));
   const unknown = [...differing, ...unplanned].sort();
   const odd = [...unknown, ...absent].sort();
-  const notEnded = `the last \`up\` did not finish: the state differs from its plan in ${odd.join(", ")}`;
+  const notEnded = `the last update or removal did not finish: the state differs from its plan in ${odd.join(", ")}`;
   return {
     applied: { ...plan, containers, volumes },
     unknown,

@@ -114,13 +114,16 @@ export function ttlNote(cluster: string, expires: boolean): string {
   return `a new ttl has no effect on a cluster that exists; ${remedy}`;
 }
 
-/** Returns that note for an existing cluster whose config has a `ttl`. No plan shows whether it is the original one. */
+/** Explains the `ttl` of a cluster that exists. If the cluster expires, no plan shows whether the `ttl` is the original one. */
 export function ttlNotes({
   before,
   after: { spec, ownership },
 }: Pick<ClusterChange, "before" | "after">): string[] {
   if (before?.applied === undefined || spec.ttl === undefined) return [];
-  return [ttlNote(spec.name, ownership.expires !== undefined)];
+  if (ownership.expires === undefined) return [ttlNote(spec.name, false)];
+  return [
+    `${spec.name} expires by the ttl that it was created with; to keep it longer, run ${advise("extend", spec.name, "--ttl", "48h")}`,
+  ];
 }
 
 /** Warns if a cell's `test.upgrade` to a build ends tasks, which an upgrade of Mesos on a real machine does not. */

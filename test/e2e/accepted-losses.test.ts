@@ -26,7 +26,7 @@ describe("mesos-matrix up on a cluster with data", function () {
     cluster.write(settings("debug"));
     assert.match(
       await cluster.expect(0, "up"),
-      /^this update of \S+\n {2}loses the files outside the volumes of db/m,
+      /^this update of \S+ has losses:\n {2}\* Update the container db .*\n +Discards its files/m,
     );
     assert.equal(await cluster.exec("db", 'echo "$LOG" "$(cat /srv/db/row)"'), "debug precious");
   });
@@ -35,7 +35,7 @@ describe("mesos-matrix up on a cluster with data", function () {
     const agent = await cluster.idOf("agent-1");
     cluster.scratch.file("credential", "node second-password\n");
     const said = (await cluster.expect(11, "preview")) + (await cluster.expect(2, "up"));
-    assert.match(said, /new content of agents\[0\]\.flags\.http_credentials/);
+    assert.match(said, /agents\[0\]\.flags\.http_credentials changed/);
     assert.doesNotMatch(said, /-password/);
     assert.equal(await cluster.idOf("agent-1"), agent);
     cluster.scratch.file("credential", "node first-password\n");
@@ -51,14 +51,14 @@ describe("mesos-matrix up on a cluster with data", function () {
     cluster.write(settings("debug"));
     assert.match(
       await cluster.expect(2, "up"),
-      /data is deleted \(the volume rows of cache on this machine\)/,
+      /Remove the container cache\n +Deletes its volume rows\.[^]*data-deleted/,
     );
     assert.equal(await cluster.exec("cache", "cat /data/row"), "precious");
   });
 
   it("previews that loss, and deletes the volume with --yes @long", async () => {
-    assert.match(await cluster.expect(11, "preview"), /loses the volume rows/);
-    assert.match(await cluster.expect(0, "up", "--yes"), /loses the volume rows of cache/);
+    assert.match(await cluster.expect(11, "preview"), /Deletes its volume rows/);
+    assert.match(await cluster.expect(0, "up", "--yes"), /cache\n +Deletes its volume rows/);
     assert.equal((await docker(["volume", "ls", "-q", "-f", `name=${cluster.name}-volume-rows`])).trim(), "");
   });
 

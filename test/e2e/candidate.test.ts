@@ -152,7 +152,13 @@ needsClusters(2).describe(
         await stack.init();
         await stack.must("up", "--yes", "--skip-preview");
         stack.configure({ mesos: candidate, timings: "fast", flags: { [derived.flag]: 7 } });
-        const { code, stdout, stderr } = await cli(["preview", "--stack", stack.name, "--detailed-exitcode"]);
+        const { code, stdout, stderr } = await cli([
+          "preview",
+          "--stack",
+          stack.name,
+          "--detailed-exitcode",
+          "--verbose",
+        ]);
         assert.equal(code, 11, stdout + stderr);
         assert.match(stdout, /the rules of master/);
         assert.match(stdout, /1\.11\.0 -> 1\.12\.0-rc1/);

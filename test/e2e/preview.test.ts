@@ -40,8 +40,10 @@ describe("mesos-matrix preview", function () {
     const file = write(agents("a"));
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
     assert.equal(code, 10, stderr);
-    assert.match(stdout, new RegExp(`there is no stack ${name} yet: everything will be created`));
-    assert.match(stdout, /^ {2}\+ agent-1$/m);
+    assert.match(
+      stdout,
+      /: nothing to compare with, because there is no stack\n\* Create a cluster of Mesos/,
+    );
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
@@ -80,7 +82,7 @@ describe("mesos-matrix preview", function () {
     assert.equal(refused.code, 2, refused.stderr);
     assert.match(
       refused.stderr,
-      /running tasks are lost \(details: .* explain tasks-lost\)\n +loses the tasks of agent-1: .*\n +loses the id of agent-1: .*\n.*confirm: \[tasks-lost\]/,
+      /! Update the agents .*rack:a -> rack:b\)\n +Ends the tasks of agent-1\.\ndetails: .* explain tasks-lost\n.*confirm: \[tasks-lost\]/,
     );
     assert.equal(await agentId(), before);
 
@@ -108,7 +110,10 @@ describe("mesos-matrix preview", function () {
     assert.equal(up.code, 4, up.stderr);
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
     assert.ok(code === 10 || code === 11, stdout + stderr);
-    assert.match(stdout, /^incomplete information: the last `up` did not finish: .*container agent-1/m);
+    assert.match(
+      stdout,
+      /^incomplete information: the last update or removal did not finish: .*container agent-1/m,
+    );
   });
 
   it("compares the file with a git revision without using Docker or Pulumi", async () => {
@@ -205,7 +210,7 @@ describe("a stack that pulumi up created @soak", function () {
     const before = (await leadingState([await master()]))?.slaves.map((s) => s.id) ?? [];
     stack.configure(await cluster("b"));
     const warning =
-      /warning: this change to \S+ is dangerous:\s+! running tasks are lost \(.* explain tasks-lost\)/;
+      /warning: this change to \S+ is dangerous:\s+! Update the agents .*\s+Ends the tasks of [^]* explain tasks-lost/;
     assert.match(await stack.must("preview"), warning);
     assert.match(await stack.must("up", "--yes", "--skip-preview"), warning);
     const slaves = (await leadingState([await master()]))?.slaves.filter((s) => s.active) ?? [];

@@ -85,7 +85,7 @@ describe("the updates of a Cluster", function () {
     const [plan, ids] = [await project.plan(), await project.ids()];
     await succeeds(project.update({ ...secured, ...agents(1, 2) }, "--target", source));
     assert.deepEqual([await project.plan(), await project.ids()], [plan, ids]);
-    assert.match(await project.must("preview"), /cpus:1;mem:64 -> cpus:2;mem:64[^]*tasks-lost/);
+    assert.match(await project.must("preview"), /resources cpus:1 -> cpus:2[^]*tasks-lost/);
   });
 
   it("destroys the containers of a killed update too", async () => {

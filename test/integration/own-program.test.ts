@@ -79,9 +79,9 @@ describe("a user's own program", function () {
       new (require("@pulumi/command").local.Command)("update", { create: "true" });`,
       11,
     );
-    assert.match(stdout, new RegExp(`^${name}: agents\\[0\\]\\n +--resources cpus:1;mem:512 -> cpus:2`, "m"));
-    assert.match(stdout, new RegExp(`^${name}-b: masters`, "m"));
-    assert.match(stdout, /^ {2}create update /m);
+    assert.match(stdout, new RegExp(`^! ${name}: Update the agents .*resources cpus:1 -> cpus:2`, "m"));
+    assert.match(stdout, new RegExp(`^\\* ${name}-b: Create a cluster`, "m"));
+    assert.match(stdout, /other resources \(update added\)/);
     assert.doesNotMatch(stdout, /incomplete information/);
   });
 
@@ -134,11 +134,8 @@ describe("a user's own program", function () {
         `new mesos.Cluster("ci", { ...${settings({ name })}, timings: ${timings} });`,
         10,
       );
-      assert.match(
-        stdout,
-        /^stack .*: 1 cluster unknown until the update; otherwise 1 change; .*cannot be ruled out$/m,
-      );
-      assert.doesNotMatch(stdout, /delete|^ +[-!] /m);
+      assert.match(stdout, /^stack .*: 1 cluster unknown until the update; losses cannot be ruled out$/m);
+      assert.doesNotMatch(stdout, /delete|remove|^! /im);
     });
   });
 });
@@ -172,7 +169,7 @@ describe("a user's own program that was never deployed", function () {
     );
     const { code, stdout, stderr } = await preview(project.path, "--stack", "dev");
     assert.equal(code, 0, stdout + stderr);
-    assert.match(stdout, /\+ master-3$/m);
+    assert.match(stdout, /Create a cluster .* with 3 masters/);
   });
 
   it("passes its first preview if a Command has yet to build the cluster's mounted folder", async () => {

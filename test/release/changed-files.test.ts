@@ -46,7 +46,7 @@ describe("three masters whose file changes", function () {
 
     it("are replaced one at a time, without a danger", async () => {
       cluster.scratch.file("acls.json", aclsFor("web", "batch"));
-      assert.match(await cluster.expect(10, "preview"), /recreated one after another/);
+      assert.match(await cluster.expect(10, "preview", "--verbose"), /recreated one after another/);
       assert.deepEqual(await watching(cluster.name, () => cluster.expect(0, "up")), [1, 3]);
       for (const node of ["master-1", "master-2", "master-3"]) assert.match(await acls(node), /batch/);
     });

@@ -66,7 +66,13 @@ export function addClusterCommands(root: Command, act: Act): void {
     .addOption(refresh)
     .addOption(json)
     .action((file: string | undefined, options: PreviewCommandOptions) =>
-      act(async (i) => (await import("./preview.js")).previewCommand(file, options, i)),
+      act(async (i) =>
+        (await import("./preview.js")).previewCommand(
+          file,
+          { ...options, verbose: root.opts<{ verbose?: boolean }>().verbose },
+          i,
+        ),
+      ),
     );
   root
     .command("up")

@@ -15,6 +15,7 @@ export interface PreviewCommandOptions {
   readonly format: (typeof previewFormats)[number];
   readonly json?: boolean;
   readonly yes?: boolean;
+  readonly verbose?: boolean | undefined;
   readonly detailedExitcode?: boolean;
   readonly refreshImages?: boolean;
 }
@@ -22,7 +23,9 @@ export interface PreviewCommandOptions {
 const formats: Readonly<
   Record<Exclude<PreviewCommandOptions["format"], "text">, (report: PreviewReport) => string>
 > = {
-  json: (report) => `${JSON.stringify(report, null, 2)}\n`,
+  // These two fields only arrange the rows, and no reader should come to rely on them.
+  json: (report) =>
+    `${JSON.stringify(report, (key, value: unknown) => (key === "edit" || key === "brief" ? undefined : value), 2)}\n`,
   markdown: (report) => markdownPreview(report),
   annotations: annotationLines,
 };
@@ -46,7 +49,7 @@ export async function previewCommand(
     say,
   });
   const format = options.json === true ? "json" : options.format;
-  if (format === "text") print(textPreview(report));
+  if (format === "text") print(textPreview(report, { verbose: options.verbose ?? false }));
   else process.stdout.write(formats[format](report));
   return previewExitCode(report, options.detailedExitcode ?? false);
 }

@@ -1,19 +1,22 @@
-import { joinRemedy } from "../../../core/base/text";
-import { noteLine } from "../../../core/config/compatibility/review";
-import type { Change } from "../../../core/plan/changes/types";
+import { clip, joinRemedy, printable } from "../../../core/base/text";
+import type { Row } from "../../../core/plan/changes/rows/rows";
+import { settingsText } from "../../../core/plan/changes/rows/text";
 import { commentLimit, fit } from "../../report/formats/markdown";
-import { code, codeBlock } from "../../report/formats/markdown-text";
+import { code, codeBlock, tableRow } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
-import type { PulumiOperation } from "../pulumi";
-import type { ClusterPreview, MatrixPreview, PreviewReport } from "../report";
-import { baseNotes, dangerRemedies, effectLines, previewHeadline, operationSigns } from "./summary";
+import type { MatrixPreview, PreviewReport } from "../report";
+import { detailSections } from "./details";
+import { baseLines, baseNotes, cautionsOf, dangerRemedies, previewHeadline, previewRows } from "./summary";
 
-/** How many changes are shown expanded. Any further changes are collapsed. */
-const openChanges = 20;
+/** How many items are shown expanded. Any further ones are folded, unless they are marked. */
+const openItems = 20;
 const longestLine = 400;
-const longestHeadline = 1000;
+/** For a headline, and for the effects of an edit, which name every volume. */
+const longestText = 2000;
 /** Characters reserved for headings and truncation notices. */
 const reserve = 600;
+
+const tableHead = "| | change | effect |\n|---|---|---|\n";
 
 /**
  * Renders a preview as Markdown for a pull request comment or a job summary. User input goes in code spans, so
@@ -21,83 +24,59 @@ const reserve = 600;
  * @param limit the maximum length. Items that do not fit are replaced by a count.
  */
 export function markdownPreview(report: PreviewReport, limit = commentLimit): string {
-  const head = [
-    `## mesos-matrix: ${prose(previewHeadline(report), longestHeadline)}`,
-    "",
-    ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${prose(doubt)}`, ""]),
-    ...fit(
-      baseNotes(report).map((note) => `> ${prose(note)}\n`),
+  const rows = previewRows(report);
+  const marked = rows.filter(({ isAlarming }) => isAlarming).length;
+  const quotes = (lines: readonly string[], mark = ""): string =>
+    fit(
+      lines.map((line) => `\n> ${mark}${prose(line)}\n`),
       limit / 10,
-    ),
-  ].join("\n");
-  const parts = partsOf(report);
-  const tail = parts.tail.join("");
-  const shown = fit(parts.changes, limit - head.length - Math.min(tail.length, limit / 2) - reserve);
-  const open = shown.slice(0, openChanges).join("");
-  const folded = shown.slice(openChanges);
-  const left = parts.changes.length - shown.length;
+    ).join("");
+  const head = [
+    `## mesos-matrix: ${marked > 0 ? "⚠️ " : ""}${prose(previewHeadline(report), longestText)}\n`,
+    quotes(report.doubts, "❓ incomplete information: "),
+    quotes(baseNotes(report)),
+  ].join("");
+  const closing = [...baseLines(report).map((line) => prose(line)), ...dangerRemedies(report)];
+  const foot = quotes(cautionsOf(report)) + (closing.length === 0 ? "" : `\n${closing.join(" ")}\n`);
+
+  const items = [
+    ...report.problems.map((problem) => `- ${prose(problem)}\n`),
+    ...(report.matrix === undefined ? [] : matrixItems(report.matrix)),
+    ...rows.map(tableLine),
+  ];
+  const shown = fit(items, limit - head.length - foot.length - reserve);
+  const block = (some: readonly string[]): string =>
+    some.length === 0 ? "" : `\n${rows.length > 0 ? tableHead : ""}${some.join("")}`;
+  const open = shown.slice(0, Math.max(openItems, marked));
+  const folded = shown.slice(open.length);
+  const left = items.length - shown.length;
   const body = [
     head,
-    open,
-    folded.length === 0 ? "" : details(`${folded.length} more`, folded.join("")),
+    block(open),
+    folded.length === 0 ? "" : details(`${folded.length} more`, block(folded)),
     left === 0 ? "" : `\n_${left} more are left out here: \`--format json\` has them._\n`,
-  ].join("\n");
-  const rest = fit(parts.tail, limit - body.length - reserve);
-  const cut = parts.tail.length - rest.length;
-  return `${body}${rest.join("")}${cut === 0 ? "" : `\n_${cut} more sections are left out here._\n`}`;
+    foot,
+  ].join("");
+  return body + foldedDetails(report, limit - body.length - reserve);
 }
 
-function partsOf(report: PreviewReport): { changes: string[]; tail: string[] } {
-  const { cluster, matrix, problems } = report;
-  if (problems.length > 0) return { changes: problems.map((problem) => `- ${prose(problem)}\n`), tail: [] };
-  if (matrix !== undefined) return { changes: matrixItems(matrix), tail: [] };
-  if (cluster === undefined) return { changes: [], tail: [] };
-  const remedies = dangerRemedies(report).map((line) => `\n> ⚠️ ${line}\n`);
-  return {
-    changes: cluster.changes.map((change) => item(change, cluster)),
-    tail: [...remedies, ...tailOf(cluster)],
-  };
+function tableLine(row: Row): string {
+  const settings = settingsText(row, { quote: word, arrow: "→" });
+  const effects = row.effects.map((sentence) => prose(sentence, longestText)).join(" ");
+  return tableRow([row.isAlarming ? "⚠️" : "", `**${prose(row.action)}**${settings}`, effects]);
 }
 
-function item(change: Change, { dangers }: ClusterPreview): string {
-  const marks = dangers.filter(({ id }) => change.dangers.includes(id));
-  const touched = change.touched.map(({ operation, key }) => `${operationSigns[operation]} ${key}`);
-  return [
-    `\n### ${marks.length > 0 ? "⚠️ " : ""}${word(change.subject)}\n`,
-    ...change.reasons.map(({ what, key }) => `- ${word(what)} — ${word(key)}`),
-    ...(touched.length === 0 ? [] : [`- ${word(touched.join(", "))}`]),
-    ...marks.map(
-      ({ id, title, confirmed }) => `- **${prose(title)}** (\`${id}\`${confirmed ? ", confirmed" : ""})`,
-    ),
-    ...effectLines(change).map((line) => `- ${prose(line)}`),
-    "",
-  ].join("\n");
-}
-
-function tailOf({ steps, notes, remarks, pulumi, changes }: ClusterPreview): string[] {
-  return [
-    ...(steps.length === 0
-      ? []
-      : [`\n**In this order**\n\n${steps.map((step, i) => `${i + 1}. ${prose(step)}`).join("\n")}\n`]),
-    ...(notes.length + remarks.length === 0
-      ? []
-      : [
-          `\n**Notes**\n\n${[
-            ...notes.map((note) => `- ${note.allowed ? "" : `${note.verdict}: `}${prose(noteLine(note))}`),
-            ...remarks.map((remark) => `- ${prose(remark)}`),
-          ].join("\n")}\n`,
-        ]),
-    ...(pulumi === undefined || changes.length === 0
-      ? []
-      : [
-          details(`Pulumi would change ${pulumi.length} resources`, `\n${codeBlock(pulumi.map(pulumiLine))}`),
-        ]),
-  ];
-}
-
-function pulumiLine({ operation, type, name, properties }: PulumiOperation): string {
-  const differing = properties.length === 0 ? "" : ` [${properties.join(", ")}]`;
-  return oneLine(`${operationSigns[operation]} ${type} ${name}${differing}`, longestLine);
+function foldedDetails({ cluster }: PreviewReport, room: number): string {
+  const lines = (cluster === undefined ? [] : detailSections(cluster))
+    .flatMap((section) => ["", ...section])
+    .slice(1)
+    .map((line) => `${clip(printable(line), longestLine)}\n`);
+  // A fence is longer than any run of backticks in its block.
+  const shown = fit(lines, room - 2 * longestLine).map((line) => line.trimEnd());
+  if (shown.length === 0) return "";
+  const cut = lines.length - shown.length;
+  const notice = cut === 0 ? "" : `\n_${cut} more lines are left out here._\n`;
+  return details("Flags, steps and notes", `\n${codeBlock(shown)}${notice}`);
 }
 
 function matrixItems({ cells }: MatrixPreview): string[] {

@@ -1,86 +1,76 @@
+// What the terminal and the comment say around the rows. Each text may contain user input.
+import { clip, count } from "../../../core/base/text";
+import { noteLine } from "../../../core/config/compatibility/review";
 import { stackOfFile } from "../../../core/config/load";
-import { keptLines, lossLines, lossSummary } from "../../../core/plan/changes/losses/text";
-import type { Change, Operation } from "../../../core/plan/changes/types";
-import { count } from "../../../core/base/text";
+import { harmSummary } from "../../../core/plan/changes/rows/harm";
+import { type Row, rowsOf } from "../../../core/plan/changes/rows/rows";
 import { isEmpty, type PreviewReport } from "../report";
 
-/** The symbol for each operation, the same as in Pulumi's preview. */
-export const operationSigns: Readonly<Record<Operation, string>> = {
-  create: "+",
-  replace: "±",
-  update: "~",
-  delete: "-",
-};
+/** With the comment's prefix, a first line then has 80 characters besides the file's name. */
+const longestVerdict = 64;
 
-/**
- * Summarises a preview in one sentence, which may contain user input. The CI examples recognise a harmless preview by
- * its ending, `: no change` or `; nothing is lost`, so no other headline may end that way.
- */
-export function previewHeadline(report: PreviewReport): string {
-  const { subject, against, cluster, problems } = report;
-  if (problems.length > 0) return `${subject}: ${count(problems.length, "problem")}`;
-  const isBehind = report.behind?.showsOwnChanges === false;
-  const about = `${subject} against ${against}${isBehind ? ", which is ahead of this branch" : ""}`;
-  if (report.deleted !== undefined && report.matrix === undefined)
-    return `${about}: the file is deleted; removing its cluster loses all tasks and data`;
-  const found = findings(report);
-  const lost = lossClause(report);
-  if (report.changedProgram !== undefined)
-    return `${about}: the program changed, and was not run${found === undefined ? "" : `; the config alone: ${found}`}${lost}`;
-  if (cluster?.unknown !== undefined)
-    return `${about}: ${count(cluster.unknown.length, "cluster")} unknown until the update${found === undefined ? "" : `; otherwise ${found}`}${lost}`;
-  if (found !== undefined) return `${about}: ${found}${lost}`;
-  if (!isEmpty(report)) return `${about}: changes cannot be ruled out`;
-  const skipped = report.notCompared?.length ?? 0;
-  return skipped === 0
-    ? `${about}: no change`
-    : `${about}: the same, except for ${count(skipped, "path")} not compared`;
+export function previewRows({ cluster }: PreviewReport): Row[] {
+  return rowsOf(cluster?.changes ?? []);
 }
 
-/** Says that nothing is lost only if everything was compared. */
-function lossClause({
-  cluster,
-  doubts,
-  notCompared = [],
-  changedProgram,
-  unreadable,
-}: PreviewReport): string {
-  if (unreadable !== undefined) return "";
-  const losses = cluster?.changes.flatMap((change) => change.losses) ?? [];
+/**
+ * Summarises a preview in one line. The CI examples recognise a harmless preview by its ending, `: no change` or
+ * `; nothing is lost`, so no other headline may end that way.
+ */
+export function previewHeadline(report: PreviewReport): string {
+  const { subject, against } = report;
+  if (hasNoChange(report)) return `${subject} against ${clip(against, 46)}: no change`;
+  const verdict = verdictOn(report);
+  // The next line explains this in any case.
+  const behind = report.behind?.showsOwnChanges === false && verdict.length <= 45 ? " (branch behind)" : "";
+  return `${subject}${behind}: ${verdict}`;
+}
+
+function hasNoChange(report: PreviewReport): boolean {
+  return isEmpty(report) && (report.notCompared ?? []).length === 0;
+}
+
+function verdictOn(report: PreviewReport): string {
+  const { cluster, matrix, problems, doubts, notCompared = [], changedProgram, missingBase } = report;
+  if (problems.length > 0) return count(problems.length, "problem");
+  if (report.deleted !== undefined && matrix === undefined)
+    return "file deleted; removing its cluster loses all tasks and data";
+  if (report.unreadable !== undefined)
+    return `its earlier version is unreadable${cluster === undefined ? "" : ", so tasks or data may be lost"}`;
+  if (missingBase === "stack") return "nothing to compare with, because there is no stack";
+  if (missingBase === "config") return "nothing to compare with, because the file is new";
+
+  const rows = previewRows(report);
   const isComplete =
     doubts.length + notCompared.length === 0 &&
     changedProgram === undefined &&
     cluster?.unknown === undefined;
-  if (isComplete) return `; ${lossSummary(losses)}`;
-  if (cluster === undefined) return "";
-  return losses.length === 0
-    ? "; losses cannot be ruled out"
-    : `; ${lossSummary(losses)}; more cannot be ruled out`;
+  if (rows.some(({ harms }) => harms.length > 0)) return harmSummary(rows, isComplete);
+  if (changedProgram !== undefined) return "the program changed, and was not run; losses cannot be ruled out";
+  if (cluster?.unknown !== undefined)
+    return `${count(cluster.unknown.length, "cluster")} unknown until the update; losses cannot be ruled out`;
+  if (rows.length > 0) return harmSummary(rows, isComplete);
+  if (matrix !== undefined && matrix.cells.length > 0) {
+    const ending = isComplete ? "; nothing is lost" : "";
+    const kinds = matrixSummary(matrix.cells.map(({ change }) => change)) + ending;
+    return kinds.length <= longestVerdict ? kinds : `${count(matrix.cells.length, "cell")} differ${ending}`;
+  }
+  return isEmpty(report)
+    ? `the same, except for ${count(notCompared.length, "path")} not compared`
+    : "changes cannot be ruled out";
 }
 
-/**
- * Lists what a change loses, what else it does, and what it keeps. The lines may contain user input.
- * @param labelWidth the width to which a label such as `quorum:` is padded
- */
-export function effectLines({ losses, consequences, kept }: Change, labelWidth = 0): string[] {
-  const lines = [
-    ...lossLines(losses),
-    ...consequences.map(({ about, text }) => `${`${about}:`.padEnd(labelWidth)} ${text}`),
-    ...keptLines(kept),
-  ];
-  return lines.length === 0 ? ["no effect on anything that runs"] : lines;
+/** Names the base, unless the first line does. */
+export function baseLines(report: PreviewReport): string[] {
+  const isCompared = !hasNoChange(report) && report.problems.length === 0 && report.missingBase === undefined;
+  return isCompared ? [`Compared with ${report.against}.`] : [];
 }
 
-/** Returns undefined if the comparison found no difference. */
-function findings({ cluster, matrix, unreadable }: PreviewReport): string | undefined {
-  if (unreadable !== undefined)
-    return `cannot be compared${cluster === undefined ? "" : ", so tasks or data may be lost"}`;
-  if ((cluster?.changes.length ?? 0) + (matrix?.cells.length ?? 0) === 0) return undefined;
-  if (matrix !== undefined) return matrixSummary(matrix.cells.map(({ change }) => change));
-  const changes = cluster?.changes ?? [];
-  const dangerous = changes.filter(({ dangers }) => dangers.length > 0).length;
-  const marked = dangerous === 0 ? "" : `, ${dangerous === changes.length ? "all" : dangerous} dangerous`;
-  return `${count(changes.length, "change")}${marked}`;
+/** Lists the notes that are not folded away, because they may decide whether to apply the change. */
+export function cautionsOf({ cluster }: PreviewReport): string[] {
+  const { notes = [], cautions = [], tasksAtRisk = [] } = cluster ?? {};
+  const refusals = notes.filter(({ verdict, allowed }) => verdict === "refuse" && !allowed);
+  return [...refusals.map((note) => `refused: ${noteLine(note)}`), ...tasksAtRisk, ...cautions];
 }
 
 /** Returns notes about the base, one line each. The lines may contain user input. */
@@ -117,7 +107,7 @@ export function dangerRemedies({ cluster, isStack }: PreviewReport): string[] {
   if (open.length === 0) return [];
   return isStack === true
     ? ["`pulumi up` warns of these dangers, but does not refuse them."]
-    : [`To apply it, confirm with \`--yes\` or in the config: \`confirm: [${open.join(", ")}]\``];
+    : [`To apply it, pass \`--yes\` or write \`confirm: [${open.join(", ")}]\``];
 }
 
 function matrixSummary(changes: readonly string[]): string {

@@ -2,7 +2,7 @@ import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
 import { agentsGoFirst } from "../../mesos/upgrades";
 import { SecretFilter } from "../hidden/filter";
 import { learnPlan, learnVariables } from "../hidden/in-cluster";
-import type { ClusterPlan, Role } from "../types";
+import type { ClusterPlan, ReadinessNode, Role } from "../types";
 import { marathonEnd } from "../marathon-end";
 import { zookeeperPathIn } from "../node-settings";
 import { impactsOf, lossesOfRemoval, reconciled, withImpact } from "./losses/impacts";
@@ -11,6 +11,9 @@ import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
 import { moveReasons } from "./effects/moves";
+import { labelKeys, layoutKeys } from "./edits/causes";
+import { settingsOf } from "./edits/values";
+import { withShiftedGroups } from "./edits/shifted-groups";
 import { operationsBetween, renewedHosts } from "./operations";
 import { effectOnService, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
@@ -19,7 +22,8 @@ import { same } from "../../base/same";
 import { stepsOf } from "./steps";
 import type { Change, Consequence, Described, Effect, PlanChanges, Reason, ResourceOperation } from "./types";
 import { hostChanges, vacatedHosts } from "./hosts";
-import { list } from "../../base/text";
+import { appIds } from "../../config/services/app-definition";
+import { count, list } from "../../base/text";
 import { effectOnZookeeper } from "./effects/zookeeper";
 
 /**
@@ -43,12 +47,12 @@ export function changesBetween(
     owners,
     owners.flatMap((owner) => {
       const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
-      return changeOf(owner, operations, renewed, sideEffects, filter);
+      return changeOf(owner, owners, operations, renewed, sideEffects, filter);
     }),
   );
   const inTurn = owners.flatMap(({ takesTurns, replaced }) => (takesTurns ? replaced : []));
   const described = [
-    ...ofNodes,
+    ...withShiftedGroups(ofNodes, owners),
     ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
       ? []
       : readinessChange(before, after, operations)),
@@ -64,7 +68,7 @@ export function changesBetween(
   return {
     changes: needsNewCluster(before, after)
       ? changes.map((one) => asNewCluster(one, before))
-      : reconciled(changes),
+      : reconciled(before.containers.length === 0 ? asCreation(changes, after) : changes),
     steps: [
       ...(endsMarathon ? [endOfMarathon] : []),
       ...stepsOf(
@@ -122,6 +126,7 @@ const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
 
 function changeOf(
   owner: Owner,
+  owners: readonly Owner[],
   operations: readonly ResourceOperation[],
   renewed: ReadonlySet<string>,
   sideEffects: readonly Consequence[],
@@ -131,9 +136,15 @@ function changeOf(
   const touched = operations.filter(({ kind, key }) => kind === "container" && keys.has(key));
   if (touched.length === 0 && owner.keptRunning.length === 0) return [];
   const machines = owner.after.some(({ host }) => renewed.has(host))
-    ? [{ what: `other machines in place of ${list([...renewed])}`, key: "target" }]
+    ? [
+        {
+          what: `other machines in place of ${list([...renewed])}`,
+          key: "target",
+          edit: { action: "Replace the machines", settings: [{ key: "target", how: "changed" } as const] },
+        },
+      ]
     : [];
-  const reasons = [...machines, ...moveReasons(owner), ...reasonsOf(owner, filter)];
+  const reasons = [...machines, ...moveReasons(owner, owners), ...reasonsOf(owner, filter)];
   const { consequences, dangers } = effects[owner.role](owner);
   return [
     {
@@ -173,11 +184,30 @@ function indirectChanges(described: readonly Described[], impacts: ReadonlyMap<s
     .filter(([subject, { losses }]) => losses.length > 0 && !subjects.has(subject))
     .map(([subject]) => ({
       subject,
-      reasons: [{ what: "it is affected by the rest of the update", key: subject }],
+      reasons: [
+        {
+          what: "it is affected by the rest of the update",
+          key: subject,
+          edit: { follows: [subject, ...layoutKeys] },
+        },
+      ],
       touched: [],
       consequences: [],
       dangers: [],
     }));
+}
+
+/** Everything in a cluster that does not exist yet is one edit. */
+function asCreation(changes: readonly Change[], { readiness: { nodes }, apps }: ClusterPlan): Change[] {
+  const having = (wanted: Role): ReadinessNode[] => nodes.filter(({ role }) => role === wanted);
+  const version = having("master")[0]?.version ?? "";
+  const parts = [count(having("master").length, "master"), count(having("agent").length, "agent")];
+  if (apps.length > 0) parts.push(count(apps.flatMap(({ definition }) => appIds(definition)).length, "app"));
+  const edit = { action: `Create a cluster of Mesos ${version} with ${list(parts)}` };
+  return changes.map((change) => ({
+    ...change,
+    reasons: change.reasons.map((reason) => ({ ...reason, edit })),
+  }));
 }
 
 /** Only a comparison of two files gets here, because `planChange` refuses another ZooKeeper path. */
@@ -208,7 +238,16 @@ function shared(owners: readonly Owner[], changes: readonly Described[]): Descri
         ),
       );
       if (!everywhere) return reason;
-      return { ...reason, key: key.startsWith("flags.") ? key : `mesos.${key}` };
+      const sharedKey = key.startsWith("flags.") ? key : `mesos.${key}`;
+      const settings = (reason.edit?.settings ?? []).map((one) => ({
+        ...one,
+        key: one.key.replace(reason.key, () => sharedKey),
+      }));
+      return {
+        ...reason,
+        key: sharedKey,
+        edit: { action: "Update the masters and agents", ...reason.edit, settings },
+      };
     });
   return changes.map((change) => ({ ...change, reasons: common(change) }));
 }
@@ -221,11 +260,21 @@ function networkChange(
   const network = operations.find(({ kind, key }) => kind === "network" && key === "network");
   if (network === undefined) return [];
   const [was, is] = [before.network?.subnet ?? "none", after.network?.subnet ?? "none"];
+  const edit =
+    network.operation === "replace"
+      ? { action: "Change the subnet", settings: settingsOf("target.subnet", was, is) }
+      : { follows: ["target"] };
   const reasons: Reason[] = [
-    ...(was === is ? [] : [{ what: `subnet ${was} -> ${is}`, key: "the cluster's network" }]),
+    ...(was === is ? [] : [{ what: `subnet ${was} -> ${is}`, key: "the cluster's network", edit }]),
     ...(same(before.labels, after.labels)
       ? []
-      : [{ what: "labels of everything in the cluster", key: "mesos-matrix:run, ttl" }]),
+      : [
+          {
+            what: "labels of everything in the cluster",
+            key: "mesos-matrix:run, ttl",
+            edit: { follows: Object.values(labelKeys) },
+          },
+        ]),
   ];
   const consequences: Consequence[] =
     network.operation === "create"
@@ -246,9 +295,19 @@ function readinessChange(
   if (!operations.some(({ kind, operation }) => kind === "readiness" && operation === "update")) return [];
   const [was, is] = [before.readiness.timeoutSeconds, after.readiness.timeoutSeconds];
   const key = before.readiness.task === after.readiness.task ? "mesos-matrix itself" : "readyTask";
+  const edit =
+    key === "readyTask"
+      ? { settings: settingsOf(key, before.readiness.task ?? false, after.readiness.task ?? false) }
+      : { follows: ["target"] };
   const reasons =
     was === is
-      ? [{ what: "what is checked before the cluster counts as ready", key }]
-      : [{ what: `deadline ${was} s -> ${is} s`, key: "readyTimeout" }];
+      ? [{ what: "what is checked before the cluster counts as ready", key, edit }]
+      : [
+          {
+            what: `deadline ${was} s -> ${is} s`,
+            key: "readyTimeout",
+            edit: { settings: settingsOf("readyTimeout", `${was} s`, `${is} s`) },
+          },
+        ];
   return [{ subject: "readiness", reasons, touched: [], consequences: [], dangers: [] }];
 }

@@ -1,7 +1,7 @@
 import type { ClusterPlan, HostSetupPlan } from "../types";
 import { tasksOn } from "./losses/nodes";
 import type { Loss } from "./losses/types";
-import type { Change, Consequence } from "./types";
+import type { Change, Consequence, Reason } from "./types";
 import { list } from "../../base/text";
 import { readdressedHosts, sshHostsOf } from "../hosts/moves";
 import { isSameHost } from "../logical-names";
@@ -51,12 +51,18 @@ export function hostChanges(before: ClusterPlan, after: ClusterPlan): Change[] {
   }
 
   if (found.length === 0) return [];
-  const reasons = found.map(({ what, key }) => ({ what, key }));
+  const reasons = found.map(({ what, key }): Reason => {
+    const [from = "", to = ""] = what.replace(/^.*: /, "").split(" -> ");
+    if (key === "agents") return { what, key, edit: { action: `Switch to ${what}`, follows: [key] } };
+    const action =
+      key === "target" ? `Give the host ${what.split(" ")[0] ?? ""} a new address` : "Update the hosts";
+    return { what, key, edit: { action, settings: [{ key, from, to }] } };
+  });
   const losses = before.containers
     .filter(({ role, host }) => role === "agent" && rebooted.some((setup) => setup.host === host))
     .flatMap((agent) => tasksOn(agent, before))
     .map((held): Loss => ({ ...held, certainty: "possible", why: reboot }));
-  const consequences = found.map(({ effect }) => effect);
+  const consequences = found.map(({ effect }) => ({ ...effect, brief: `${effect.text}.` }));
   return [{ subject: "hosts", reasons, touched: [], consequences, dangers: [], losses, kept: [] }];
 }
 

@@ -1,3 +1,4 @@
+import { advise } from "../../base/advice";
 import { isIdReset } from "../agent-identity";
 import { SecretFilter } from "../hidden/filter";
 import { hideInFlag } from "../hidden/in-cluster";
@@ -11,6 +12,9 @@ import { isPatched } from "../containers/mesos-dns";
 import { outdatedSource } from "../stored-contents";
 import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
+import { labelKeys } from "./edits/causes";
+import { countEdit, versionEdit, withEdit } from "./edits/nodes";
+import { differingParts, settingsOf } from "./edits/values";
 import type { Owner } from "./owners";
 import type { Reason } from "./types";
 import { userReasons } from "./user-reasons";
@@ -48,6 +52,7 @@ export function reasonsOf(owner: Owner, filter: SecretFilter = new SecretFilter(
           {
             what: `${product[owner.role]} ${versions.before ?? "?"} -> ${versions.after ?? "?"}`,
             key: `${owner.name}.version`,
+            edit: versionEdit(owner),
           },
         ];
   if (owner.role === "user") return unique(userReasons(owner, filter));
@@ -60,11 +65,12 @@ export function reasonsOf(owner: Owner, filter: SecretFilter = new SecretFilter(
             // Attribute a change in the number of Docker proxies to `agents`, because the proxies have no count in the
             // config.
             key: uncounted[owner.role] ?? `${owner.name}.count`,
+            edit: countEdit(owner),
           },
         ];
   const first =
     before.length === 0 && product[owner.role] === "Mesos" && versions.after !== undefined
-      ? [{ what: `Mesos ${versions.after}`, key: `${owner.name}.version` }]
+      ? [{ what: `Mesos ${versions.after}`, key: `${owner.name}.version`, edit: countEdit(owner) }]
       : [];
   return unique([...count, ...first, ...version, ...changedFields(owner, filter)]);
 }
@@ -82,19 +88,23 @@ function changedFields(owner: Owner, filter: SecretFilter): Reason[] {
         {
           what: `Mesos-DNS ${isPatched(now) ? "with" : "without"} the patch for Mesos 1.8`,
           key: "mesos.version",
+          edit: { follows: ["mesos.version", "masters.version"] },
         },
       ];
     if (owner.role === "resolver" && found.some(({ aspect }) => aspect === "flag"))
-      return [{ what: "other names or addresses", key: "mesosDns, zookeeper, loadBalancer" }];
+      return [
+        {
+          what: "other names or addresses",
+          key: resolverKeys.join(", "),
+          edit: { follows: [...resolverKeys, "target"] },
+        },
+      ];
     return found.flatMap((difference) => {
       const { aspect, name, from, to } = difference;
       const hide = (value: string | undefined): string | undefined =>
         value && hideInFlag(name, value, filter);
-      return reasonOf(
-        aspect === "flag" ? { aspect, name, from: hide(from), to: hide(to) } : difference,
-        found,
-        owner,
-      );
+      const shown = aspect === "flag" ? { aspect, name, from: hide(from), to: hide(to) } : difference;
+      return reasonOf(shown, found, owner).map((reason) => withEdit(reason, shown, owner));
     });
   });
 }
@@ -102,6 +112,7 @@ function changedFields(owner: Owner, filter: SecretFilter): Reason[] {
 /** The flags that hold ZooKeeper's address, and those that hold the container's own address. */
 const zookeeperFlags: ReadonlySet<string> = new Set(["zk", "master"]);
 const addressFlags: ReadonlySet<string> = new Set(["ip", "hostname", "advertise_ip", "http_address"]);
+const resolverKeys = ["mesosDns", "zookeeper", "loadBalancer"];
 const own = "mesos-matrix itself";
 
 function reasonOf(difference: Difference, all: readonly Difference[], owner: Owner): Reason[] {
@@ -129,11 +140,12 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
     case "address":
       return [{ what: `address ${change(from, to)}`, key: "the cluster's network" }];
     case "label":
-      return [{ what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own }];
+      return [labelReason(difference, owner)];
     case "setting":
       // An agent's volumes follow from its resources, mounts and containerizers, which have their own reasons.
       if (name === "mounts" && owner.role === "agent" && all.length > 1) return [];
       if (name === "aliases") return [{ what: "other names from the Compose file", key: "containers" }];
+      if (name === "extraHosts") return [{ what: "other addresses for the names of hosts", key: "target" }];
       if (name === "resolver") return [{ what: `nameserver ${change(from, to)}`, key: "mesosDns" }];
       if (name === "publish") return [{ what: `${name} ${change(from, to)}`, key: "--fixed-ports" }];
       // If both the mounts and the capabilities changed, the cause is that Docker tasks were turned on or off. In that
@@ -144,17 +156,32 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
   }
 }
 
-const labelKeys: Readonly<Record<string, string>> = {
-  [LABEL.run]: "mesos-matrix:run",
-  [LABEL.expires]: "ttl",
-};
+function labelReason({ name, from, to }: Difference, { before }: Owner): Reason {
+  const cluster = before[0]?.labels[LABEL.cluster] ?? "";
+  const reason = { what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own };
+  if (name === LABEL.run)
+    return { ...reason, edit: { action: "Relabel the cluster", settings: settingsOf(reason.key, from, to) } };
+  if (name !== LABEL.expires) return reason;
+  const note = `To keep the data, use this instead: ${advise("extend", cluster, "--ttl", "48h")}`;
+  return { ...reason, edit: { action: `${to === undefined ? "Remove" : "Change"} the cluster's ttl`, note } };
+}
 
 function flagReason({ name, from, to }: Difference, all: readonly Difference[], owner: Owner): Reason[] {
   const what = `--${name} ${change(from, to)}`;
   if (name === "quorum") return [{ what: `quorum ${from ?? "?"} -> ${to ?? "?"}`, key: "masters.count" }];
   const [was, is] = [from, to].map(pathOfUrl);
   if (zookeeperFlags.has(name) && was !== is)
-    return [{ what: `ZooKeeper path ${change(was, is)}`, key: "zookeeper.path" }];
+    return [
+      {
+        what: `ZooKeeper path ${change(was, is)}`,
+        key: "zookeeper.path",
+        edit: {
+          action: "Change the path in ZooKeeper",
+          settings: settingsOf("zookeeper.path", was, is),
+          note: "The cluster must be removed and created again.",
+        },
+      },
+    ];
   if (zookeeperFlags.has(name))
     return [
       {
@@ -167,8 +194,9 @@ function flagReason({ name, from, to }: Difference, all: readonly Difference[], 
   if (name === "attributes" || name === "resources") return [{ what, key: `${owner.name}.${name}` }];
   if (name === "cluster") return [{ what, key: "name" }];
   if (isFast(name, from) || isFast(name, to)) {
-    const faster = isFast(name, to);
-    return [{ what: faster ? "timings default -> fast" : "timings fast -> default", key: "timings" }];
+    const [old, now] = isFast(name, to) ? ["default", "fast"] : ["fast", "default"];
+    const edit = { action: `Switch to ${now} timings`, settings: settingsOf("timings", old, now) };
+    return [{ what: `timings ${old} -> ${now}`, key: "timings", edit }];
   }
   return [{ what, key: `${owner.name}.flags.${name}` }];
 }
@@ -181,7 +209,12 @@ function fileReason({ name, from, to }: Difference, owner: Owner): Reason {
   const file = name.split("/").at(-1) ?? name;
   const outdated = owner.before.flatMap(({ uploads }) => uploads.filter(({ path }) => path === name));
   const source = to === undefined ? undefined : outdated.map(outdatedSource).find(Boolean);
-  if (source !== undefined) return { what: `new content of ${source}`, key: source };
+  if (source !== undefined)
+    return {
+      what: `new content of ${source}`,
+      key: source,
+      edit: { settings: [{ key: source, how: "changed" }] },
+    };
   const what =
     from === undefined
       ? `a file for ${file}`
@@ -192,13 +225,15 @@ function fileReason({ name, from, to }: Difference, owner: Owner): Reason {
     return { what: "other names in its certificate", key: "tls" };
   if (name === dockerWrapper) return { what, key: own };
   if (name.includes("/flags/")) return { what, key: `${owner.name}.flags.${file}` };
-  if (owner.role === "zookeeper") return { what, key: zookeeperFileKey(owner) };
+  if (owner.role === "zookeeper") return { what, key: zookeeperFileKey(file, owner) };
   return { what, key: `${owner.name}.env.${file}` };
 }
 
-/** Determines which config key caused a change to ZooKeeper's config files: the server count, timings or version. */
-function zookeeperFileKey({ before, after }: Owner): string {
+/** Determines which config key caused a change to ZooKeeper's config files: the servers, timings or version. */
+function zookeeperFileKey(file: string, { before, after }: Owner): string {
   if (before.length !== after.length) return "zookeeper.count";
+  if (file.endsWith(".dynamic") || before.some(({ address }, i) => address !== after[i]?.address))
+    return "target";
   return before[0]?.image === after[0]?.image ? "timings" : "zookeeper.version";
 }
 
@@ -210,7 +245,9 @@ function change(from: string | undefined, to: string | undefined): string {
   // The two differ only in what is hidden.
   if (from === to) return "changed";
   if (from === undefined) return `set to ${short(to ?? "")}`;
-  return to === undefined ? `${short(from)} removed` : `${short(from)} -> ${short(to)}`;
+  if (to === undefined) return `${short(from)} removed`;
+  const parts = differingParts(from, to, maxValueLength);
+  return `${short(parts.from)} -> ${short(parts.to)}`;
 }
 
 function short(text: string): string {

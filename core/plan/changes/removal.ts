@@ -1,10 +1,16 @@
 import type { ClusterPlan } from "../types";
 import { lossesOfRemoval, withImpact } from "./losses/impacts";
-import type { Change } from "./types";
+import type { Change, Edit } from "./types";
 
 /** Describes a cluster that its stack's program no longer declares. */
 export function removalFromStack(old: ClusterPlan): Change {
-  const reasons = [{ what: "the cluster is removed or renamed", key: "the program" }];
+  const reasons = [
+    {
+      what: "the cluster is removed or renamed",
+      key: "the program",
+      edit: { action: `Remove the cluster ${old.cluster}` },
+    },
+  ];
   return withImpact(
     { subject: old.cluster, reasons, touched: [], consequences: [], dangers: [] },
     { losses: lossesOfRemoval(old, `the cluster ${old.cluster} is deleted`), kept: [] },
@@ -17,7 +23,17 @@ export function renamingInStack(old: ClusterPlan, name: string): Change {
   return {
     ...removalFromStack(old),
     subject: "name",
-    reasons: [{ what: `${old.cluster} -> ${name}`, key: "name" }],
+    reasons: [
+      {
+        what: `${old.cluster} -> ${name}`,
+        key: "name",
+        edit: { ...renameEdit(old.cluster, name), note: `To keep it, set name: ${old.cluster}` },
+      },
+    ],
     consequences: [{ about: "order", text }],
   };
+}
+
+export function renameEdit(from: string, to: string): Edit {
+  return { action: "Rename the cluster", settings: [{ key: "name", from, to }] };
 }

@@ -24,6 +24,8 @@ export interface Change extends Impact {
    * that part, the same name is used here.
    */
   readonly subject: string;
+  /** Set in the preview of a program, which may have several clusters. The subject then begins with it. */
+  readonly cluster?: string;
   /** The settings that changed. */
   readonly reasons: readonly Reason[];
   /** The affected resources and their operations. */
@@ -43,11 +45,42 @@ export interface Reason {
   readonly what: string;
   /** The config key that changed, such as `masters.version`. */
   readonly key: string;
+  /**
+   * The user's edit behind it, by which the rows of a preview are arranged.
+   * @hidden
+   */
+  readonly edit?: Edit;
+}
+
+/** Describes an edit in the user's terms. Each text may contain user input. */
+export interface Edit {
+  /** What it does, such as `Remove agent-3`. Reasons with the same action are one edit. Default: it updates the subject. */
+  readonly action?: string;
+  readonly settings?: readonly Setting[];
+  /** The agents or apps that it concerns, if it leaves the subject's others alone. */
+  readonly nodes?: readonly string[];
+  /** The keys that would explain it. If one of them has changed too, it is part of that edit. */
+  readonly follows?: readonly string[];
+  /** What a reader should know about it, in whole sentences. */
+  readonly note?: string;
+}
+
+/** A changed key. Its values are shortened, and absent if they are missing, hidden or too complex for one line. */
+export interface Setting {
+  readonly key: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly how?: "added" | "changed" | "removed";
 }
 
 export interface Consequence {
   readonly about: "tasks" | "quorum" | "endpoints" | "data" | "frameworks" | "order";
   readonly text: string;
+  /**
+   * The same as a short sentence, if it matters enough to be shown beside the edit.
+   * @hidden
+   */
+  readonly brief?: string;
 }
 
 /** A change's effects on a running cluster, apart from its losses. */

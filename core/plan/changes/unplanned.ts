@@ -61,7 +61,10 @@ export function repairs(
         { kind: "volume", key, operation: "create" },
         "the volume is gone from the engine",
       );
-      return withImpact({ ...change, consequences: [{ about: "data", text: "it is recreated, empty" }] });
+      return withImpact({
+        ...change,
+        consequences: [{ about: "data", text: "it is recreated, empty", brief: "It starts empty." }],
+      });
     }),
     ...plan.containers.flatMap((container) => {
       const [operation, what] = (isLeftAlone("container", container) ? repairOf(container) : undefined) ?? [];
@@ -126,10 +129,16 @@ function isUp(status: string | undefined): boolean {
   return status === "running" || status === "paused";
 }
 
-function repair(touched: ResourceOperation, what: string): Change {
+function repair(touched: ResourceOperation, what: string, why = what): Change {
+  const { kind, key, operation } = touched;
+  const name = `${kind === "volume" ? "the volume " : ""}${key.replace(/@.*/, "").replace(/^volume-/, "")}`;
+  const edit = {
+    action: `${operation === "update" ? "Start" : "Create"} ${name} again`,
+    note: `No edit causes this: ${why}.`,
+  };
   return withImpact({
-    subject: touched.key,
-    reasons: [{ what, key: byHand }],
+    subject: key,
+    reasons: [{ what, key: byHand, edit }],
     touched: [touched],
     consequences: [{ about: "order", text: "it is brought back as planned" }],
     dangers: [],
@@ -149,7 +158,7 @@ function replacingVolume(plan: ClusterPlan, volume: VolumePlan, why: string): Ch
     why,
     danger: "data-deleted",
   };
-  return withImpact(repair(touched, restored), {
+  return withImpact(repair(touched, restored, why), {
     losses: [...losses.map((loss) => ({ ...loss, why })), ...(isReplica ? [copy] : [])],
     kept: [],
   });
@@ -163,7 +172,13 @@ export function droppedSuccessors(successors: ClusterPlan, after: ClusterPlan): 
   if (operations.length === 0) return [];
   const impacts = impactsOnNodes({ before: successors, after, operations, lost: [] });
   const losses = impacts.flatMap((one) => one.losses);
-  const reasons = [{ what: "an update that did not finish has created these", key: "the stack's state" }];
+  const reasons = [
+    {
+      what: "an update that did not finish has created these",
+      key: "the stack's state",
+      edit: { action: "Remove what an unfinished update has left" },
+    },
+  ];
   const change = { subject: "leftovers", reasons, touched: operations, consequences: [], dangers: [] };
   return [withImpact(change, { losses, kept: [] })];
 }

@@ -1,12 +1,18 @@
 import { valueAt } from "../../base/json";
+import { shownVolume } from "./losses/nodes";
 import { imageVolumeKey, privateEnvFile, sectionOf } from "../containers/user-containers";
 import type { SecretFilter } from "../hidden/filter";
 import { LABEL } from "../labels";
 import { howChanged } from "./changed-values";
-import { differences } from "./differences";
+import { type Difference, differences } from "./differences";
+import { causesOf, layoutKeys } from "./edits/causes";
+import { imageSettings } from "./edits/nodes";
+import { partName } from "./edits/part-names";
+import { entrySettings } from "./edits/values";
 import type { Owner } from "./owners";
 import { same } from "../../base/same";
-import type { Reason } from "./types";
+import type { ContainerPlan } from "../types";
+import type { Reason, Setting } from "./types";
 
 /** The key of Compose behind each field of a container's plan. */
 const composeKeys: Readonly<Record<string, string>> = {
@@ -24,14 +30,21 @@ const composeKeys: Readonly<Record<string, string>> = {
 };
 
 /** Lists what changes in one of the user's containers. It shows no values, because any of them may be a password. */
-export function userReasons({ name: section, before, after }: Owner, filter: SecretFilter): Reason[] {
+export function userReasons({ name: section, before, after, moves }: Owner, filter: SecretFilter): Reason[] {
   const [[old], [now]] = [before, after];
-  if (old === undefined || now === undefined)
-    return [{ what: `container ${howChanged(old, now)}`, key: section }];
-  const changed = (key: string): Reason => ({ what: `${key} changed`, key: `${section}.${key}` });
-  const variable = (name: string, how: string): Reason => ({
+  if (old === undefined || now === undefined) {
+    const action = `${now === undefined ? "Remove" : "Add"} ${partName(section)}`;
+    return [{ what: `container ${howChanged(old, now)}`, key: section, edit: { action } }];
+  }
+  const changed = (key: string): Reason => ({
+    what: `${key} changed`,
+    key: `${section}.${key}`,
+    edit: { settings: key === "volumes" ? volumeSettings(old, now) : [{ key, how: "changed" }] },
+  });
+  const variable = (name: string, how: NonNullable<Setting["how"]>): Reason => ({
     what: `${name} ${how}`,
     key: `${section}.environment.${name}`,
+    edit: name.startsWith("MESOS_MATRIX_") ? {} : { settings: [{ key: `environment.${name}`, how }] },
   });
   const found = differences(old, now);
   // A container of an earlier release gets the volumes of its image whenever something else replaces it.
@@ -42,7 +55,7 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
   );
   const edited =
     same(listed, old.mounts) && found.length > 1 ? found.filter(({ name }) => name !== "mounts") : found;
-  return edited.flatMap(({ aspect, name, from, to }): Reason[] => {
+  const reasonsFor = ({ aspect, name, from, to }: Difference): Reason[] => {
     const secret = /^\/etc\/mesos-matrix\/secrets\/(.+)$/.exec(name)?.[1];
     if ([old, now].some(({ privateNames }) => privateNames?.includes(name)))
       return [changed(aspect === "variable" ? "environment" : aspect === "label" ? "labels" : "configs")];
@@ -52,14 +65,18 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
     if (aspect === "file")
       return name.startsWith("/etc/mesos-matrix/")
         ? [{ what: "its files for TLS", key: "tls" }]
-        : [{ what: `${name} ${howChanged(from, to)}`, key: section }];
+        : [{ ...changed("configs"), what: `${name} ${howChanged(from, to)}`, key: section }];
     if (aspect === "program" || aspect === "flag")
       return [changed(old.entrypoint.join("\0") === now.entrypoint.join("\0") ? "command" : "entrypoint")];
     if (aspect === "image" && (old.privateImage ?? now.privateImage)) return [changed("image")];
-    if (aspect === "image")
-      return [{ what: filter.text(`image ${from ?? ""} -> ${to ?? ""}`), key: `${section}.image` }];
+    if (aspect === "image") {
+      const edit = { settings: imageSettings("image", filter.text(from ?? ""), filter.text(to ?? "")) };
+      return [{ what: filter.text(`image ${from ?? ""} -> ${to ?? ""}`), key: `${section}.image`, edit }];
+    }
     if (aspect === "label")
-      return name === LABEL.ports ? [] : [{ what: `label ${name} changed`, key: section }];
+      return name === LABEL.ports
+        ? []
+        : [{ ...changed("labels"), what: `label ${name} changed`, key: section }];
     if (name === "settings")
       return Object.keys({ ...old.settings, ...now.settings })
         .filter((key) => !same(valueAt(old.settings, [key]), valueAt(now.settings, [key])))
@@ -69,5 +86,25 @@ export function userReasons({ name: section, before, after }: Owner, filter: Sec
     return [
       key === undefined ? { what: `${name || aspect} changed`, key: "the cluster's network" } : changed(key),
     ];
-  });
+  };
+  return edited.flatMap((difference) =>
+    reasonsFor(difference).map((reason) => {
+      const { settings = [] } = reason.edit ?? {};
+      const follows = [
+        ...(moves.length > 0 && /^(?:LIBPROCESS_|publish|listen)/.test(difference.name) ? ["target"] : []),
+        ...(difference.aspect === "flag" || difference.aspect === "program"
+          ? []
+          : causesOf(difference, section)),
+        ...(settings.length === 0 ? [reason.key, ...layoutKeys] : []),
+      ];
+      return { ...reason, edit: { settings, ...(follows.length > 0 && { follows }) } };
+    }),
+  );
+}
+
+/** Shows only the names of volumes, as a loss does. */
+function volumeSettings(old: ContainerPlan, now: ContainerPlan): Setting[] {
+  const names = (container: ContainerPlan): string =>
+    container.mounts.map(({ volume }) => shownVolume(volume, container)).join(";");
+  return entrySettings("volumes", names(old), names(now));
 }

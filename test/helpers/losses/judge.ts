@@ -105,7 +105,7 @@ function brokenPromises(held: Held, losses: readonly Loss[], fates: readonly Fat
 }
 
 function falseAlarms(loss: Loss, fates: readonly Fate[]): string[] {
-  if (loss.certainty === "possible") return [];
+  if (loss.certainty === "possible" || loss.instances !== undefined) return [];
   const named = fates.filter((fate) => names(loss, fate));
   if (named.length === 0 && loss.certainty === "certain" && !mayBeAbsent.includes(loss.what))
     return [`announced as lost, but never existed: ${label(loss)}`];

@@ -1,6 +1,7 @@
 // Makes each edit of a chain on a real cluster, and holds its previews against what then happens.
 import assert from "node:assert/strict";
 import type { Suite } from "mocha";
+import { undoesMarathonEdit } from "../../../core/plan/changes/losses/apps";
 import type { LabHost } from "../../lab/host";
 import { succeeds } from "../../lab/workstation";
 import { uniqueName } from "../harness";
@@ -86,7 +87,11 @@ class Trial {
     const alarm = await this.#apply();
     const fates = await this.#fates(before, after);
     const faults = [
-      ...wrongPromises(ofCommit, fates).map((line) => `--against: ${line}`),
+      // No file shows that `fill` has scaled an app in Marathon, so only the other preview can know what that loses.
+      ...wrongPromises(
+        { ...ofCommit, losses: [...ofCommit.losses, ...ofDeployed.losses.filter(undoesMarathonEdit)] },
+        fates,
+      ).map((line) => `--against: ${line}`),
       ...wrongPromises(ofDeployed, fates).map((line) => `deployed: ${line}`),
       ...wrongAlarm(alarm, ofDeployed, fates).map((line) => `${this.chain.tool}: ${line}`),
     ];

@@ -40,7 +40,10 @@ describe(`the volumes of images in a cluster that ${release} created`, function 
   it("keep their data and owners through two recreations of their container", async () => {
     for (const LOG of ["debug", "trace"]) {
       cluster.write({ containers: { db: { ...db, environment: { LOG } }, cache: server } });
-      assert.match(await cluster.expect(10, "preview"), /keeps the volume logs and volume \S+ of db/);
+      assert.match(
+        await cluster.expect(10, "preview", "--verbose"),
+        /keeps the volume logs and volume \S+ of db/,
+      );
       await cluster.expect(0, "up");
       assert.deepEqual(
         [await cluster.exec("db", "echo $LOG"), await rowOf("db")],
@@ -51,10 +54,7 @@ describe(`the volumes of images in a cluster that ${release} created`, function 
 
   it("are deleted with their container only if the user accepts that", async () => {
     cluster.write({ containers: { db: { ...db, environment: { LOG: "trace" } } } });
-    assert.match(
-      await cluster.expect(2, "up"),
-      /data is deleted \(the volume \/srv\/db of cache on this machine\)/,
-    );
+    assert.match(await cluster.expect(2, "up"), /cache\n +Deletes its volume \/srv\/db\.[^]*data-deleted/);
     assert.match(await rowOf("cache"), /precious/);
   });
 });

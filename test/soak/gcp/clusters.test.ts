@@ -275,7 +275,7 @@ describe("mesos-matrix up with target: gcp", function () {
   ] as const) {
     it(`replaces the machine when the ${what} changes`, async () => {
       rig.api.writes.splice(0);
-      const preview = await exits(11, user.cli("preview", file(change), "--detailed-exitcode"));
+      const preview = await exits(11, user.cli("preview", file(change), "--detailed-exitcode", "--verbose"));
       assert.match(preview, /other machines in place of h1/);
       assert.match(preview, /^ {2}± gcp:compute\/instance:Instance h1/m);
       assert.match(preview, /Google bills 1 e2-standard-\d spot machine with a 40 GB/);

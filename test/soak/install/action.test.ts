@@ -121,7 +121,7 @@ describe("the GitHub Action under act", function () {
     assert.equal(code, 0, log);
     assert.match(
       summaries.join(),
-      new RegExp(`stack dev against what is deployed[^]*${program.cluster}: masters`),
+      new RegExp(`stack dev: [^]*Compared with what is deployed[^]*${program.cluster}: masters`),
     );
   });
 

@@ -45,7 +45,10 @@ describe("an update of a cluster that has more than its file lists", function ()
   it("names an app that a new group would delete, and refuses without --yes", async () => {
     await deploy("/shop/db");
     write(grouped);
-    assert.match(await cluster.expect(11, "preview"), /data is deleted \(the definition of \/shop\/db\)/);
+    assert.match(
+      await cluster.expect(11, "preview"),
+      /! Remove the app \/shop\/db\n +Deletes its definition/,
+    );
     await cluster.expect(2, "up");
     assert.equal(await marathon("/shop/db"), 200);
   });
@@ -67,7 +70,7 @@ describe("an update of a cluster that has more than its file lists", function ()
     assert.equal(await marathon("/shop/late"), 200);
     assert.match(
       await cluster.expect(0, "up", "--yes"),
-      /loses the definition, tasks and scaling of .*\/shop\/late/,
+      /! Remove the app \/shop\/late\n +Deletes its definition/,
     );
     assert.deepEqual([await marathon("/shop/late"), await marathon("/shop/db")], [404, 404]);
   });
@@ -86,7 +89,7 @@ describe("an update of a cluster that has more than its file lists", function ()
       "-c",
       "echo precious >/data/row",
     ]);
-    assert.match(await cluster.expect(11, "preview"), /loses the volume rows/);
+    assert.match(await cluster.expect(11, "preview"), /Deletes the volume rows/);
     await cluster.expect(2, "up");
     await cluster.expect(0, "up", "--yes");
     assert.equal(await cluster.exec("db", "ls /data"), "");

@@ -46,12 +46,12 @@ function changeTo(
 describe("the warning about a dangerous change", () => {
   it("explains what the change would do and how to confirm it", () => {
     const text = dangerWarning(changeTo(of("b"))) ?? "";
-    assert.match(
-      text,
-      /^this change to \S+ is dangerous:\n {2}! running tasks are lost \(.* explain tasks-lost\)\n/,
-    );
-    assert.match(text, /^ {2}agents\[0\]: .*rack:a -> rack:b/m);
-    assert.match(text, /^ {4}loses the id of agent-1/m);
+    assert.deepEqual(text.split("\n").slice(0, 4), [
+      "this change to test is dangerous:",
+      "  ! Update the agents (agents[0].attributes rack:a -> rack:b)",
+      "      Ends the tasks of agent-1.",
+      "details: mesos-matrix explain tasks-lost",
+    ]);
     assert.match(text, /confirm: \[tasks-lost\]/);
   });
 
@@ -61,8 +61,8 @@ describe("the warning about a dangerous change", () => {
     const refusal = (confirm: string): string | undefined =>
       dangerRefusal(changeTo(db("", `\nconfirm: [${confirm}]`), [], db('"rows:/data"')), { file: "c.yaml" });
     const text = refusal("tasks-lost, container-data-loss") ?? "";
-    assert.match(text, /^ {2}! data is deleted \(the volume rows of db on this machine\)/m);
-    assert.match(text, /^ {4}loses the volume rows of db on this machine: no container mounts it any more$/m);
+    assert.match(text, /^ {2}! Update the container db .*\n +Deletes its volume rows\.$/m);
+    assert.match(text, /confirm: \[data-deleted\]$/);
     assert.equal(refusal("data-deleted"), undefined);
   });
 
@@ -71,7 +71,7 @@ describe("the warning about a dangerous change", () => {
     const refusal: typeof dangerWarning = (change) => dangerRefusal(change, { file: "c.yaml" });
     for (const textOf of [refusal, dangerWarning]) {
       const text = textOf(changeTo(of("b"), tasks)) ?? "";
-      assert.match(text, /^ {2}! the framework .*hasty loses 1 task\n[^]*confirm: \[tasks-lost\]/m);
+      assert.match(text, /^ {2}the framework .*hasty loses 1 task\n[^]*confirm: \[tasks-lost\]/m);
       assert.ok(!text.includes("\u001b"), text);
       assert.equal(textOf(changeTo(of("b", "\nconfirm: [tasks-lost]"), tasks)), undefined);
     }
@@ -104,7 +104,7 @@ describe("the losses with which `up` goes ahead", () => {
   it("are listed also if the file confirms their dangers", () => {
     assert.match(
       acceptedLosses(changeTo(of("b", "\nconfirm: [tasks-lost]"))) ?? "",
-      /^this update of \S+\n {2}loses the tasks of agent-1: the container is recreated\n {2}loses the id/,
+      /^this update of \S+ has losses:\n {2}! Update the agents .*\n +Ends the tasks of agent-1\.$/,
     );
     assert.equal(acceptedLosses(changeTo(of("a", "\nreadyTimeout: 5m"))), undefined);
   });
@@ -113,12 +113,12 @@ describe("the losses with which `up` goes ahead", () => {
 describe("the summary of a change in a Pulumi program", () => {
   const before = { applied: planOf(of("a")) } as Deployed;
 
-  it("describes the changes that the warning leaves out", () => {
+  it("has the rows, unless the warning has them", () => {
     const change = { ...changeTo(of("b", "\nmasters: { flags: { offer_timeout: 9mins } }")), before };
-    const harmless = { ...change, dangers: change.dangers.filter(({ id }) => id === "tasks-lost") };
-    assert.match(changeSummary(harmless) ?? "", /^changes to \S+:\n {2}masters: .*--offer_timeout.*9mins/);
-    assert.doesNotMatch(changeSummary(harmless) ?? "", /rack/);
-    assert.match(changeSummary({ ...change, dangers: [] }) ?? "", /rack:a -> rack:b/);
+    const rows = /\n {2}! Update the agents .*rack:a -> rack:b[^]*Update the masters .*offer_timeout: 9mins/;
+    assert.equal(changeSummary(change), undefined);
+    assert.match(dangerWarning(change) ?? "", rows);
+    assert.match(changeSummary({ ...change, dangers: [] }) ?? "", rows);
   });
 
   it("names a new cluster's version, and is silent if nothing changes", () => {

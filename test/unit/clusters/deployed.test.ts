@@ -58,7 +58,7 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
   it("lists the containers that were replaced by an unfinished update", () => {
     const { unknown, doubts } = reconcile(stateOf(planOf("1.11.0"), old), undefined);
     assert.deepEqual(unknown, ["container agent-1", "container master-1"]);
-    assert.match(doubts.join(), /^the last `up` did not finish/);
+    assert.match(doubts.join(), /^the last update or removal did not finish/);
   });
 
   it("reports a discrepancy if the last attempted change is missing from the Pulumi state", () => {

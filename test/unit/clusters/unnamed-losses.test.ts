@@ -61,7 +61,7 @@ describe("what an update deletes beyond the edits of its file", () => {
       for (const change of [await plan(withDb, pruned), await plan(withDb, anew), await plan({}, anew)]) {
         assert.match(
           dangerRefusal(change, { file: "c.yaml" }) ?? "",
-          /data is deleted \(the volume rows of db on this machine\)/,
+          /Deletes the volume rows of db\.[^]*data-deleted/,
         );
         assert.equal(guard(change), undefined);
       }
@@ -83,10 +83,7 @@ describe("what an update deletes beyond the edits of its file", () => {
     it("is in Pulumi's warning, as a loss with --refresh", async () => {
       engineHas("test-volume-rows");
       const change = await plan(withDb, { deployed: deployedWith(before), skipsRefresh: true });
-      assert.match(
-        dangerWarning(change) ?? "",
-        /loses the volume rows of db on this machine: .*with --refresh/,
-      );
+      assert.match(dangerWarning(change) ?? "", /Deletes the volume rows of db\. .*with --refresh/);
       assert.equal(change.diff.changes.length, 1);
     });
   });
@@ -133,7 +130,10 @@ describe("what an update deletes beyond the edits of its file", () => {
             remains: { ...remainsOf(shop), isUnfinished },
           }),
         );
-      assert.match((await retry(true)) ?? "", /data is deleted \(the definition of \/shop\/tmp\)/);
+      assert.match(
+        (await retry(true)) ?? "",
+        /Remove the app \/shop\/tmp\n +Deletes its definition[^]*data-deleted/,
+      );
       assert.equal(await retry(false), undefined);
     });
 

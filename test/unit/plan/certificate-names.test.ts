@@ -8,6 +8,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { certificateNotes } from "../../../core/plan/kept/certificate-names";
 import { cluster, clusterFile } from "../config/problems";
+import { plainReasons } from "./edits";
 
 const dns = 'mesosDns: "0.6.0"';
 const ownDomain = 'mesosDns: { version: "0.6.0", domain: dc.example }';
@@ -62,7 +63,10 @@ describe("the certificates of masters with Mesos-DNS", () => {
       assert.deepEqual(namesOf(renewed), namesOf(planOf(spec)));
       assert.deepEqual(certificateNotes(renewed), []);
       assert.deepEqual(
-        changesBetween(updated, renewed).changes.map(({ subject, reasons }) => [subject, reasons]),
+        changesBetween(updated, renewed).changes.map(({ subject, reasons }) => [
+          subject,
+          plainReasons(reasons),
+        ]),
         [["masters", [{ what: "other names in its certificate", key: "tls" }]]],
       );
     });

@@ -67,7 +67,7 @@ export const servicesScenes: readonly ChangeScene[] = [
         { id: "/more", cmd: "exec sleep 60" },
       ],
     }),
-    [/^loses the tasks of \/web: Marathon replaces them/, /the app \/more \(apps\[1\]\)/],
+    [/^loses the tasks of \/web: Marathon replaces them/, /the app \/more is new \(apps\[1\]\)/],
     [],
     {},
   ),

@@ -40,7 +40,10 @@ describe("app change detection", () => {
         "app /web",
         ["apps[0].instances: instances 3 -> 1"],
         ["update app-web-applied"],
-        ["Marathon starts or ends tasks of /web until their number is right; the others keep running"],
+        [
+          "Marathon starts or ends tasks of /web until their number is right; the others keep running",
+          "loses the tasks of /web: the app is scaled from 3 to 1 instance",
+        ],
       ],
     ]);
     assert.deepEqual(found.steps, ["send to Marathon, and wait until healthy: app-web"]);
@@ -61,7 +64,7 @@ describe("app change detection", () => {
   it("reports added and removed apps, regardless of their order in the file", () => {
     const other = { id: "/shop", apps: [] };
     assert.deepEqual(summaryOf(changesBetween(planOf(web, other), planOf(other, { id: "/new", cmd: "x" }))), [
-      ["app /new", ["apps[1]: the app /new"], ["create app-new-applied"], []],
+      ["app /new", ["apps[1]: the app /new is new"], ["create app-new-applied"], []],
       [
         "app /web",
         ["apps: the app /web is gone"],
@@ -75,7 +78,7 @@ describe("app change detection", () => {
   it("creates every app in a new cluster", () => {
     const plan = planOf(web);
     assert.deepEqual(summaryOf(changesBetween(emptyPlan(plan), plan)), [
-      ["app /web", ["apps[0]: the app /web"], ["create app-web-applied"], []],
+      ["app /web", ["apps[0]: the app /web is new"], ["create app-web-applied"], []],
     ]);
   });
 });

@@ -1,6 +1,7 @@
 import { parseCluster } from "../../../core/config/cluster-file";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { changesBetween } from "../../../core/plan/changes/changes";
+import type { Reason } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
 import { editedPlan } from "../../../core/plan/edited-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -49,4 +50,9 @@ export function withAll(plan: ClusterPlan, role: string, change: object): Cluste
 export function withHost(plan: ClusterPlan, index: number, change: object): ClusterPlan {
   const hosts = plan.hosts.map((host, i) => (i === index ? { ...host, ...change } : host));
   return { ...plan, hosts, readiness: { ...plan.readiness, hosts } };
+}
+
+/** Leaves out of each reason the edit behind it, which the tests of the rows check. */
+export function plainReasons(reasons: readonly Reason[] = []): Reason[] {
+  return reasons.map(({ what, key }) => ({ what, key }));
 }

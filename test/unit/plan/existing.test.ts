@@ -5,7 +5,7 @@ import { withRunningPrograms } from "../../../core/plan/existing";
 import { type OnEngine, repairs } from "../../../core/plan/changes/unplanned";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
-import { planAfter, planOf } from "./edits";
+import { plainReasons, planAfter, planOf } from "./edits";
 import { assessedIn, dangerIds, remainsOf } from "./in-stack";
 import { deployedWith, onHosts } from "./requests";
 
@@ -132,7 +132,9 @@ describe("a file or secret whose content has changed", () => {
     assert.deepEqual(changed(settings, { [name]: "old" }).diff.changes, []);
     const change = changed(settings, { [name]: "planted" });
     assert.deepEqual(dangerIds(change), ["tasks-lost"]);
-    assert.deepEqual(change.diff.changes[0]!.reasons, [{ what: `new content of ${name}`, key: name }]);
+    assert.deepEqual(plainReasons(change.diff.changes[0]!.reasons), [
+      { what: `new content of ${name}`, key: name },
+    ]);
     assert.doesNotMatch(JSON.stringify(change), /planted/);
   });
 

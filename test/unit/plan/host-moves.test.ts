@@ -87,7 +87,7 @@ describe("a change of hosts", () => {
     const changes = changesBetween(before, after);
     assert.deepEqual(dangersIn(changes), ["container-data-loss", "tasks-lost"]);
     assert.match(JSON.stringify(changes), /marathon-1 moves from 192.0.2.1 to 192.0.2.4/);
-    assert.doesNotMatch(JSON.stringify(changes), /zookeeper\.count/);
+    assert.doesNotMatch(JSON.stringify(changes), /"key":"zookeeper\.count/);
   });
 
   it("lets a moved server observe the others until it has joined, and leaves those alone", () => {

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
 import type { Resource } from "../../../core/plan/agent-resources";
 import { type Findings, withFindings } from "../../../core/plan/changes/losses/findings";
-import { lossLines, lossSummary } from "../../../core/plan/changes/losses/text";
+import { lossLines } from "../../../core/plan/changes/losses/text";
+import type { Loss } from "../../../core/plan/changes/losses/types";
 import { edit, specOf } from "./edits";
 
 const agents = (count: number, more: object = {}) => ({
@@ -13,10 +14,15 @@ const hosts = (...list: [address: number, ...roles: string[]][]) => ({
   target: { kind: "ssh", hosts: list.map(([n, ...roles]) => ({ address: `192.0.2.${n}`, roles })) },
 });
 const lossesIn = (changes: ReturnType<typeof edit>["changes"]) => changes.flatMap(({ losses }) => losses);
+/** The losses without their causes. */
+const lossSummary = (losses: readonly Loss[]): string =>
+  lossLines(losses.map((loss) => ({ ...loss, host: undefined, why: "" })))
+    .map((line) => line.slice(0, -2))
+    .join("; ");
 
 describe("the losses of an edit", () => {
   it("are none for a new agent", () => {
-    assert.equal(lossSummary(edit(agents(1), agents(2)).losses), "nothing is lost");
+    assert.deepEqual(edit(agents(1), agents(2)).losses, []);
   });
 
   it("name a volume that moves, with its node and host", () => {
@@ -138,7 +144,7 @@ describe("the losses between two files", () => {
 
   it("include persistent volumes if the agent has any, without a danger that a file would have to confirm", () => {
     const { changes } = against(agents(2), agents(1), false);
-    assert.match(lossSummary(lossesIn(changes)), /loses the persistent volumes of agent-2, if it has any$/);
+    assert.match(lossSummary(lossesIn(changes)), /^loses the persistent volumes of agent-2, if it has any;/);
     assert.deepEqual(changes[0]?.dangers, ["tasks-lost"]);
   });
 
@@ -155,7 +161,7 @@ describe("the losses between two files", () => {
     assert.ok(inStack?.[0]?.dangers.includes("data-deleted"));
     assert.match(
       lossSummary(lossesIn(inStack ?? [])),
-      /^loses the volume rows and files .* the ZooKeeper volume test-zookeeper-1-data of zookeeper-1/,
+      /^loses the volume rows of db; .*the ZooKeeper volume test-zookeeper-1-data of zookeeper-1/,
     );
     assert.deepEqual(lossesIn(inFile ?? []), []);
   });

@@ -6,6 +6,7 @@ import { firewallRules } from "../../../core/plan/hosts/firewall";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
+import { plainReasons } from "./edits";
 
 const ssh = (firewall: string): string =>
   `{ kind: ssh, hosts: [192.0.2.10, 192.0.2.11], firewall: ${firewall} }`;
@@ -66,7 +67,7 @@ describe("the service ports of apps", () => {
   it("are closed without a change to any container or app", () => {
     const { changes, operations } = changesBetween(planOf(ssh("managed")), planOf(ssh("strict")));
     assert.deepEqual(
-      changes.flatMap(({ reasons }) => reasons),
+      changes.flatMap(({ reasons }) => plainReasons(reasons)),
       [{ what: "managed -> strict", key: "target.firewall" }],
     );
     assert.deepEqual(operations, []);

@@ -6,6 +6,7 @@ import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
+import { plainReasons } from "./edits";
 
 function planOf(containers: object | undefined, rest: object = {}, deployed?: ClusterPlan): ClusterPlan {
   const spec = cluster(
@@ -54,7 +55,7 @@ describe("the plan of the user's containers", () => {
       planOf({ db: { ...db, command: ["run", `--password=${word}`], environment: { KEY: word } } });
     const { changes } = changesBetween(withWord("old"), withWord("new"));
     assert.deepEqual(
-      changes.flatMap(({ reasons }) => reasons),
+      changes.flatMap(({ reasons }) => plainReasons(reasons)),
       [
         { what: "command changed", key: "containers.db.command" },
         { what: "KEY changed", key: "containers.db.environment.KEY" },

@@ -6,6 +6,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { pathChangeRefusal } from "../../../core/plan/zookeeper-path";
 import { cluster, clusterFile, matrix, matrixFile, refusals } from "../config/problems";
+import { plainReasons } from "./edits";
 
 const everything = `mesos: { version: "1.7.3", image: apache }
 masters: { count: 3 }
@@ -58,8 +59,15 @@ describe("ZooKeeper's path", () => {
     const masters = changesBetween(planAt(), planAt("/a")).changes.find(
       ({ subject }) => subject === "masters",
     );
-    assert.deepEqual(masters?.reasons, [{ what: "ZooKeeper path /mesos -> /a", key: "zookeeper.path" }]);
-    assert.deepEqual(masters.dangers, ["registry-loss", "tasks-lost", "zookeeper-data-loss", "data-deleted"]);
+    assert.deepEqual(plainReasons(masters?.reasons), [
+      { what: "ZooKeeper path /mesos -> /a", key: "zookeeper.path" },
+    ]);
+    assert.deepEqual(masters?.dangers, [
+      "registry-loss",
+      "tasks-lost",
+      "zookeeper-data-loss",
+      "data-deleted",
+    ]);
   });
 
   for (const [path, cure] of [

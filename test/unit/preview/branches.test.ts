@@ -19,7 +19,7 @@ describe("a preview of a branch that is behind", () => {
   it("says so in its first line, and names the way to see only its own changes", async () => {
     using repository = behind();
     const text = textPreview(await repository.preview("cluster.yaml", "main"));
-    assert.match(firstLine(text), /against main \(\w+\), which is ahead of this branch: .*dangerous/);
+    assert.match(firstLine(text), / \(branch behind\): 1 change; it ends tasks/);
     assert.match(text, /1 commit behind main.*--against main\.\.\./);
     repository.git("merge", "--quiet", "main");
     assert.doesNotMatch(textPreview(await repository.preview("cluster.yaml", "main")), /behind|ahead/);
@@ -68,7 +68,7 @@ describe("a preview of a file that only the base has", () => {
       repository.remove(gone);
       const report = await repository.preview(prod);
       for (const text of [textPreview(report), markdownPreview(report)]) {
-        assert.match(firstLine(text), /the file is deleted; removing its cluster loses all tasks and data$/);
+        assert.match(firstLine(text), /: file deleted; removing its cluster loses all tasks and data$/);
         assert.match(text, /stays until `pulumi destroy`/);
       }
       assert.deepEqual([previewExitCode(report, false), previewExitCode(report, true)], [0, 10]);
@@ -104,7 +104,7 @@ describe("a preview of a file that only the base has", () => {
 
   it("loses the cluster of a renamed stack, unless its config names it", async () => {
     for (const [keys, ending] of [
-      [{}, /all dangerous; loses .*persistent volumes/],
+      [{}, /: 1 change; it deletes data and ends tasks$/],
       [{ name: "shop" }, /: no change$/],
     ] as const) {
       using repository = stacks(keys);

@@ -64,7 +64,11 @@ function outsideCode(text: string): string {
 describe("Markdown preview", () => {
   it("puts user input in code spans, so that Markdown does not interpret it", () => {
     const text = markdownPreview(
-      report([change(hostile, `rack:${hostile} -> b`)], { remarks: [hostile], pulumi: undefined }),
+      report([change(hostile, `rack:${hostile} -> b`)], {
+        remarks: [hostile],
+        cautions: [hostile],
+        pulumi: undefined,
+      }),
     );
     const rest = outsideCode(text);
     for (const trap of ["@everyone", "<img", "](http", "**b**", "\u001b", "\u202e"]) {
@@ -76,31 +80,32 @@ describe("Markdown preview", () => {
   it("leaves the plain words of a sentence out of code spans", () => {
     const remarks = ["`up` refuses addresses outside 10.0.0.0/24, such as @ann's: run `down` first"];
     assert.match(
-      markdownPreview(report([change("masters", "a -> b")], { remarks })),
-      /^- `up` refuses addresses outside `10\.0\.0\.0\/24`, such as `@ann's`: run `down` first$/m,
+      markdownPreview(report([change("masters", "a -> b")], { cautions: remarks })),
+      /^> `up` refuses addresses outside `10\.0\.0\.0\/24`, such as `@ann's`: run `down` first$/m,
     );
   });
 
   it("keeps commits, versions and a sentence's punctuation out of code spans", () => {
     const remarks = ["agent-1, agent-2 (see `up`) offer cpus(web) on cgroup v1 (1.8.1 -> 1.11.0)"];
     const text = markdownPreview({
-      ...report([change("masters", "a -> b")], { remarks }),
+      ...report([change("masters", "a -> b")], { cautions: remarks }),
       against: "HEAD (54e8b41)",
     });
-    assert.match(text, /against HEAD \(54e8b41\): 1 change/);
+    assert.match(text, /^Compared with HEAD \(54e8b41\)\. /m);
     assert.ok(
-      text.includes("- `agent-1`, `agent-2` (see `up`) offer `cpus(web)` on cgroup v1 (1.8.1 -> 1.11.0)\n"),
+      text.includes("> `agent-1`, `agent-2` (see `up`) offer `cpus(web)` on cgroup v1 (1.8.1 -> 1.11.0)\n"),
       text,
     );
   });
 
   it("stays within the comment size limit even if there are hundreds of changes", () => {
-    const many = Array.from({ length: 500 }, (_, i) =>
-      change(`agents[${i}]`, `rack:a -> rack:${"b".repeat(200)}`),
-    );
+    const many = Array.from({ length: 500 }, (_, i) => ({
+      ...change(`app /${"b".repeat(200)}-${i}`, "a -> b"),
+      dangers: [],
+    }));
     const text = markdownPreview(report(many));
     assert.ok(text.length <= commentLimit, String(text.length));
-    const shown = [...text.matchAll(/^### /gm)].length;
+    const shown = [...text.matchAll(/^\| +\| \*\*/gm)].length;
     const left = Number(/^_(\d+) more are left out here/m.exec(text)?.[1]);
     assert.equal(shown + left, 500);
     assert.ok(shown > 20);
@@ -120,8 +125,12 @@ describe("Markdown preview", () => {
       kept: [],
     };
     const both = report([change("agents[0]", "rack:a -> rack:b"), harmless]);
-    for (const text of [markdownPreview(both), textPreview(both)]) {
-      assert.match(text, /2 changes, 1 dangerous/);
+    for (const text of [markdownPreview(both), textPreview(both, { verbose: true })]) {
+      assert.match(text, /2 changes; 1 is dangerous/);
+      assert.match(
+        text,
+        /^(?:!|\| ⚠️) .*Update the agents[^]*Running tasks are lost[^]*^(?:\*|\| +\|) .*readiness/m,
+      );
       assert.match(text, /no effect on anything that runs/);
       assert.match(text, /confirm: \[tasks-lost\]/);
     }
@@ -138,11 +147,17 @@ describe("the losses in a preview", () => {
   const quiet: Change = { ...change("db", "a -> b"), consequences: [], dangers: [] };
   const volume = { what: "volume", node: "db", host: "h", volume: "rows" } as const;
   const losing: Change = { ...quiet, losses: [{ ...volume, certainty: "certain", why: "it moves" }] };
-  const formats = (one: PreviewReport): string[] => [textPreview(one), markdownPreview(one)];
+  const formats = (one: PreviewReport): string[] => [
+    textPreview(one, { verbose: true }),
+    markdownPreview(one),
+  ];
 
   it("end the first line, and are listed under their change", () => {
     for (const text of formats(report([losing], { dangers: [] }))) {
-      assert.match(text, /^.*: 1 change; loses the volume rows of db\n[^]*rows of db on h: it moves/);
+      assert.match(
+        text,
+        /^.*: 1 change; it deletes data\n[^]*its volume rows on h[^]*rows of db on h: it moves/,
+      );
       assert.doesNotMatch(text, /no effect/);
     }
     for (const text of formats(report([{ ...quiet, kept: [volume] }], { dangers: [] }))) {

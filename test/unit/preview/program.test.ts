@@ -52,7 +52,7 @@ describe("a comparison of a stack's configs", () => {
     const both = await repository.preview(config);
     assert.match(
       textPreview(both),
-      /^.*: the program changed, and was not run; the config alone: .*dangerous/,
+      /^.*: 1 change; it may delete data; more may be lost\n.*the program's files changed/,
     );
     assert.equal(previewExitCode(both, true), 11);
   });
@@ -100,7 +100,7 @@ describe("a comparison of a stack's configs", () => {
     for (const name of [...names, "infra/mesos/Pulumi.prod.yaml"]) repository.write(name, "2");
     assert.match(textPreview(await repository.preview(config)), /: no change$/m);
     repository.write("infra/mesos/web.json", appText(64));
-    assert.match(textPreview(await repository.preview(config)), /\): 1 change; loses the tasks of \/web;/);
+    assert.match(textPreview(await repository.preview(config)), /: 1 change; it replaces an app's tasks\n/);
   });
 
   it("counts the config's other keys, which only the program reads", async () => {

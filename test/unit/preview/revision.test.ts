@@ -53,7 +53,7 @@ describe("preview against a revision", function () {
     const edits = [
       ["apps/web.json", appText(64), /mem 32 -> 64/, 10],
       ["conf/acls.json", "{}", /conf\/acls\.json: changed/, 10],
-      ["conf/resources", "cpus:1;mem:256", /mem:512 -> cpus:1;mem:256/, 11],
+      ["conf/resources", "cpus:1;mem:256", /mem:512`? (?:->|→) `?(?:cpus:1;)?mem:256/, 11],
       ['shared/new "one"\n.txt', "", /shared: new .*one/, 10],
       ["image/data", "2\n", /image: data changed/, 11],
     ] as const;
@@ -160,7 +160,7 @@ describe("preview against a revision", function () {
       repository.git("mv", "old.yaml", "new.yaml");
       assert.match(
         await shown(repository, "new.yaml"),
-        /1 change; nothing is lost\nmoved from old\.yaml\n\nname\n {2}old -> new/,
+        /1 change; nothing is lost\nmoved from old\.yaml\n\* Rename the cluster \(name old -> new\)/,
       );
     });
 
@@ -201,7 +201,7 @@ describe("preview against a revision", function () {
         repository.commit().git("checkout", "HEAD~1", "--", ".");
         const report = await repository.preview("cluster.yaml");
         assert.equal(previewExitCode(report, true), 11);
-        assert.match(textPreview(report), /cannot be compared, so tasks or data may be lost/);
+        assert.match(textPreview(report), /its earlier version is unreadable, so tasks or data may be lost/);
         for (const output of everyFormat(report)) {
           assert.match(output, /the config in HEAD/);
           assert.doesNotMatch(output, /no running task|no change|no effect/);

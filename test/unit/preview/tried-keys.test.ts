@@ -1,25 +1,10 @@
 import assert from "node:assert/strict";
 import { stepsOf } from "../../helpers/losses/chain";
-import { agentEdits } from "../../helpers/losses/edits/agents";
-import { containerEdits } from "../../helpers/losses/edits/containers";
-import { hostEdits } from "../../helpers/losses/edits/hosts";
-import { marathonEdits } from "../../helpers/losses/edits/marathon";
-import { masterEdits } from "../../helpers/losses/edits/masters";
-import { oldReleaseEdits } from "../../helpers/losses/edits/old-release";
+import { chains } from "../../helpers/losses/chains";
 import { untriedKeys } from "../../helpers/losses/edits/untried";
-import { wholeClusterEdits } from "../../helpers/losses/edits/whole-cluster";
 import { changedKeys, clusterKeys } from "../../helpers/losses/keys";
 
 describe("the edits of the suite previews", () => {
-  const chains = [
-    agentEdits,
-    containerEdits,
-    hostEdits,
-    marathonEdits,
-    masterEdits,
-    oldReleaseEdits,
-    wholeClusterEdits,
-  ];
   const steps = chains.flatMap((chain) => stepsOf(chain).map((step) => ({ ...step, tool: chain.tool })));
   const tried = new Set(steps.flatMap(({ before, after }) => changedKeys(before, after)));
   const excused = Object.values(untriedKeys).flat();

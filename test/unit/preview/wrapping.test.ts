@@ -9,7 +9,7 @@ describe("a preview at 80 columns", () => {
     const file = "Pulumi.full.yaml";
     using repository = new Repository({ [file]: read(file).replace("1.11.0", "1.10.0") }).commit();
     repository.write(file, read(file));
-    const text = wrapped(textPreview(await repository.preview(file)), 80);
+    const text = wrapped(textPreview(await repository.preview(file), { verbose: true }), 80);
     const [, label, indent] = /^( +frameworks: +).*\n( +)/m.exec(text) ?? assert.fail(text);
     assert.equal(indent?.length, label?.length, text);
   });

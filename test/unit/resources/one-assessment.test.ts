@@ -29,7 +29,8 @@ import { readDeclarations } from "../../../core/inventory/declarations";
 import { readDeployed, readIdentity, readRemains } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { remainsOfCli } from "../../../core/inventory/stack-remains";
-import { lossLines } from "../../../core/plan/changes/losses/text";
+import { rowLines } from "../../../core/plan/changes/rows/text";
+import { previewRows } from "../../../automation/preview/formats/summary";
 import type { Content } from "../../../core/plan/contents";
 import { deletionsOf } from "../../../core/plan/guards/deletions";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -188,9 +189,13 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
       assert.equal(previewExitCode(report, true) === 11, ids !== "");
       assert.equal(toConfirm(refusal), ids);
       assert.equal(toConfirm(warnings.find((line) => line.includes("is dangerous"))), ids);
-      const losses = report.cluster!.changes.flatMap((change) => change.losses);
-      if (refusal !== undefined)
-        for (const line of lossLines(losses)) assert.ok(refusal.includes(line), line);
+      const rows = rowLines(previewRows(report));
+      assert.ok(shown.includes(rows.join("\n")));
+      if (refusal !== undefined) {
+        assert.ok(refusal.includes(rows.map((line) => `  ${line}`).join("\n")), refusal);
+        for (const { volume, node, danger } of report.cluster!.changes.flatMap(({ losses }) => losses))
+          if (danger === "data-deleted") assert.ok(refusal.includes(volume ?? node ?? ""), refusal);
+      }
 
       // They must also be right, which these two rules check without the product's.
       const all: string[] = report.cluster!.dangers.map(({ id }) => id);

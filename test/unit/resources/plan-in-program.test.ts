@@ -156,11 +156,11 @@ describe("planning in a Pulumi program", () => {
     assert.deepEqual({ run, expires }, config);
   });
 
-  it("warns about a danger and about drift, and only reports a harmless change", async () => {
+  it("warns about a danger and about drift, with the harmless edits below the dangerous ones", async () => {
     const { log } = await inProgram({ marathon: "1.8.244" }, { deployed });
     assert.match(
       log,
-      /^info: changes to test:\n[^]*^warn: this change to test is dangerous:[^]*tasks-lost[^]*^warn: something has drifted/m,
+      /^warn: this change to test is dangerous:\n {2}! Remove agent-2[^]*\* Add Marathon[^]*tasks-lost[^]*^warn: something has drifted/m,
     );
   });
 
@@ -169,12 +169,9 @@ describe("planning in a Pulumi program", () => {
       const displaced = [
         { plan: { ...deployed.plan, cluster: "old" }, isDeleted: Promise.resolve(isDeleted) },
       ];
-      assert.equal(
-        (await inProgram({}, { displaced })).log.includes("Pulumi creates an empty cluster, and deletes old"),
-        isDeleted,
-      );
+      assert.equal((await inProgram({}, { displaced })).log.includes("To keep it, set name: old"), isDeleted);
       restoreFunctions();
-      assert.doesNotMatch((await inProgram(twoAgents, { deployed, displaced })).log, /deletes old/);
+      assert.doesNotMatch((await inProgram(twoAgents, { deployed, displaced })).log, /set name: old/);
     });
 
   const first = ["recordOwnPlace", "restoreFirewalls", "restoreImages"];

@@ -134,7 +134,9 @@ describe("comparing a state with its plan", () => {
       const doubts =
         unknown.length === 0
           ? []
-          : [`the last \`up\` did not finish: the state differs from its plan in ${unknown.join(", ")}`];
+          : [
+              `the last update or removal did not finish: the state differs from its plan in ${unknown.join(", ")}`,
+            ];
       assert.deepEqual(checkState(state, ours), { applied: ours, unknown, doubts, interrupted: false });
     });
 

@@ -41,6 +41,7 @@ function leadership({ after, replaced, deleted, created, keptRunning, takesTurns
         keptRunning.length === 1
           ? `${list(keptRunning)} changes in its container: about 12 s without a leader if it leads`
           : `${list(keptRunning)} change one after another, the leading one last: about 12 s without a leader, once`,
+      brief: "The masters have no leader for about 12 s.",
     });
   }
   const dangers: DangerId[] = [];
@@ -54,6 +55,7 @@ function leadership({ after, replaced, deleted, created, keptRunning, takesTurns
       text: enough
         ? `${list(replaced)} recreated${order} while ${count(staying, "master")} of quorum ${is} stay: at most a new election`
         : `${count(replaced.length, "master")} recreated at the same time: no leading master until ${is} of them are back`,
+      ...(enough && { brief: "The masters keep their quorum, but may elect another leader." }),
     });
     if (!enough) dangers.push("quorum-loss");
     consequences.push({
@@ -143,5 +145,11 @@ export function lost(role: "master" | "agent", before: string, after: string): C
   const paths = endpointsLost(role, before, after);
   if (paths.length === 0) return [];
   const text = `${list(paths, 20)} ${plural(paths.length, "is", "are")} gone from ${role}s`;
-  return [{ about: "endpoints", text }];
+  return [
+    {
+      about: "endpoints",
+      text,
+      ...(role === "master" && { brief: `The masters stop serving ${list(paths, 2)}.` }),
+    },
+  ];
 }

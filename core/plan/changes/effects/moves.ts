@@ -1,13 +1,20 @@
 import { majorityOf } from "../../../mesos/majority";
 import { hostName } from "../../hosts/moves";
+import { moveEdit } from "../edits/nodes";
 import type { Owner } from "../owners";
 import type { Effect, Reason } from "../types";
 import { list, plural } from "../../../base/text";
 
-export function moveReasons({ moves }: Owner): Reason[] {
+/** @param owners all sections, because one edit moves the nodes of several */
+export function moveReasons({ moves, succession }: Owner, owners: readonly Owner[]): Reason[] {
+  const all = owners.flatMap((owner) => (owner.role === "docker-proxy" ? [] : owner.moves));
   return moves.map(({ key, from, to }) => ({
     what: `${key} moves from ${hostName(from)} to ${hostName(to)}`,
     key: "target",
+    edit: {
+      ...moveEdit(all),
+      ...(succession.kind === "refused" && { note: `An existing cluster refuses this: ${succession.why}.` }),
+    },
   }));
 }
 

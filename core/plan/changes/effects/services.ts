@@ -7,13 +7,29 @@ import { list, plural } from "../../../base/text";
 
 const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   "leader-proxy": [
-    { about: "endpoints", text: "connections to leader.mesos end, and fail until it is back" },
+    {
+      about: "endpoints",
+      text: "connections to leader.mesos end, and fail until it is back",
+      brief: "Connections to the leader's address end.",
+    },
   ],
-  marathon: [{ about: "endpoints", text: "Marathon's API does not answer until a new one leads" }],
-  "mesos-dns": [{ about: "endpoints", text: "names are not resolved until it is back" }],
+  marathon: [
+    {
+      about: "endpoints",
+      text: "Marathon's API does not answer until a new one leads",
+      brief: "Marathon restarts.",
+    },
+  ],
+  "mesos-dns": [
+    { about: "endpoints", text: "names are not resolved until it is back", brief: "Mesos-DNS restarts." },
+  ],
   resolver: [{ about: "endpoints", text: "tasks resolve no names until it is back" }],
   "load-balancer": [
-    { about: "endpoints", text: "applications cannot be reached through it until it is back" },
+    {
+      about: "endpoints",
+      text: "applications cannot be reached through it until it is back",
+      brief: "The load balancer restarts.",
+    },
   ],
 };
 
@@ -47,5 +63,5 @@ export function rerunJobs(
   return nodes
     .filter(({ key, user }) => user?.finishes === true && before.containers.some((old) => old.key === key))
     .filter(({ key }) => [...withDependencies(key, nodes)].map(sectionOf).includes(name))
-    .map(({ key }) => ({ about: "data", text: `${key} runs again` }));
+    .map(({ key }) => ({ about: "data", text: `${key} runs again`, brief: `The job ${key} runs again.` }));
 }

@@ -8,20 +8,27 @@ import { marathonEnd } from "../../marathon-end";
 import type { AppPlan } from "../../types";
 import type { Owner } from "../owners";
 import { same } from "../../../base/same";
+import { count } from "../../../base/text";
 import type { Transition } from "./nodes";
 import type { Held, Impact, Loss } from "./types";
 
 type Verdict = Omit<Loss, keyof Held>;
 
+export const whyOfApp: Readonly<Record<"replaced" | "resent" | "restored" | "newSecret", string>> = {
+  replaced: "Marathon replaces them, within the app's upgradeStrategy",
+  resent: "Marathon gets the file's number of instances again",
+  restored: "the update restores the app as the file has it",
+  newSecret: "Marathon gets the app again, with the present secret",
+};
+
 const removed: Verdict = { certainty: "certain", why: "the app is removed" };
-const replaced: Verdict = {
-  certainty: "certain",
-  why: "Marathon replaces them, within the app's upgradeStrategy",
-};
-const rescaled: Verdict = {
-  certainty: "possible",
-  why: "Marathon gets the file's number of instances again",
-};
+const replaced: Verdict = { certainty: "certain", why: whyOfApp.replaced };
+const rescaled: Verdict = { certainty: "possible", why: whyOfApp.resent };
+
+/** Whether something is lost only because an app was changed in Marathon, which no file shows. */
+export function undoesMarathonEdit({ why }: Loss): boolean {
+  return why === whyOfApp.resent || why === whyOfApp.restored;
+}
 
 /**
  * Returns the impact on Marathon and its apps, with the part of the cluster whose change causes it.
@@ -114,8 +121,17 @@ function lossesOf(old: AppPlan, entries: readonly AppPlan[]): Loss[] {
     const [tasks, scale] = heldFor(id);
     const isReplaced = !same({ ...definition, instances: 0 }, { ...successor, instances: 0 });
     return [
-      { ...tasks, ...(isReplaced ? replaced : rescaled) },
+      { ...tasks, ...(isReplaced ? replaced : (scaledDown(definition, successor) ?? rescaled)) },
       { ...scale, ...rescaled },
     ];
   });
+}
+
+function scaledDown(
+  { instances: from = 1 }: JsonObject,
+  { instances: to = 1 }: JsonObject,
+): Verdict | undefined {
+  if (typeof from !== "number" || typeof to !== "number" || to >= from) return undefined;
+  const why = `the app is scaled from ${from} to ${count(to, "instance")}`;
+  return { certainty: "certain", why, ...(to > 0 && { instances: from - to }) };
 }

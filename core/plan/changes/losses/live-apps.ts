@@ -6,7 +6,7 @@ import { same } from "../../../base/same";
 import { COMMAND } from "../../logical-names";
 import type { AppPlan } from "../../types";
 import type { Change, ResourceOperation } from "../types";
-import { lossesOfRemovedApp, volumesOfApp, withMarathonState } from "./apps";
+import { lossesOfRemovedApp, volumesOfApp, whyOfApp, withMarathonState } from "./apps";
 import { revised, withImpact } from "./impacts";
 import type { Loss } from "./types";
 import { lossesOfRestoring } from "./unseen";
@@ -40,6 +40,8 @@ export interface InMarathon {
   readonly drift: ReadonlyMap<string, AppDrift>;
   /** The ids of the apps of `entriesToCheck` that Marathon lacks, or has with another secret. */
   readonly outdated: ReadonlySet<string>;
+  /** The ids of the apps of `editedEntries` that Marathon has just as the stack does. */
+  readonly untouched?: ReadonlySet<string>;
 }
 
 const inMarathon = "nothing: done in Marathon";
@@ -49,6 +51,11 @@ export function entriesToCompare(update: AppUpdate): AppPlan[] {
   return sentEntries(update).filter((app) =>
     update.applied.some((old) => same(old.definition, app.definition)),
   );
+}
+
+/** Lists the stack's entries that the file changes or removes. */
+export function editedEntries({ applied, wanted }: AppUpdate): AppPlan[] {
+  return applied.filter((old) => wanted.every((app) => !same(old.definition, app.definition)));
 }
 
 /** Lists the entries for which `pulumi up` does more than their definitions show, if Marathon lacks an app or a secret. */
@@ -82,6 +89,7 @@ export function withLiveApps(
         const others = [...apps.keys()].filter((id) => !listed.has(id));
         return [loss, ...others.flatMap(heldBy).map((held) => withMarathonState(held, loss))];
       }
+      if (loss.why === whyOfApp.resent && found?.untouched?.has(node) === true) return [];
       return what.startsWith("app") && found?.apps.has(node) === false ? [] : [loss];
     }),
   );
@@ -104,8 +112,12 @@ export function withLiveApps(
       ...lossesOfRemovedApp(id, definition).map((loss) => ({ ...loss, why })),
     ].filter((loss) => !announced(loss));
     const reason = listed.has(id)
-      ? { what: `Marathon still has ${id}`, key: "apps" }
-      : { what: `${id} was added in Marathon`, key: inMarathon };
+      ? { what: `Marathon still has ${id}`, key: "apps", edit: { action: `Remove the app ${id}` } }
+      : {
+          what: `${id} was added in Marathon`,
+          key: inMarathon,
+          edit: { action: `Remove the app ${id}`, note: `It was added in Marathon, and ${why}.` },
+        };
     return own.length === 0 ? [] : [appChange(id, reason, own)];
   });
   return [
@@ -156,10 +168,18 @@ function overwritten({ applied, wanted }: AppUpdate, { apps }: InMarathon): Chan
     .flatMap(lossesOfRestoring)
     .filter(({ what, node = "" }) => what === "app-tasks" && apps.has(node) && !known.includes(node))
     .map(({ node = "", ...loss }) =>
-      appChange(node, { what: `Marathon has ${node} already`, key: "apps" }, [
-        { ...loss, node, why },
-        { ...loss, node, why, what: "app-scale" },
-      ]),
+      appChange(
+        node,
+        {
+          what: `Marathon has ${node} already`,
+          key: "apps",
+          edit: { action: `Add the app ${node}`, note: "Marathon already has an app with this id." },
+        },
+        [
+          { ...loss, node, why },
+          { ...loss, node, why, what: "app-scale" },
+        ],
+      ),
     );
 }
 
@@ -167,7 +187,7 @@ function restored(update: AppUpdate, { drift }: InMarathon): Change[] {
   return entriesToCompare(update).flatMap((entry) => {
     const { id, text, changed } = drift.get(entry.id) ?? {};
     if (id === undefined || text === undefined || changed === undefined) return [];
-    const why = "the update restores the app as the file has it";
+    const why = whyOfApp.restored;
     const isReplaced = changed.some((setting) => setting !== "instances");
     const losses: Loss[] = [
       ...(changed.includes("instances")
@@ -179,7 +199,8 @@ function restored(update: AppUpdate, { drift }: InMarathon): Change[] {
       // The whole group is sent again, and its other apps were not compared.
       ...lossesOfRestoring(entry).flatMap((loss) => (loss.node === id ? [] : { ...loss, why })),
     ];
-    return appChange(id, { what: text, key: inMarathon }, losses);
+    const edit = { action: `Restore the app ${id}`, note: `No edit causes this: ${text}.` };
+    return appChange(id, { what: text, key: inMarathon, edit }, losses);
   });
 }
 
@@ -188,7 +209,7 @@ function withNewSecrets(update: AppUpdate, { apps, outdated }: InMarathon, named
   const isNamed = (id: string): boolean =>
     named.some(({ what, node, certainty }) => what === "app-tasks" && node === id && certainty === "certain");
   const hasNewSecret = (id: string): boolean => outdated.has(id) && apps.has(id) && !isNamed(id);
-  const why = "Marathon gets the app again, with the present secret";
+  const why = whyOfApp.newSecret;
   return entriesToCheck(update).flatMap((entry) => {
     const [first] = appIds(entry.definition).filter(hasNewSecret);
     if (first === undefined) return [];
@@ -199,7 +220,11 @@ function withNewSecrets(update: AppUpdate, { apps, outdated }: InMarathon, named
     });
     return appChange(
       first,
-      { what: `Marathon has another value of a secret of ${first}`, key: "apps" },
+      {
+        what: `Marathon has another value of a secret of ${first}`,
+        key: "apps",
+        edit: { action: `Update the app ${first}`, settings: [{ key: "secret", how: "changed" }] },
+      },
       losses,
     );
   });
@@ -207,7 +232,11 @@ function withNewSecrets(update: AppUpdate, { apps, outdated }: InMarathon, named
 
 /** `mesos-matrix up` deletes no app that it has not named, whereas `pulumi up` may. */
 function unseen(update: AppUpdate): Change[] {
-  const reason = { what: "Marathon does not answer, so the app cannot be compared", key: inMarathon };
+  const edit = {
+    action: "Send the apps again",
+    note: "Marathon does not answer, so they cannot be compared.",
+  };
+  const reason = { what: "Marathon does not answer, so the app cannot be compared", key: inMarathon, edit };
   const restorable = update.restores
     ? entriesToCompare(update)
     : update.wanted.filter(({ secretEnv }) => secretEnv !== undefined);

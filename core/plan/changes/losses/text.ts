@@ -1,4 +1,4 @@
-// Puts losses into words. The terminal, the comment, Pulumi's warning and the refusal of `up` all use these sentences.
+// Puts losses into words, for the rows of an update and for its details.
 import { groupBy } from "../../../base/collections";
 import { list } from "../../../base/text";
 import type { Held, Holding, Loss } from "./types";
@@ -30,16 +30,6 @@ const volumeNouns: Readonly<Partial<Record<Holding, string>>> = {
 };
 
 const order = Object.keys(nouns);
-
-/** Says in one phrase what is lost, or that nothing is. */
-export function lossSummary(losses: readonly Loss[]): string {
-  if (losses.length === 0) return "nothing is lost";
-  const clauses = (["certain", "if-any", "possible"] as const).flatMap((certainty) => {
-    const own = losses.filter((loss) => loss.certainty === certainty);
-    return own.length === 0 ? [] : [clause(own, list(phrases(own, 3), 4))];
-  });
-  return clauses.join("; ");
-}
 
 /** Describes each loss with its cause. Every volume is named, with its node and its host. */
 export function lossLines(losses: readonly Loss[]): string[] {
@@ -73,7 +63,7 @@ function clause(losses: readonly Loss[], phrase: string): string {
 }
 
 /** Returns one phrase for each set of nodes that have the same holdings: `the tasks and id of agent-1 and agent-2`. */
-function phrases(holdings: readonly Held[], mostNodes = 6): string[] {
+export function phrases(holdings: readonly Held[], mostNodes = 6): string[] {
   const byNode = groupBy(sorted(holdings), ({ node = "" }) => node);
   const byNouns = groupBy(byNode, ([node, own]) => `${node === ""} ${nounsOf(own)}`);
   return [...byNouns.values()].map((nodes) => {

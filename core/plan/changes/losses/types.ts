@@ -54,6 +54,8 @@ export interface Loss extends Held {
   readonly why: string;
   /** Set if only the persistent volumes on one PATH or MOUNT disk are lost: the disk's folder. */
   readonly disk?: string;
+  /** Set if only some of an app's tasks end: their number. */
+  readonly instances?: number;
   /** The danger that must be confirmed for it, if any. */
   readonly danger?: DangerId;
 }

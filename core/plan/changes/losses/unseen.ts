@@ -7,26 +7,29 @@ import { shrinkingAgents } from "../../work-dirs";
 import { ownerName } from "../owners";
 import type { Change } from "../types";
 import { heldIn, places, type StoragePlace } from "./holdings";
-import { holdingKey, reconciled } from "./impacts";
+import { undoesMarathonEdit } from "./apps";
+import { holdingKey, reconciled, revised } from "./impacts";
 import { heldBy, shownVolume, tasksOn, whyOf } from "./nodes";
 import type { Held, Loss } from "./types";
 import type { RemoteHost } from "../../inputs";
 
-const outgrown =
-  "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources";
+export const whyUnseen = {
+  outgrown: "an agent needs an empty work_dir if it has any reservations that no longer fit in its resources",
+  place: "it is not known which nodes are on the host that leaves",
+};
+
 const outdated = "the container is recreated if none of the masters or servers in its variables stays";
 const grown = "an agent that has grown under the additive policy needs a new id without it";
 const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
 
 /**
- * Adds the losses that only a preview of the deployed cluster can rule out.
- * @param restoresApps whether the update undoes changes that were made to apps in Marathon, as `mesos-matrix up` does
+ * Adds the losses that an edit can cause, and that only a preview of the deployed cluster can rule out. Takes back those
+ * that only a change in Marathon itself would cause: they would be an alarm beside every edit.
  */
 export function withUnseenLosses(
   changes: readonly Change[],
   before: ClusterPlan,
   after: ClusterPlan,
-  restoresApps: boolean,
 ): Change[] {
   const possible = (node: ContainerPlan, place: StoragePlace, why: string): [string, Loss][] =>
     heldIn(node.role, place).map((what) => [
@@ -37,7 +40,7 @@ export function withUnseenLosses(
     ({ role }) => role === "master" || role === "zookeeper",
   );
   const unseen = [
-    ...shrinkingAgents(before, after).flatMap((agent) => possible(agent, "volume", outgrown)),
+    ...shrinkingAgents(before, after).flatMap((agent) => possible(agent, "volume", whyUnseen.outgrown)),
     ...before.containers.flatMap((one) =>
       movesVoters && one.role === "user" ? possible(one, "container", outdated) : [],
     ),
@@ -53,11 +56,11 @@ export function withUnseenLosses(
           { ...held, certainty: "possible", why: grown },
         ]),
       ),
-    ...(restoresApps ? before.apps : [])
-      .flatMap(lossesOfRestoring)
-      .map((loss): [string, Loss] => [`app ${loss.node ?? ""}`, loss]),
   ];
-  return withPossibleLosses(changes, unseen);
+  const ofEdits = changes.map((change) =>
+    revised(change, (loss) => (undoesMarathonEdit(loss) ? [] : [loss])),
+  );
+  return withPossibleLosses(ofEdits, unseen);
 }
 
 /** Returns what `mesos-matrix up` may undo in the apps of an entry that was not compared with Marathon. */
@@ -91,7 +94,7 @@ export function withPossibleLosses(
 
 // A node stays on its host for as long as it can, so a file does not say where the nodes of an older cluster are.
 
-const why = "it is not known which nodes are on the host that leaves";
+const why = whyUnseen.place;
 
 /**
  * Takes back what a comparison of two files has assumed about the hosts of agents and of the user's containers, if more

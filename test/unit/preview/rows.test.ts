@@ -1,0 +1,182 @@
+import assert from "node:assert/strict";
+import { againstSpec } from "../../../automation/preview/against-spec";
+import { wrapped } from "../../../automation/terminal/wrap";
+import { emptyPlan, changesBetween } from "../../../core/plan/changes/changes";
+import { differingParts } from "../../../core/plan/changes/edits/values";
+import { harmSummary, type Harm, harms } from "../../../core/plan/changes/rows/harm";
+import { type Row, rowsOf } from "../../../core/plan/changes/rows/rows";
+import { rowLines } from "../../../core/plan/changes/rows/text";
+import { edited, type Settings } from "../../helpers/losses/chain";
+import { planOf, specOf } from "../plan/edits";
+
+const web = { id: "/shop/web", cmd: "serve", instances: 2, cpus: 0.1, mem: 64 };
+const group = (kind: string) => ({ resources: "cpus:1;mem:512", attributes: { kind } });
+const shop = {
+  masters: { count: 3 },
+  agents: [{ ...group("db"), count: 3, containerizers: "docker,mesos" }],
+  marathon: { version: "1.7.216", image: "simulator" },
+  mesosDns: { version: "0.6.0", image: "go" },
+  loadBalancer: { image: "haproxy" },
+  apps: [web],
+};
+
+function rowsAfter(set: Settings, before: Settings = shop): Row[] {
+  return rowsOf(againstSpec(specOf(before), specOf(edited(before, set))).changes);
+}
+
+/** Returns the first line's verdict, and the rows without their indentation. */
+function shown(set: Settings, before: Settings = shop): string[] {
+  const rows = rowsAfter(set, before);
+  return [harmSummary(rows), ...rowLines(rows).map((line) => line.trim())];
+}
+
+describe("the rows of an update", () => {
+  const worker = { id: "/worker", cmd: "sleep 600", instances: 1, cpus: 0.1 };
+  const fourEdits = { "agents.0.count": 2, "apps.0.instances": 4, "apps.0.mem": 128, "apps.1": worker };
+
+  it("are one for each edit, with the danger first and the Docker proxies in the agents' row", () => {
+    assert.deepEqual(shown(fourEdits), [
+      "3 changes; 1 ends tasks and may delete data",
+      "! Remove agent-3 (agents[0].count 3 -> 2)",
+      "Deletes its persistent volumes, if there are any. Ends its tasks.",
+      "* Update the app /shop/web (instances 2 -> 4, mem 64 -> 128)",
+      "Marathon replaces its tasks.",
+      "* Add the app /worker (instances: 1, cmd: sleep 600)",
+    ]);
+  });
+
+  it("leave three of 16 lines for the rest of a preview, if there are four", () => {
+    const rows = rowsAfter({ ...fourEdits, "agents.0.resources": "cpus:1;mem:256" });
+    assert.equal(rows.length, 4);
+    assert.ok(wrapped(rowLines(rows).join("\n"), 80).split("\n").length <= 13);
+  });
+
+  it("give each edit of one group its own losses", () => {
+    const before = { agents: [{ ...group("db"), count: 2 }] };
+    assert.deepEqual(shown({ "agents.0.count": 3, "agents.0.attributes.kind": "web" }, before).slice(1), [
+      "! Update the agents (agents[0].attributes kind:db -> kind:web)",
+      "Ends the tasks of agent-1 and agent-2.",
+      "* Add agent-3 (agents[0].count 2 -> 3)",
+    ]);
+  });
+
+  for (const [action, set] of [
+    ["Add zookeeper-2 and zookeeper-3", { "zookeeper.count": 3 }],
+    ["Add master-4 and master-5", { "masters.count": 5 }],
+    ["Add marathon-2", { "marathon.count": 2 }],
+    ["Remove the load balancer", { loadBalancer: undefined }],
+    ["Remove Mesos-DNS", { mesosDns: undefined }],
+    ["Downgrade Mesos", { mesos: { version: "1.7.3", image: "apache" } }],
+    ["Switch to fast timings", { timings: "fast" }],
+    ["Update Mesos-DNS", { "mesosDns.config.ttl": 5 }],
+    ["Update the agents", { "agents.0.containerizers": "mesos" }],
+  ] as const)
+    it(`put all that follows from one edit in its row: ${action}`, () => {
+      assert.deepEqual(
+        rowsAfter(set).map((row) => row.action),
+        [action],
+      );
+    });
+
+  it("do not leave an edit without effects if another one changes the same containers", () => {
+    const [, second] = rowsAfter({ tls: true, authentication: true }, {});
+    assert.deepEqual(second?.effects, ["Shares the effects of another row: Turn on TLS."]);
+  });
+
+  it("are one for a new cluster", () => {
+    const plan = planOf(shop);
+    assert.deepEqual(rowLines(rowsOf(changesBetween(emptyPlan(plan), plan).changes)), [
+      "* Create a cluster of Mesos 1.11.0 with 3 masters, 3 agents and 1 app",
+    ]);
+  });
+
+  it("name their clusters only if a program changes several", () => {
+    const { changes } = againstSpec(specOf({}), specOf({ masters: { env: { A: "1" } } }));
+    const of = (cluster: string) =>
+      changes.map((one) => ({ ...one, cluster, subject: `${cluster}: ${one.subject}` }));
+    const actions = (...clusters: string[]) => rowsOf(clusters.flatMap(of)).map(({ action }) => action);
+    assert.deepEqual(actions("a"), ["Update the masters"]);
+    assert.deepEqual(actions("a", "b"), ["a: Update the masters", "b: Update the masters"]);
+  });
+});
+
+describe("the rows about apps", () => {
+  it("raise no alarm for an app that was not edited", () => {
+    assert.equal(shown({ "agents.0.count": 4 })[0], "1 change; nothing is lost");
+  });
+
+  it("say how many tasks a new number of instances ends", () => {
+    const effects = (instances: number) => rowsAfter({ "apps.0.instances": instances })[0]?.effects;
+    assert.deepEqual([3, 1, 0].map(effects), [[], ["Ends 1 of its tasks."], ["Ends its tasks."]]);
+  });
+
+  it("know an app by its id, also inside a group", () => {
+    assert.deepEqual(shown({ apps: [{ id: "/shop", apps: [web] }] }), [
+      "1 change; nothing is lost",
+      "* Move the app /shop/web into the group /shop",
+      "The app stays as it is.",
+    ]);
+    const grouped = { ...shop, apps: [{ id: "/shop", apps: [web, { id: "cart", cmd: "a" }] }] };
+    assert.deepEqual(shown({ "apps.0.apps": [{ id: "cart", cmd: "b" }, web] }, grouped).slice(1), [
+      "* Update the app /shop/cart (cmd a -> b)",
+      "Marathon replaces its tasks.",
+    ]);
+  });
+
+  it("show the part of a long value that differs, and no JSON", () => {
+    const container = (tag: string) => ({
+      type: "DOCKER",
+      docker: { image: `registry.example.org/shop/web:${tag}` },
+    });
+    const before = edited(shop, { "apps.0.container": container("2.4.1") });
+    const set = {
+      "apps.0.container": container("2.5.0"),
+      "apps.0.upgradeStrategy": { maximumOverCapacity: 0 },
+    };
+    assert.equal(
+      shown(set, before)[1],
+      "* Update the app /shop/web (container.docker.image …web:2.4.1 -> …web:2.5.0, upgradeStrategy added)",
+    );
+  });
+});
+
+describe("the rows about groups of agents that shift", () => {
+  const groups = (...kinds: string[]) => ({ agents: kinds.map(group) });
+
+  it("are one, which says how to avoid that", () => {
+    const [, row, effects, ...rest] = shown(groups("web", "db"), groups("db"));
+    assert.deepEqual([row, rest], ["! Insert a group of agents (agents[0].attributes: kind:web)", []]);
+    assert.match(effects ?? "", /^Ends the tasks of agent-1\. .*position, so agent-1 .* Add it at the end/);
+  });
+
+  it("tell a removed or moved group from one that is added at the end", () => {
+    const actions = (...kinds: string[]) =>
+      rowsAfter(groups(...kinds), groups("a", "b")).map(({ action }) => action);
+    assert.deepEqual(actions("b"), ["Remove a group of agents"]);
+    assert.deepEqual(actions("b", "a"), ["Reorder the groups of agents"]);
+    assert.deepEqual(actions("a", "b", "c"), ["Add agent-3-1"]);
+    assert.deepEqual(actions("a"), ["Remove agent-2-1"]);
+  });
+});
+
+describe("the summary of rows", () => {
+  it("has at most 60 characters, and says that nothing is lost only without any harm", () => {
+    const all = Object.keys(harms) as Harm[];
+    for (const first of all)
+      for (const second of all)
+        for (const isComplete of [true, false]) {
+          const rows = [first, second].flatMap((harm) =>
+            Array.from({ length: 99 }, () => ({ harms: [harm] })),
+          );
+          const summary = harmSummary(rows, isComplete);
+          assert.ok(summary.length <= 60 && !summary.endsWith("nothing is lost"), summary);
+        }
+  });
+});
+
+describe("the differing parts of two long values", () => {
+  it("differ, also inside one long word", () => {
+    const { from, to } = differingParts(`${"a".repeat(99)}1`, `${"a".repeat(99)}2`);
+    assert.deepEqual([from, to], ["…aaaaaaaa1", "…aaaaaaaa2"]);
+  });
+});
