@@ -73,7 +73,8 @@ describe("an image build behind an authenticated proxy on localhost", () => {
       PATH: `${scratch.path}:${process.env.PATH ?? ""}`,
       PIP_INDEX_URL: "http://packages.test/simple",
       PIP_TRUSTED_HOST: "packages.test",
-      PIP_RETRIES: "0",
+      // pip needs its usual retries: tinyproxy closes each connection unannounced, and pip may just have reused it.
+      PIP_RETRIES: undefined,
     });
   });
   afterEach(() => {
