@@ -234,6 +234,25 @@ describe("the Mesos in a Compose file", function () {
     });
   });
 
+  it("has a version whose variable init and check report, until the containers follow the cluster's", async () => {
+    scratch.file(".env", "RELEASE=1.5.2\nREGISTRY=team\n");
+    const compose = (version: string): string => `services:
+  master: { image: "\${REGISTRY}/mesos-master:\${RELEASE}" }
+  app: { build: { context: ., args: { LIBMESOS: "${version}" } } }
+  db: { image: "\${REGISTRY}/db:1.5.2" }`;
+    scratch.file("compose.yaml", compose("${RELEASE}"));
+    const warning =
+      /RELEASE does not follow the cluster's version of Mesos in app \(build\); .* write (\S+) there/;
+    const { stderr } = await cli(["init", "first-matrix.yaml"], { cwd: scratch.path });
+    const [, remedy = ""] = warning.exec(stderr) ?? assert.fail(stderr);
+    assert.match(buildNotes(load(compose("${RELEASE}"))).join(), warning);
+    const following = load(compose(remedy));
+    assert.equal(following.composeReview?.warnings, undefined);
+    assert.doesNotMatch(JSON.stringify(following.containers?.[0]?.image), /1\.5\.2/);
+    const overridden = load(compose("${RELEASE}"), { app: { build: { args: { LIBMESOS: "{version}" } } } });
+    assert.equal(overridden.composeReview?.warnings, undefined);
+  });
+
   it("never includes the service that init makes the test, which may be in a profile", async () => {
     scratch.file("compose.yaml", `${mesos}  tests: { image: team/mesos-master, profiles: [ci] }`);
     await cli(["init", "matrix.yaml"], { cwd: scratch.path });

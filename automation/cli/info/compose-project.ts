@@ -8,6 +8,7 @@ import { unsettingRefused } from "../../../core/config/compose/overrides";
 import type { ComposeProject, ComposeRequest } from "../../../core/config/compose/request";
 import { runCompose } from "../../../core/config/compose/run";
 import { rolesOf, selectServices, type ServiceSelection } from "../../../core/config/compose/selection";
+import { fixedVersionWarnings } from "../../../core/config/compose/version-variables";
 import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
 import { isMapping, type Mapping, nonEmpty } from "../../../core/base/json";
 import { parseAny } from "../../../core/config/load";
@@ -211,7 +212,11 @@ export function withComposeKeys(
   const first = tried({ ...keys, containers });
   const fixes = first instanceof ConfigError ? {} : first[0]?.composeReview?.fixes;
   const last = tried({ ...keys, containers: { ...containers, ...fixes } });
-  const isClean = !(last instanceof ConfigError) && last[0] !== undefined && !last[0].composeReview?.warnings;
+  const fixedVersions = fixedVersionWarnings(project, selection);
+  const isClean =
+    !(last instanceof ConfigError) &&
+    last[0] !== undefined &&
+    (last[0].composeReview?.warnings ?? []).every((warning) => fixedVersions.includes(warning));
   return result(
     { containers: { ...containers, ...fixes } },
     `the cluster also starts ${selection.chosen.join(", ")}`,
@@ -219,6 +224,7 @@ export function withComposeKeys(
       ([service, entry]) => `${service}: ${changesIn(entry as Mapping)}`,
     ),
     ...(last instanceof ConfigError ? [] : (last[0]?.composeReview?.notes ?? [])),
+    ...fixedVersions,
     ...(isClean ? [] : [`before you go on, see what else needs changing: ${advise("check", config)}`]),
   );
 }

@@ -11,6 +11,7 @@ import { isZookeeper, mesosPath } from "./roles";
 import { entryKey, missingRoles, rolesOf, type ServiceSelection } from "./selection";
 import { wordsIn } from "./service-facts";
 import type { ConvertedService } from "./services";
+import { fixedVersionWarnings } from "./version-variables";
 import { sum } from "../../base/collections";
 
 /** On a host, the clusters share an address and differ in their ports, so `master:5050` could be another cell's. */
@@ -85,7 +86,11 @@ export function composeReview(
       ...hostNetworkNotes(selection),
       ...parts.flatMap(({ notes }) => notes),
     ],
-    warnings: [...ownMesos, ...parts.flatMap(({ warnings }) => warnings)],
+    warnings: [
+      ...ownMesos,
+      ...fixedVersionWarnings(project, selection),
+      ...parts.flatMap(({ warnings }) => warnings),
+    ],
     fixes: Object.fromEntries(parts.flatMap(({ fixes }) => fixes)),
   });
 }
