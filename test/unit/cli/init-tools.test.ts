@@ -58,6 +58,27 @@ describe("mesos-matrix init for Gradle", () => {
       assert.doesNotMatch(command({ "build.gradle": line }), /integrationTest/);
   });
 
+  it("runs the system tests, and names the test tasks that it does not run", () => {
+    using project = new SampleProject({
+      "build.gradle": `task systemTest(type: Test) {}
+task slow (dependsOn: jar, type: org.gradle.api.tasks.testing.Test)
+task('smoke', type: Test)
+tasks.create(name: 'load-test',
+  type: Test)
+task report(type: TestReport)
+task pack(type: Jar, dependsOn: compileTest)
+// task retired(type: Test)
+tasks.withType(Test) {}`,
+      "app/build.gradle.kts": `val chaos by tasks.creating(Test::class)
+tasks.register<Test>("soak")
+tasks.named<Test>("test") {}
+val test by getting(JvmTestSuite::class)`,
+    });
+    const found = testCommand(project.path);
+    assert.deepEqual(found?.command.slice(1, 4), ["test", "systemTest", "--continue"]);
+    assert.match(found.note ?? "", /test tasks slow, smoke, load-test, chaos and soak; /);
+  });
+
   it("turns off the configuration cache under each of its names", () => {
     const words = command({
       "build.gradle": "",

@@ -1,4 +1,5 @@
-import type { Detector } from "./project";
+import { list, plural } from "../../../../core/base/text";
+import type { Detector, Project } from "./project";
 
 export const gradleFiles = [
   "build.gradle",
@@ -12,7 +13,19 @@ const script = "mesos-matrix.gradle";
 const buildScripts = /(?<!mesos-matrix)\.gradle(?:\.kts)?$/;
 
 /** The usual names of tasks for tests that need a cluster. `gradle test` does not run them. */
-const extraTasks = ["integrationTest", "integTest", "intTest", "functionalTest", "e2eTest"];
+const extraTasks = ["integrationTest", "integTest", "intTest", "functionalTest", "e2eTest", "systemTest"];
+
+/** Matches a line that has the type of a test task or suite. */
+const testType =
+  /(?:\btype\s*:\s*|[(,<]\s*)(?:[\w.]+\.)?(?:Test|JvmTestSuite)(?:::class(?:\.java)?|\.class)?\s*(?:[),>{]|$)/;
+
+/** The ways to declare a task, in Groovy and Kotlin. The group is its name. */
+const declarations: readonly RegExp[] = [
+  /\b(?:task|register|create|maybeCreate)(?:<[\w.]+>)?\s*\(\s*(?:name\s*[:=]\s*)?["']([\w-]+)["']/,
+  /\btask\s+["']?([\w-]+)/,
+  /\bval\s+(\w+)(?:\s*:\s*\w+)?\s+by\s+(?:tasks\.)?(?:registering|creating)\b/,
+  /\b(\w+)\s*\(\s*JvmTestSuite\s*\)/,
+];
 
 /** Matches the usual reasons why a task is never up to date. Every cell would run it, and rewrite the shared jars. */
 const neverUpToDate =
@@ -22,15 +35,13 @@ const neverUpToDate =
 export const gradle: Detector = (project, { jar }) => {
   const file = gradleFiles.find((name) => project.has(name));
   if (file === undefined) return undefined;
-  const declares = (task: string): boolean =>
-    project.find(
-      buildScripts,
-      new RegExp(
-        `^(?!\\s*(?://|\\*)).*(?:\\b${task}\\b.*\\b(?:JvmTestSuite|Test)\\b|<(?:JvmTestSuite|Test)>\\("${task}")`,
-        "m",
-      ),
-    ) !== undefined;
-  const run = [...project.wrapperOr("gradlew", "gradle"), "test", ...extraTasks.filter(declares)];
+  const declared = testTasks(project);
+  const others = declared.filter((task) => task !== "test" && !extraTasks.includes(task));
+  const run = [
+    ...project.wrapperOr("gradlew", "gradle"),
+    "test",
+    ...extraTasks.filter((task) => declared.includes(task)),
+  ];
   // A cached configuration would bring back the folders and variables of another cell. The options are written as
   // properties, because older Gradle versions reject unknown flags.
   const cached = /^\s*(org\.gradle\.(?:unsafe\.)?(?:configuration-cache|isolated-projects))\s*[=:]\s*true/gm;
@@ -48,5 +59,26 @@ export const gradle: Detector = (project, { jar }) => {
     junit: "gradle/**/TEST-*.xml",
     script: { file: script, purpose: "makes every cell run the tests" },
     ...(rebuilds === undefined ? {} : { turns: `${rebuilds} seems to rebuild some files in every build` }),
+    ...(others.length === 0 ? {} : { note: otherTasksNote(others) }),
   };
 };
+
+/** Lists the tasks of type Test that the build scripts declare. */
+function testTasks(project: Project): string[] {
+  const names = project
+    .files(buildScripts)
+    .flatMap((file) =>
+      project
+        .text(file)
+        .replaceAll(/([(,])\s*\n/g, "$1")
+        .split("\n"),
+    )
+    .filter((line) => !/^\s*(?:\/[/*]|\*)/.test(line) && testType.test(line))
+    .flatMap((line) => declarations.flatMap((pattern) => pattern.exec(line)?.[1] ?? []).slice(0, 1));
+  return [...new Set(names)];
+}
+
+function otherTasksNote(tasks: readonly string[]): string {
+  const which = `${plural(tasks.length, "task")} ${list(tasks, Infinity)}`;
+  return `the test does not run Gradle's test ${which}; to add one, write it after "test" in both command and build`;
+}
