@@ -10,6 +10,7 @@ import { Project, type FoundTests, type ProjectScript } from "./build-tools/proj
 import { findComposeFile, givenComposeFiles, withComposeKeys } from "./compose-project";
 import { jvmNeeds, jvmNotes, withJvmKeys } from "./jvm-project";
 import { masterVariable, readsOurVariable, type MasterVariable } from "./master-variable";
+import { schemaLine } from "./schema-line";
 import { testCommand } from "./test-command";
 
 type Kind = "cluster" | "matrix";
@@ -143,11 +144,6 @@ export function startingFile(
   variable?: MasterVariable,
 ): string {
   const text = example(`${kind}.yaml`);
-  const schema = path.join(packageRoot, "schema", `${kind}.json`);
-  const from = path
-    .relative(path.dirname(path.resolve(target)), schema)
-    .split(path.sep)
-    .join("/");
   const hint = command.length === 0 ? " # write your test here: [make, test]" : "";
   const list = (words: readonly string[]): string => `[${words.map(yamlScalar).join(", ")}]`;
   const address = `${variable?.url === true ? "http://" : ""}\${MESOS_MATRIX_MASTER}`;
@@ -167,7 +163,7 @@ export function startingFile(
     junit: junit && `junit: ${JSON.stringify(junit)}`,
   };
   return text
-    .replace(/^(# yaml-language-server: \$schema=).*$/m, (_, before: string) => before + from)
+    .replace(/^# yaml-language-server: .*$/m, () => schemaLine(kind, target))
     .replace(/^( {2}command: ).*$/m, (_, before: string) => `${before}${list(command)}${hint}`)
     .replaceAll(/^ {2}# (\w+): .*$/gm, (comment, key: string) =>
       keys[key] === undefined ? comment : `  ${keys[key]}`,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { findComposeFile } from "../../../automation/cli/info/compose-project";
@@ -201,12 +201,25 @@ describe("mesos-matrix init", () => {
     assert.throws(() => matrix(text), /test\.command: the command is empty\n {2}write the program/);
   });
 
-  it("refers to the JSON Schema by a relative path", () => {
+  it("refers to the JSON Schema only if the project has it, so that the path is right in every checkout", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
+    const firstLine = (target: string): string =>
+      startingFile("cluster", target, { command: [] }).split("\n")[0] ?? "";
     try {
-      const text = startingFile("cluster", path.join(folder, "c.yaml"), { command: [] });
-      const [, way = ""] = /^# yaml-language-server: \$schema=(.*)$/m.exec(text) ?? [];
-      assert.match(readFileSync(path.join(folder, way), "utf8"), /mesos-matrix cluster file/);
+      const target = path.join(folder, "ci", "c.yaml");
+      assert.match(firstLine(target), /^# For completion .*`mesos-matrix schema cluster`/);
+      mkdirSync(path.join(folder, "node_modules"));
+      symlinkSync(packageRoot, path.join(folder, "node_modules", "mesos-matrix"));
+      assert.equal(
+        firstLine(target),
+        "# yaml-language-server: $schema=../node_modules/mesos-matrix/schema/cluster.json",
+      );
+      mkdirSync(path.join(folder, "ci", ".git"), { recursive: true });
+      assert.match(firstLine(target), /^# For completion/);
+      assert.equal(
+        firstLine(path.join(packageRoot, "c.yaml")),
+        "# yaml-language-server: $schema=schema/cluster.json",
+      );
     } finally {
       rmSync(folder, { recursive: true });
     }
