@@ -1,3 +1,5 @@
+import { withoutJvmBoilerplate } from "./jvm-output";
+
 /** The level, time, thread and source of a log line. From glog 0.5 on, as in Clusterd, the date includes the year. */
 export const glogPrefix = /^[IWEF](?:\d{4}){1,2} \d\d:\d\d:\d\d(?:\.\d+ +\d+ [^\]]*\] )?/;
 
@@ -28,7 +30,7 @@ export function withoutLogNoise(lines: readonly string[]): string[] {
   const boundary = lines.find((line) => adviceStart.test(line) || adviceEnd.test(line));
   let inAdvice = boundary !== undefined && adviceEnd.test(boundary);
   let hasFailedCheck = false;
-  return lines.filter((line) => {
+  return withoutJvmBoilerplate(lines).filter((line) => {
     if (hasFailedCheck && signalReport.test(line)) return false;
     hasFailedCheck = line.includes("] Check failed: ") || (hasFailedCheck && stackFrame.test(line));
     const isAdvice = inAdvice || adviceStart.test(line);

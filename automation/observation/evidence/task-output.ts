@@ -1,3 +1,4 @@
+import { isJvmFailureHeading } from "../../../core/mesos/jvm-output";
 import { isTaskLine } from "../../../core/mesos/log-noise";
 import { type HostLinks, withHosts } from "../../../core/engine/hosts";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -10,6 +11,8 @@ import { withoutStackTraces } from "../../../core/readiness/stack-traces";
 const maxTasks = 10;
 /** How many bytes to keep from the end of each file. */
 const maxBytes = 64 * 1024;
+/** A JVM's failure ended the task only if its heading is among this many last lines. */
+const jvmReasonLines = 4;
 
 /** Fetches a path from an agent. Returns undefined if the path is not found. */
 type AgentFetcher = (path: `/${string}`) => Promise<string | undefined>;
@@ -89,9 +92,13 @@ export function outputsOnAgents(
 
 export const linesOf = (text: string): string[] => text.split("\n").filter((line) => line.trim() !== "");
 
-/** Returns the last line of output that came from the task itself rather than from its executor. */
+/** Returns the task's own last line of output, apart from its executor's lines and its runtime's boilerplate. */
 export function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
-  return withoutStackTraces(linesOf(stderr)).findLast(isTaskLine) ?? linesOf(stdout).findLast(isTaskLine);
+  const [error, output] = [stderr, stdout].map((text) =>
+    withoutStackTraces(linesOf(text)).filter(isTaskLine),
+  );
+  const jvmFailed = output?.slice(-jvmReasonLines).some(isJvmFailureHeading) === true;
+  return (jvmFailed ? undefined : error?.at(-1)) ?? output?.at(-1);
 }
 
 /** Returns the executor's closing message, such as `Command exited with status 3`. */

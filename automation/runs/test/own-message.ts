@@ -1,6 +1,7 @@
 import { fatalException } from "../../observation/evidence/exceptions";
 import { readableLine } from "../../report/text";
 import { clip } from "../../../core/base/text";
+import { withoutJvmBoilerplate } from "../../../core/mesos/jvm-output";
 import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";
 import { withoutErrorFields } from "../../../core/readiness/stack-traces";
@@ -33,7 +34,8 @@ const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
  * @param named whether to include the names of the failed tests
  */
 export function ownMessage(output: readonly string[], named = true): string {
-  const lines = withoutList(withoutErrorFields(output.map((line) => readableLine(line, longest))));
+  const readable = output.map((line) => readableLine(line, longest));
+  const lines = withoutList(withoutErrorFields(withoutJvmBoilerplate(readable)));
   const summary = messageFromTestTool(lines, maxLines, (line) => trace.test(line), named);
   if (summary !== undefined) return clip(summary, longest);
   const error = buildError(lines) ?? fatalException(lines);

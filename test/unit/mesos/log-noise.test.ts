@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { crashOutput } from "../../../automation/observation/evidence/crash-output";
+import { ownMessage } from "../../../automation/runs/test/own-message";
 import { lastOwnLine } from "../../../automation/observation/evidence/task-output";
 import { withoutLogNoise } from "../../../core/mesos/log-noise";
 
@@ -54,6 +56,56 @@ describe("an executor's log line", () => {
     for (const date of ["1231", "20261231"]) {
       const stderr = `no such file\nI${date} 07:28:06.840560    10 process.cpp:935] Stopped the socket accept loop\n`;
       assert.equal(lastOwnLine({ stdout: "", stderr } as never), "no such file");
+    }
+  });
+});
+
+describe("a JVM that fails", () => {
+  const closing = [
+    "Error: Could not create the Java Virtual Machine.",
+    "Error: A fatal exception has occurred. Program will exit.",
+  ];
+  const unknown = "Unrecognized VM option 'UseG1G'";
+  const noMemory =
+    "# Native memory allocation (mmap) failed to map 322122547200 bytes for committing reserved memory.";
+  const smallStack = "The Java thread stack size specified is too small. Specify at least 136k";
+  // These are the outputs of OpenJDK 8 and 17.
+  const failures: readonly { reason: string; stderr: string[]; stdout?: string[] }[] = [
+    { reason: unknown, stderr: [unknown, "Did you mean '(+/-)UseG1GC'?", ...closing] },
+    { reason: unknown, stderr: [unknown, `Did you mean '(+/-)UseG1GC'? ${closing.join("\n")}`] },
+    { reason: smallStack, stderr: closing, stdout: [smallStack] },
+    {
+      reason: "Too small initial heap",
+      stderr: [
+        "OpenJDK 64-Bit Server VM warning: ignoring option MaxPermSize=1m; support was removed in 8.0",
+      ],
+      stdout: ["Error occurred during initialization of VM", "Too small initial heap"],
+    },
+    {
+      reason: noMemory,
+      stderr: [
+        "OpenJDK 64-Bit Server VM warning: INFO: os::commit_memory(0x00007e4801000000, 322122547200, 0) failed",
+      ],
+      stdout: [
+        "#",
+        "# There is insufficient memory for the Java Runtime Environment to continue.",
+        noMemory,
+        "# An error report file with more information is saved as:",
+        "# /tmp/hs_err_pid19036.log",
+      ],
+    },
+  ];
+
+  it("is quoted with its reason as a task, on whichever stream that is", () => {
+    for (const { reason, stderr, stdout = [] } of failures)
+      assert.equal(lastOwnLine({ stdout: stdout.join("\n"), stderr: stderr.join("\n") } as never), reason);
+  });
+
+  it("is quoted with its reason as a container or as the test", () => {
+    for (const { reason, stderr, stdout = [] } of failures) {
+      const log = [...stderr, ...stdout].join("\n").split("\n");
+      assert.equal(crashOutput(log).lines.at(-1), reason);
+      assert.equal(ownMessage(log), reason);
     }
   });
 });
