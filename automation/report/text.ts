@@ -1,4 +1,5 @@
 import { clip, printable } from "../../core/base/text";
+import { longestId } from "../observation/exchange/mask";
 
 /**
  * Terminal escape sequences (ECMA-48): control sequences, strings such as window titles, and two-character
@@ -29,6 +30,14 @@ export function readable(text: string, longestLine: number): string {
 /** Collapses any text into one short line. */
 export function oneLine(text: string, longest: number): string {
   return clip(printable(text.replace(sequences, "").replace(/\s+/g, " ").trim()), longest);
+}
+
+/**
+ * Formats an id, a role or a name for a message. It is shown whole, because many differ only at the end. Cutting out
+ * the middle instead could leave the end of a secret, which the filter would not recognise.
+ */
+export function shownId(id: string): string {
+  return oneLine(id, longestId);
 }
 
 /**

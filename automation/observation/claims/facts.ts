@@ -6,7 +6,7 @@ import type { ReadinessNode } from "../../../core/plan/types";
 import type { OperatorTask } from "../../../core/readiness/operator-state";
 import { outcomeWord } from "../../report/claims";
 import type { Claim } from "../../report/report-types.generated";
-import { oneLine } from "../../report/text";
+import { shownId } from "../../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
 import type { Testimony } from "./witness";
 
@@ -109,9 +109,9 @@ export function everyMaster(nodes: readonly ReadinessNode[], has: (version: stri
   );
 }
 
-/** Escapes and truncates a framework or task name for use in a message. */
+/** Escapes the name or id of a framework or task for use in a message. */
 export function shown(name: string): string {
-  return oneLine(name, 40);
+  return shownId(name);
 }
 
 /** Formats the time since the fault began, such as `2.3 s`. */

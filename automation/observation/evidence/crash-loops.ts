@@ -1,6 +1,6 @@
 import { launchedIn, statusIn } from "../claims/fields";
 import type { Message } from "../exchange/message";
-import { oneLine } from "../../report/text";
+import { oneLine, shownId } from "../../report/text";
 
 /** Tasks that keep failing in the same way, although each was launched after an earlier one had failed. */
 export interface CrashLoop {
@@ -82,7 +82,7 @@ export class CrashLoops {
 export function loopText({ tasks, state, message }: CrashLoop, lastLine: string | undefined): string {
   const why = [oneLine(message, 120), lastLine === undefined ? "" : `last line: ${oneLine(lastLine, 160)}`];
   const details = why.filter((part) => part !== "").join("; ");
-  const example = oneLine(tasks.at(-1) ?? "", 40);
+  const example = shownId(tasks.at(-1) ?? "");
   return `crash loop: ${tasks.length} tasks such as ${example} ended as ${state}${details === "" ? "" : `: ${details}`}`;
 }
 

@@ -116,8 +116,10 @@ export function taskFile(
   all: readonly TaskOutput[],
   output: "stdout" | "stderr" | "*",
 ): string {
-  const nameOf = ({ id, shownId = id }: TaskOutput): string =>
-    shownId.replace(/[^\w.-]+/g, "_").slice(0, 100);
+  const nameOf = ({ id, shownId = id }: TaskOutput): string => {
+    const name = shownId.replace(/[^\w.-]+/g, "_");
+    return name.length <= 100 ? name : `${name.slice(0, 49)}__${name.slice(-49)}`;
+  };
   const n = all.filter((other) => nameOf(other) === nameOf(task)).indexOf(task) + 1;
   return `task-${nameOf(task)}${n > 1 ? `~${n}` : ""}-${output}.log`;
 }

@@ -5,7 +5,7 @@ import { oneLine } from "../../report/text";
 import { groupBy } from "../../../core/base/collections";
 import { statusIn } from "../claims/fields";
 import { jsonAt, type Message } from "../exchange/message";
-import { withoutIds } from "../exchange/mask";
+import { longestId, withoutIds } from "../exchange/mask";
 import type { Evidence, TaskOutput } from "./evidence";
 import { closingMessage, lastOwnLine, linesOf } from "./task-output";
 
@@ -40,7 +40,7 @@ export function failedTasksIn(
     const { task, state, reason, message } = same.find((one) => outputs.has(one.task)) ?? same[0];
     const output = outputs.get(task);
     return {
-      task: shown(task, 100),
+      task: shown(task, longestId),
       state: oneLine(state, 40),
       reason: oneLine(reason, 60),
       message: shown(message, 400),

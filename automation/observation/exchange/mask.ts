@@ -1,3 +1,6 @@
+/** Mesos refuses an id that is too long for a folder's name (apache/mesos src/common/validation.cpp). */
+export const longestId = 255;
+
 const longest = 2000;
 const uuid = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?:-\d+|-[SO]\d+)?/gi;
 const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b/g;

@@ -275,6 +275,17 @@ describe("the orphaned task check after a drill", () => {
     );
   });
 
+  it("tells a task from its replacement if their long ids differ only at the end", () => {
+    const id = (end: string): string => `${"document-store_node_".repeat(8)}.${end}`;
+    const frameworks = [framework({ aware: true })];
+    const steps = [
+      { second: -1, frameworks, tasks: [task(id("1"))] },
+      { second: 4, frameworks, unreachable: [task(id("1"), "UNREACHABLE")] },
+      { second: 9, frameworks, tasks: [task(id("1")), task(id("2"), "RUNNING", 2)] },
+    ];
+    assert.match(verdict("strays", "agent-partitioned", steps), /_\.1 still runs .* later task \S+_\.2 of/);
+  });
+
   it("lets a framework take back a lost task that it has not replaced (Mesos 1.5+)", () => {
     assert.match(partition(false, [task("a.1")], "1.5.0"), /^passed/);
     assert.match(

@@ -1,5 +1,5 @@
 import type { Message } from "../../exchange/message";
-import { oneLine } from "../../../report/text";
+import { shownId } from "../../../report/text";
 import type { Evidence, FrameworkState, LogLine, NodeEvidence } from "../evidence";
 
 /** A known cause of failure, and how to detect it. */
@@ -75,7 +75,7 @@ export function hasTasks({ tasks = [], completed_tasks: completed = [] }: Framew
 }
 
 export function frameworkName({ name = "" }: Pick<FrameworkState, "name">): string {
-  return name === "" ? "without a name" : oneLine(name, 80);
+  return name === "" ? "without a name" : shownId(name);
 }
 
 /** The recorded messages. They show what was sent, but not that anything else was not. */

@@ -1,6 +1,6 @@
 import { type ScalarName, kinds, minimum } from "../../../../core/mesos/allocation";
 import { noOfferCause } from "../../../report/summary";
-import { oneLine } from "../../../report/text";
+import { shownId } from "../../../report/text";
 import { statusIn } from "../../claims/fields";
 import type { Evidence } from "../evidence";
 import {
@@ -127,7 +127,7 @@ function described(
 }
 
 function forRole({ roles }: OfferHistory, role: string): string {
-  return roles.length > 1 ? ` for its role ${oneLine(role, 80)}` : "";
+  return roles.length > 1 ? ` for its role ${shownId(role)}` : "";
 }
 
 /** An offer that lists no resources at all was cut from the record, and may have had anything. */

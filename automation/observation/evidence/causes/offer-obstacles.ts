@@ -9,7 +9,7 @@ import {
   withheldBy,
 } from "../../../../core/mesos/allocation";
 import { list } from "../../../../core/base/text";
-import { oneLine } from "../../../report/text";
+import { shownId } from "../../../report/text";
 import { textAt } from "../../exchange/message";
 import { amountIn, type OfferHistory } from "./offer-history";
 
@@ -102,5 +102,5 @@ export function ownRefusal({ suppressed, offers, tasks }: OfferHistory, role: st
 }
 
 function shown(role: string): string {
-  return oneLine(role, 40);
+  return shownId(role);
 }

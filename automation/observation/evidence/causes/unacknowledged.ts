@@ -1,5 +1,5 @@
 import { Ledger, type OpenUpdate, wrongAgent } from "../../claims/ledger";
-import { oneLine } from "../../../report/text";
+import { oneLine, shownId } from "../../../report/text";
 import type { Evidence, TestEvidence } from "../evidence";
 import { type Cause, completeExchange, nodesWithRole } from "./cause";
 
@@ -40,7 +40,7 @@ export const unacknowledged: Cause = {
             ? wrongAgent
             : "send ACKNOWLEDGE for each update that has a uuid"
           : `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 150)}`;
-      const sent = `Mesos sent ${oneLine(update.state, 40)} of the task ${oneLine(update.task, 80)}`;
+      const sent = `Mesos sent ${oneLine(update.state, 40)} of the task ${shownId(update.task)}`;
       return `the framework does not acknowledge status updates: ${sent}${timesSent === 1 ? "" : ` ${timesSent} times`}, and waited ${seconds} s for an answer\n  ${remedy}`;
     }
     return undefined;

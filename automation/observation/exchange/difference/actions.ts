@@ -1,6 +1,6 @@
 import { type Exchange, type Json, jsonAt, listAt, type Message, textAt } from "../message";
 import { final, type Action, type RecordEntry, type Reply } from "./action";
-import { excerpt, withoutIds, withoutNumbers } from "../mask";
+import { excerpt, longestId, withoutIds, withoutNumbers } from "../mask";
 import { eventReplies, operationReply, responseReply, updateReply } from "./replies";
 
 /** A record, sorted into the test's actions. */
@@ -142,7 +142,7 @@ class ActionReader {
   #subscribe(entry: RecordEntry): Framework {
     const sent = jsonAt(entry.message.body, "subscribe");
     const name = textAt(sent, "framework_info", "name");
-    const quoted = `"${excerpt(name)}"`;
+    const quoted = `"${excerpt(name, longestId)}"`;
     const known = this.#frameworkBy.get(textAt(sent, "framework_info", "id", "value"));
     if (known?.gone === false) return known;
     // A retry, or the same call at the master that the first one was redirected to.
@@ -157,7 +157,7 @@ class ActionReader {
     const group = listAt(operation, "launch_group", "task_group", "tasks");
     for (const task of [...listAt(operation, "launch", "task_infos"), ...group]) {
       const id = textAt(task, "task_id", "value");
-      const name = `"${excerpt(textAt(task, "name") || id)}"`;
+      const name = `"${excerpt(textAt(task, "name") || id, longestId)}"`;
       const launch = this.#open("launch", name, taskKeys(task, this.#launches++), entry, task);
       framework.actions.push(launch);
       framework.tasks.set(id, launch);
@@ -232,7 +232,7 @@ class ActionReader {
     if (action === undefined) {
       // The task was launched before the record began, or never. Only its end does not depend on timing.
       if (this.#beforeGap === undefined && update.stage === final)
-        add({ ...update, action: this.#open("earlier", `"${excerpt(id)}"`, [""], entry) });
+        add({ ...update, action: this.#open("earlier", `"${excerpt(id, longestId)}"`, [""], entry) });
       return;
     }
     if (textAt(status, "reason") === "REASON_RECONCILIATION" && update.stage !== final) return;

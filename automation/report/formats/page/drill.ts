@@ -8,6 +8,8 @@ import { place, type TimeRange, timeScale } from "./scale";
 import { markup, type Markup } from "../markup";
 
 const longestName = 120;
+/** Has room for a task's whole id and its agent. */
+const longestLane = 300;
 const longestMessage = 5000;
 /** If a run has more than this many drills, the charts of successful drills are collapsed by default. */
 const maxExpanded = 7;
@@ -53,7 +55,7 @@ function chart(drill: DrillResult): Markup {
   const span = { start: fault - watched * leadIn, length: watched * (1 + leadIn) };
   const { row, lines } = timeScale(span, watched * leadIn);
   const bar = (name: string, blocks: readonly Markup[], spoken: string): Markup =>
-    markup`<li><span>${oneLine(name, longestName)}</span><svg class="bar" aria-hidden="true" focusable="false">${lines}${blocks}</svg><span class="spoken">${spoken}</span></li>\n`;
+    markup`<li><span>${oneLine(name, longestLane)}</span><svg class="bar" aria-hidden="true" focusable="false">${lines}${blocks}</svg><span class="spoken">${spoken}</span></li>\n`;
   const lanes = drill.lanes.map((lane) => {
     const changes = lane.changes.map(({ at, state }) => ({ at: Date.parse(at), state: oneLine(state, 40) }));
     const when = (at: number): string =>

@@ -43,6 +43,8 @@ export interface Room {
 
 const pageSize = 200;
 const longestLabel = 120;
+/** Has room for a task's whole id. */
+const longestDetail = 300;
 /** One sequence's share of `Room.total`. Two records of 10,000 messages each need about half of it. */
 const sequenceRoom = 48_000_000;
 
@@ -181,7 +183,7 @@ function arrow(step: SequenceStep, { side, name, label, time, hasSeveralMasters 
     ...(step.accepted?.[side] === undefined ? [] : ["202"]),
   ];
   const note = notes.length === 0 ? "" : markup` <small>${notes.join(" · ")}</small>`;
-  return markup`<span class="half"><time>${time(message)}</time><span class="lane ${isSent ? "sent" : message.kind} ${isLost ? "lost" : tone}"><span class="spoken">${name} ${verb}</span><span class="label">${lost}<b>${oneLine(title, longestLabel)}</b> ${oneLine(detail, longestLabel)}</span>${note}</span></span>`;
+  return markup`<span class="half"><time>${time(message)}</time><span class="lane ${isSent ? "sent" : message.kind} ${isLost ? "lost" : tone}"><span class="spoken">${name} ${verb}</span><span class="label">${lost}<b>${oneLine(title, longestLabel)}</b> ${oneLine(detail, longestDetail)}</span>${note}</span></span>`;
 }
 
 /** Describes a folded stretch, so that failures and gaps in it can be found without opening it. */

@@ -101,6 +101,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .lane { --wire: var(--quiet); position: relative; display: flex; gap: .5rem; align-items: baseline; justify-content: space-between; min-height: 1.85rem; padding: .15rem .8rem 0; border-inline: 2px solid var(--line); color: var(--quiet); }
 .lane.sent { --wire: var(--link); } .lane.good { --wire: var(--good); } .lane.bad { --wire: var(--bad); } .lane.routine { --wire: var(--create); }
 .label { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; } .label b { color: var(--text); font-weight: 600; margin-right: .2rem; }
+:is(.step[open], .first, .marked) .label { white-space: normal; }
 .good .label b, .bad .label b { color: var(--wire); } .routine .label b { color: inherit; font-weight: 400; }
 .lane.event, .lane.response { flex-direction: row-reverse; }
 .lane:has(.label)::before { content: ""; position: absolute; inset: auto 0 .3rem; border-top: 1px solid var(--wire); } .lane.response:has(.label)::before { border-top-style: dashed; }
