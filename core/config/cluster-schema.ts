@@ -6,7 +6,8 @@ import { isMapping } from "../base/json";
 import { customIssue, field, optional, withRule, recordWithKeyRule } from "./problems/hints";
 import { mesosImageSchema } from "./images/image-schema";
 import { commitFaults, commitRule } from "./fields/mesos-commit";
-import { javaSchema, libmesosSchema } from "./fields/libmesos";
+import { javaSchema } from "./fields/java";
+import { libmesosSchema } from "./fields/libmesos";
 import { mountsSchema } from "./fields/mounts";
 import { nameRule } from "./fields/name";
 import { attributeNameRule, attributesRule, attributeValueRule } from "./fields/attributes";
@@ -236,7 +237,8 @@ export const clusterSchema = field(
                 otherwise: "none",
               }),
               java: optional(javaSchema, {
-                about: "Whether to install a Java runtime. Executors and tasks on the JVM need one.",
+                about:
+                  "The Java to install: a version such as 8, or true for the image's default. Executors and tasks on the JVM need one.",
                 default: false,
                 see: "jvm.md#executors",
               }),

@@ -128,7 +128,7 @@ export function buildCluster(
       ["agents", i],
     ),
     resources: typeof group.resources === "object" ? JSON.stringify(group.resources) : group.resources,
-    ...(group.java === true ? { java: true } : {}),
+    ...(group.java === undefined || group.java === false ? {} : { java: group.java }),
     ...(group.install === undefined ? {} : { install: group.install }),
     attributes:
       typeof group.attributes === "string" ? attributesIn(group.attributes) : (group.attributes ?? {}),

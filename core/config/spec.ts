@@ -1,3 +1,4 @@
+import type { JavaChoice } from "../mesos/images/java";
 import type { ImageVendor } from "../mesos/images/images";
 import type { DrillSpec } from "./drills/drill-spec";
 import type { ContainerSettings } from "./inferred.generated";
@@ -158,7 +159,7 @@ export interface AgentGroupSpec {
   readonly resources: string | undefined;
   readonly attributes: Readonly<Record<string, string>>;
   /** Set if a Java runtime is installed into the agents' image. */
-  readonly java?: true;
+  readonly java?: JavaChoice;
   /** Shell commands that install extra software into the image. */
   readonly install?: string;
   /** Flags for this agent group only. They override the cluster-wide flags. */

@@ -174,7 +174,11 @@ function requests(spec: ClusterSpec): ImageRequest[] {
         const mesos = await mesosImage(wanted, role, options);
         if (mesos.sameCommitAs !== undefined)
           options.say(`${owner}: Mesos ${version}, the same commit as ${mesos.sameCommitAs}`);
-        return withSoftware(java === true ? await withJava(mesos, options) : mesos, install, options);
+        return withSoftware(
+          java === undefined ? mesos : await withJava(mesos, options, java),
+          install,
+          options,
+        );
       },
     };
   };

@@ -4,7 +4,7 @@ import { isPortable } from "../config/images/image-source";
 import { referencesFor } from "../config/images/references";
 import { placements } from "../config/targets/agent-placement";
 import { vendorImage } from "../mesos/images/images";
-import { javaEnvironment } from "../mesos/images/libmesos";
+import { javaEnvironment } from "../mesos/images/java";
 import type { MesosRole } from "../mesos/flags/flags";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
 import type { PlanInputs, RemoteInputs, ResolvedImage } from "./inputs";
@@ -38,8 +38,8 @@ export function unresolvedInputs(
         if (nodes !== undefined && isPortable(nodes) && before !== undefined && hasKeeper(before, owner))
           return [owner, { ...image, keeper: true, carries: image.id }];
         if (!hasKeeper(spec, owner)) return [owner, image];
-        const hasJava = spec.agents.some(({ java }, g) => java === true && owner === `agents[${g}]`);
-        return [owner, { ...image, keeper: true, env: hasJava ? javaEnvironment : {} }];
+        const java = nodes?.java;
+        return [owner, { ...image, keeper: true, env: java === undefined ? {} : javaEnvironment(java) }];
       }),
     ),
     ...(spec.target.kind === "local"
@@ -71,7 +71,10 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
   };
   for (const [g, { image, version, java, install }] of agents.entries()) {
     const bare = wantedImage(image, "agent", version);
-    const name = java === undefined ? bare : `${mirroredReference(bare, spec)} with Java`;
+    const name =
+      java === undefined
+        ? bare
+        : `${mirroredReference(bare, spec)} with Java${java === true ? "" : ` ${java}`}`;
     wanted[`agents[${g}]`] =
       install === undefined ? name : `${mirroredReference(name, spec)} with install: ${install.trim()}`;
   }

@@ -40,10 +40,11 @@ function folderPart(name, folder, isComplete) {
  * files, script or addresses, or may be built on the user's image.
  */
 const publicImages = [
-  ...["apache", "apache-compiler", "apache-programs", "docker-proxy", "drill", "leader"],
+  ...["apache", "apache-compiler", "apache-programs", "conda-client", "docker-proxy", "drill", "leader"],
   ...[
     "load-balancer",
     "mesos-dns",
+    "openjdk",
     "preload",
     "recorder",
     "relay",

@@ -47,10 +47,3 @@ export function libraryFor(build: MesosBuild): string {
   const earlier = isUnlisted(build) ? apacheVersions().findLast((one) => atLeast(version, one)) : undefined;
   return apacheLibrary(twinOf(version) ?? version)?.version ?? earlier ?? version;
 }
-
-/** The schema for an agent group's `java` key. */
-export const javaSchema = field(z.boolean(), {
-  wanted: "true or false: whether to install the image's default Java runtime (17 for apache)",
-  example: "true",
-  remedyFor: () => "true, or add another Java with install:",
-});

@@ -14,10 +14,3 @@ export const libmesosLimits: readonly Fact[] = [
     source,
   },
 ];
-
-/**
- * The environment variables for agents that use `image: apache` with `java: true`. Adding or removing Java changes
- * these variables, which forces the agent's container to be replaced. A change to the image alone would only upgrade
- * the agent in place.
- */
-export const javaEnvironment: Readonly<Record<string, string>> = { JAVA_HOME: "/usr/lib/jvm/default-java" };

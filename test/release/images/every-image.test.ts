@@ -19,6 +19,7 @@ import {
   taskImage,
 } from "../../../core/images/sources/helper-images";
 import { installTreeImage } from "../../../core/images/sources/install-tree/install-tree";
+import { javaVersions } from "../../../core/mesos/images/java";
 import { withJava } from "../../../core/images/sources/java";
 import { loadBalancerImage } from "../../../core/images/sources/load-balancer";
 import { mesosDnsImage } from "../../../core/images/sources/mesos-dns";
@@ -185,6 +186,16 @@ describe("the local image builder", function () {
     const own = await withJava({ ...(await packagedZookeeper(options)), env: {} }, options);
     assert.match(await shell(own, "java -version"), /openjdk version/);
   });
+
+  for (const version of javaVersions)
+    it(`adds Java ${version}, which also replaces an image's own for every user`, async () => {
+      const script =
+        "ps >/dev/null && su -s /bin/sh -c 'java -version' - nobody 2>&1 && $JAVA_HOME/bin/java -version";
+      for (const base of [await apache(), await packagedZookeeper(options)]) {
+        const image = await withJava({ ...base, env: {} }, options, version);
+        assert.match(await shell(image, script), new RegExp(`openjdk version "(?:1\\.)?${version}\\.`));
+      }
+    });
 
   it("builds a working image from an install tree that has its libraries in /lib", async () => {
     using scratch = new Scratch();

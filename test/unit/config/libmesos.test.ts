@@ -76,10 +76,28 @@ describe('the "java" key', () => {
     assert.equal(agentStays(withJava("1.8.1"), withJava("1.9.0")), true);
   });
 
-  it("reports which Java version is available if the user gives a version number", () => {
-    assertRefused(cluster, file('mesos: "1.8.1", agents: [{ java: «21 }]'), {
-      message: /17 for apache/,
-      cure: /true/,
-    });
+  it("keeps the image request and the variables that earlier releases stored for true", () => {
+    const keys = withJava("1.8.1");
+    assert.equal(
+      imageRequestKeys(cluster(file(keys)))["agents[0]"],
+      '["agent","1.8.1",{"kind":"apache"},{"java":true},""]',
+    );
+    assert.match(JSON.stringify(planOf(keys).containers), /"JAVA_HOME":"\/usr\/lib\/jvm\/default-java"/);
+  });
+
+  it("replaces the agents for another version of Java, but upgrades Mesos in place under the same one", () => {
+    const on = (java: string, mesos = "1.8.1"): string => `${apache(mesos)}, agents: [{ java: ${java} }]`;
+    assert.equal(agentStays(on("8"), on("11")), false);
+    assert.equal(agentStays(on("true"), on("17")), false);
+    assert.equal(agentStays(on("8"), on('"8"', "1.9.0")), true);
+  });
+
+  it("refuses other versions, and recognises their usual spellings", () => {
+    for (const [java, cure] of [
+      ["7", /8, 11, 17, 21 or 25, or add another Java with install/],
+      ["1.8", /^write 8$/],
+      ["11.0.2", /write 11$/],
+    ] as const)
+      assertRefused(cluster, file(`mesos: "1.8.1", agents: [{ java: «${java} }]`), { message: /Java/, cure });
   });
 });

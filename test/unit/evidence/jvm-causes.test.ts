@@ -40,7 +40,12 @@ describe("likelyCause for JVM frameworks", () => {
       withTask(
         "java.lang.UnsupportedClassVersionError: A has been compiled by a more recent version of the Java Runtime (class file version 65.0), this version of the Java Runtime only recognizes class file versions up to 61.0",
       ),
-      /compiled for Java 21, but agent-1 has Java 17/,
+      /compiled for Java 21, but agent-1 has Java 17\n.*write java: 21 /,
+    ],
+    [
+      "an option that the agent's Java does not have",
+      withTask("Unrecognized VM option 'UseParNewGC'\nError: Could not create the Java Virtual Machine."),
+      /'UseParNewGC'\n.*java: 8$/,
     ],
   ];
   for (const [what, scene, expected] of scenes) {

@@ -1,3 +1,4 @@
+import { javaVersions } from "../../../../core/mesos/images/java";
 import { oneLine } from "../../../report/text";
 import type { Evidence, TaskOutput } from "../evidence";
 import { completeExchange, firstMatch, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
@@ -55,10 +56,18 @@ export const jvmCauses: readonly Cause[] = [
       )?.task;
       if (missing !== undefined)
         return `the task ${missing.id} needs Java, which ${missing.agent} does not have\n  write java: true in its group of agents`;
+      const refused = failedWith(evidence, /^Unrecognized VM option '.*'/m);
+      if (refused !== undefined)
+        return `the JVM of the task ${refused.task.id} on ${refused.task.agent} did not start: ${oneLine(refused.match[0], 120)}\n  remove that option, or give the agents a Java that has it, as in java: 8`;
       const newer = failedWith(evidence, /\(class file version (\d+)\.0\).* versions up to (\d+)\.0/);
       if (newer === undefined) return undefined;
       const [compiled, present] = newer.match.slice(1).map((format) => Number(format) - classFileOffset);
-      return `the task ${newer.task.id} was compiled for Java ${compiled}, but ${newer.task.agent} has Java ${present}\n  compile with --release ${present}, or add a newer Java with install:`;
+      const enough = javaVersions.find((version) => version >= (compiled ?? 0));
+      const other =
+        enough === undefined
+          ? "add a newer Java with install:"
+          : `write java: ${enough} in its group of agents`;
+      return `the task ${newer.task.id} was compiled for Java ${compiled}, but ${newer.task.agent} has Java ${present}\n  compile with --release ${present}, or ${other}`;
     },
   },
 ];

@@ -15,9 +15,9 @@ import { type BuiltImage, inspectBuiltImage } from "../../engine-images";
 import { enginePlatform, x86 } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { thisMachine } from "../../proxy/machine";
-import { passwordRedaction, proxySettings, type ProxySettings } from "../../proxy/settings";
+import { proxySettings, type ProxySettings } from "../../proxy/settings";
 import { found, type FoundImage, type ImageOptions } from "../../registry/look-up";
-import { pipSettings } from "./pip-settings";
+import { pipSettingsWithProxy } from "./pip-settings";
 
 /** The build timeout in seconds. */
 const buildTimeout = 900;
@@ -83,20 +83,15 @@ export function libraryOrder(
   { version, sha256 }: ApacheLibrary,
   proxy: ProxySettings = proxySettings(process.env),
 ): { readonly input: string; readonly loopback: boolean; readonly redact: (text: string) => string } {
-  const others = Object.entries(process.env).filter(([name]) => !/^(?:https?|all|no)_proxy$/i.test(name));
-  const { env, files, loopback } = pipSettings({
-    ...thisMachine(),
-    env: { ...Object.fromEntries(others), ...proxy.env },
-  });
+  const { env, files, loopback, redact } = pipSettingsWithProxy(thisMachine(), proxy);
   const encoded = Object.entries(files).map(([name, content]) => ({
     name,
     base64: content.toString("base64"),
   }));
   return {
     input: JSON.stringify({ version, sha256, settings: env, files: encoded }),
-    loopback: loopback || proxy.loopback,
-    // Also redact passwords in pip's settings, such as the credentials in an index URL.
-    redact: passwordRedaction(Object.values(env).flatMap((value) => value.split(/\s+/))),
+    loopback,
+    redact,
   };
 }
 

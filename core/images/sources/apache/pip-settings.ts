@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import { namesLoopback, trustedBundles, type DownloadEnvironment } from "../../proxy/machine";
+import { passwordRedaction, type ProxySettings } from "../../proxy/settings";
 
 /** The settings that let pip in a container reach the same package index as this machine's pip. */
 export interface PipSettings {
@@ -65,6 +66,25 @@ export function pipSettings(machine: DownloadEnvironment): PipSettings {
     ([name, value]) => !/no_proxy/i.test(name) && namesLoopback(value),
   );
   return { env: all, files, loopback };
+}
+
+/** Returns pip's settings with the containers' proxy in place of this machine's, and a filter for their passwords. */
+export function pipSettingsWithProxy(
+  machine: DownloadEnvironment,
+  proxy: ProxySettings,
+): PipSettings & Pick<ProxySettings, "redact"> {
+  const others = Object.entries(machine.env).filter(([name]) => !/^(?:https?|all|no)_proxy$/i.test(name));
+  const { env, files, loopback } = pipSettings({
+    ...machine,
+    env: { ...Object.fromEntries(others), ...proxy.env },
+  });
+  return {
+    env,
+    files,
+    loopback: loopback || proxy.loopback,
+    // Also redact passwords in pip's settings, such as the credentials in an index URL.
+    redact: passwordRedaction(Object.values(env).flatMap((value) => value.split(/\s+/))),
+  };
 }
 
 function variable(option: string): string {

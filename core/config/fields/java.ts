@@ -1,0 +1,41 @@
+import { z } from "zod";
+import { oneOf } from "../../base/text";
+import { javaVersions } from "../../mesos/images/java";
+import type { Rule } from "../problems/fault";
+import { field, withRule } from "../problems/hints";
+
+const versions = oneOf(javaVersions.map(String));
+
+const versionRule: Rule<number> = (version) =>
+  javaVersions.includes(version)
+    ? undefined
+    : {
+        message: `${version} is not a Java version that agents can get`,
+        cure: `write ${meantVersion(version) ?? `${versions}, or add another Java with install:`}`,
+      };
+
+/** The schema for an agent group's `java` key. */
+export const javaSchema = field(
+  z.union([
+    z.boolean(),
+    field(withRule(z.number(), versionRule), {
+      wanted: `a version of Java: ${versions}`,
+      example: "8",
+      editor: { enum: javaVersions },
+    }),
+  ]),
+  {
+    wanted: `a version of Java (${versions}), true for the image's default (17 for apache), or false`,
+    example: "8",
+    remedyFor: (value) => {
+      const meant = meantVersion(value);
+      return meant === undefined ? undefined : `write ${meant}`;
+    },
+  },
+);
+
+/** Finds the version in spellings such as `1.8`, `8u472` and `11.0.2`. */
+function meantVersion(value: unknown): number | undefined {
+  const major = /^\D*(?:1\.)?(\d+)/.exec(String(value))?.[1];
+  return javaVersions.find((version) => String(version) === major);
+}
