@@ -10,7 +10,9 @@ import { waitFor } from "../base/wait";
 import { appDefinitions, appIds, requestBody } from "../config/services/app-definition";
 import { changedSettings, resetsFor } from "./drift";
 import { Steadiness, type AppState } from "./health";
-import { explanations, statesOf } from "./observe";
+import { explanations, lastLineOf, statesOf } from "./observe";
+import { CommandWatch } from "./command-watch";
+import { WaitProgress } from "../readiness/wait-progress";
 import { removeStrays } from "./remove";
 import { AppError, pauseMilliseconds, refusalText, request, type AppClient } from "./requests";
 
@@ -133,17 +135,24 @@ async function send(
 
 async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
   if (apps.length === 0) return;
-  let progress = "";
   const ids = apps.flatMap(({ definition }) => appIds(definition));
   const timeoutSeconds = Math.max(...apps.map((app) => app.timeoutSeconds));
+  const secretEnv = apps.flatMap((app) => app.secretEnv ?? []);
   const steadiness = new Steadiness();
+  const commands = new CommandWatch(client, true);
+  const progress = new WaitProgress(say, performance.now());
   const outcome = await waitFor(
     async () => {
       const states = await statesOf(client, ids);
       const now = performance.now();
-      const lagging = states.filter((state) => !steadiness.isSteady(state.id, state, now));
-      const line = progressLine(lagging.filter(({ healthy }) => !healthy));
-      if (line !== progress && line !== "") say((progress = line));
+      const judged = await commands.judge(states, now);
+      const lagging = judged.filter((state) => !steadiness.isSteady(state.id, state, now));
+      const hopeless = lagging.filter(({ cannotRun }) => cannotRun !== undefined);
+      if (hopeless.length > 0) return { state: "hopeless", value: hopeless };
+      progress.report(progressLine(lagging.filter(({ healthy }) => !healthy)));
+      if (progress.takeSample(now))
+        for (const state of lagging.slice(0, shownApps))
+          progress.reportLastLine(state.id, await lastLineOf(client, state, secretEnv));
       return { state: lagging.length === 0 ? "ready" : "waiting", value: lagging };
     },
     { timeoutSeconds, pauseMilliseconds },
@@ -154,8 +163,10 @@ async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say
   }
   const { value: lagging, seconds } = outcome;
   const headline = `${withVerb(lagging.map(({ id }) => id))} not healthy after ${seconds.toFixed(1)} s (deadline ${timeoutSeconds} s: appsTimeout):`;
-  const secretEnv = apps.flatMap((app) => app.secretEnv ?? []);
-  const states = [headline, ...lagging.map(({ text }) => text)].join(lagging.length === 1 ? " " : "\n  - ");
+  const states =
+    outcome.ended === "hopeless"
+      ? lagging.map(({ cannotRun }) => cannotRun).join("\n")
+      : [headline, ...lagging.map(({ text }) => text)].join(lagging.length === 1 ? " " : "\n  - ");
   throw new AppError([states, ...(await explanations(client, lagging, secretEnv))].join("\n"));
 }
 

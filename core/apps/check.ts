@@ -3,7 +3,9 @@ import type { AppPlan } from "../plan/types";
 import { waitFor } from "../base/wait";
 import { appDefinitions, appIds } from "../config/services/app-definition";
 import { Steadiness } from "./health";
-import { explanations, statesOf, type ObservedApp } from "./observe";
+import { CommandWatch } from "./command-watch";
+import { WaitProgress } from "../readiness/wait-progress";
+import { explanations, lastLineOf, statesOf, type ObservedApp } from "./observe";
 import { pauseMilliseconds, type AppClient } from "./requests";
 
 /** The state of one of the file's apps. */
@@ -19,7 +21,7 @@ export interface AppStatus {
 
 export interface AppsCheck {
   readonly apps: readonly AppStatus[];
-  /** Remedies, and the stderr of failed tasks. */
+  /** The stderr of failed tasks, and remedies. */
   readonly explanations: readonly string[];
   readonly seconds: number;
 }
@@ -44,11 +46,14 @@ export async function checkApps(
   const steadiness = new Steadiness();
   const deadline = performance.now() + timeoutSeconds * 1000;
   const tasksAtDeadline = new Map<string, string | undefined>();
-  let progress = "";
+  const secretEnv = entries.flatMap((entry) => entry.secretEnv ?? []);
+  const commands = new CommandWatch(client, false);
+  const progress = new WaitProgress((line) => onProgress?.(line), performance.now());
   const { value, seconds } = await waitFor(
     async () => {
-      const states = await statesOf(client, [...wanted.keys()]);
+      const observed = await statesOf(client, [...wanted.keys()]);
       const now = performance.now();
+      const states = timeoutSeconds === 0 ? observed : await commands.judge(observed, now);
       const seen = states.map((state) => {
         const { instances } = wanted.get(state.id) ?? {};
         const status = statusOf(
@@ -67,9 +72,12 @@ export async function checkApps(
         return { state, status: isReplaced ? ending : status, isSteady };
       });
       const failing = seen.filter(({ status }) => !status.ready);
-      if (failing.length > 0 && now >= deadline) return { state: "hopeless", value: seen };
-      const line = failing.map(({ status }) => status.text).join("; ");
-      if (line !== "" && line !== progress) onProgress?.((progress = line));
+      if (failing.some(({ state }) => now >= deadline || state.cannotRun !== undefined))
+        return { state: "hopeless", value: seen };
+      progress.report(failing.map(({ status }) => status.text).join("; "));
+      const first = failing[0]?.state;
+      if (first !== undefined && progress.takeSample(now))
+        progress.reportLastLine(first.id, await lastLineOf(client, first, secretEnv));
       const isDone = failing.length === 0 && seen.every(({ isSteady }) => isSteady);
       return { state: isDone ? "ready" : "waiting", value: seen };
     },
@@ -77,7 +85,6 @@ export async function checkApps(
   );
   const apps = value.map(({ status }) => status);
   const failed = value.filter(({ status }) => !status.ready).map(({ state }) => state);
-  const secretEnv = entries.flatMap((entry) => entry.secretEnv ?? []);
   return { apps, explanations: await explanations(client, failed, secretEnv), seconds };
 }
 
@@ -92,6 +99,7 @@ function statusOf(state: ObservedApp, inFile: number, isUndeployed: boolean): Ap
           text: `${id}: deleted in Marathon; the next update restores it`,
           changed: "deleted",
         };
+  if (state.cannotRun !== undefined) return { id, ready: false, text: state.cannotRun };
   if (instances >= inFile) return { id, ready: healthy, text };
   // The surplus tasks may still be ending.
   const scaled = `${text}; scaled down from ${inFile} in Marathon, which the next update undoes`;

@@ -5,7 +5,7 @@ import { containerStates } from "../engine/container-state";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import { directAgent, type Route } from "../engine/http-get";
 import { activeAgentIds } from "../readiness/gone-agents";
-import { type FailedTask, readStderr } from "./stderr";
+import { type AppTask, readOutput } from "./stderr";
 import { parseJson } from "../base/json";
 
 export interface MarathonAnswer {
@@ -49,9 +49,14 @@ export class MarathonClient {
   }
 
   /** Returns the end of the stderr of one of Marathon's tasks, if its sandbox can be read. */
-  async stderrOf(task: FailedTask): Promise<string | undefined> {
+  async stderrOf(task: AppTask): Promise<string | undefined> {
     const [marathon] = this.nodes;
-    return marathon && readStderr(task, marathon, this.links);
+    return marathon && readOutput(task, "stderr", marathon, this.links);
+  }
+
+  async stdoutOf(task: AppTask): Promise<string | undefined> {
+    const [marathon] = this.nodes;
+    return marathon && readOutput(task, "stdout", marathon, this.links);
   }
 
   /** Returns the ids of the agents that are connected to the leading master, or undefined if no master lists them. */

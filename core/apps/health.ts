@@ -1,10 +1,12 @@
 import { obstacleOf, type QueueEntry } from "./queue";
-import type { FailedTask } from "./stderr";
-import { plural } from "../base/text";
+import type { AppTask } from "./stderr";
+import { clip, plural, printable } from "../base/text";
+import { commandFault } from "../readiness/command-fault";
 
 interface ShownTask {
   readonly id?: string;
   readonly state?: string;
+  readonly host?: string;
   readonly slaveId?: string;
   readonly version?: string;
   readonly startedAt?: string | null;
@@ -25,7 +27,7 @@ export interface ShownApp {
   readonly tasks?: readonly ShownTask[];
   readonly versionInfo?: { readonly lastConfigChangeAt?: string };
   readonly lastTaskFailure?:
-    | (Partial<FailedTask> & {
+    | (Partial<AppTask> & {
         readonly message?: string;
         readonly state?: string;
         readonly version?: string;
@@ -46,8 +48,13 @@ export interface AppState {
   /** How many instances Marathon wants, and how many of them are healthy. */
   readonly instances?: number;
   readonly good?: number;
-  /** The last failed task of the current definition, and the variables that it had. */
-  readonly failure?: (FailedTask & { readonly env: Readonly<Record<string, unknown>> }) | undefined;
+  /** The last failed task of the current definition. */
+  readonly failure?: (AppTask & { readonly exitCode: number | undefined }) | undefined;
+  /** The tasks of the current definition that have not ended. Undefined if Marathon did not show the app. */
+  readonly currentTasks?: readonly AppTask[];
+  /** The command and the variables of the current definition. */
+  readonly command?: string;
+  readonly env?: Readonly<Record<string, unknown>>;
 }
 
 /**
@@ -114,7 +121,12 @@ export function appState(
     old === 0
       ? `${good} of ${instances} instances ${verb}`
       : `${current.filter(isGood).length} of ${instances} new instances ${verb}, ${old} old ${plural(old, "one still runs", "ones still run")}`;
-  const obstacle = queued === undefined ? undefined : obstacleOf(queued, old > 0);
+  const { taskId, host = "", message = "", version: failed = changed } = app.lastTaskFailure ?? {};
+  // Marathon keeps the last failure even after the definition that caused it was changed.
+  const isOutdated = failed < changed;
+  const failure =
+    taskId === undefined || isOutdated ? undefined : { taskId, host, exitCode: exitCodeIn(message) };
+  const obstacle = queued && obstacleOf(queued, { isReplacing: old > 0, hasFailed: failure !== undefined });
   const unfinished =
     !healthy && good >= instances && old === 0 ? "its deployment has not finished" : undefined;
   const away =
@@ -122,14 +134,14 @@ export function appState(
       ? `${stranded} ${plural(stranded, "is", "are")} on an agent that is down or gone`
       : undefined;
   const why = away ?? obstacle?.reason ?? unfinished;
-  const { taskId, host = "", version: failed = changed } = app.lastTaskFailure ?? {};
-  // Marathon keeps the last failure even after the definition that caused it was changed.
-  const isOutdated = failed < changed;
   return {
     healthy,
     instances,
     good,
-    failure: taskId === undefined || isOutdated ? undefined : { taskId, host, env: app.env ?? {} },
+    failure,
+    currentTasks: current.map((task) => ({ taskId: task.id ?? "", host: task.host ?? "" })),
+    command: commandOf(app),
+    env: app.env ?? {},
     text: `${id}: ${count}${isOutdated ? "" : lastFailure(app)}${why === undefined ? "" : `; ${why}`}`,
     remedy: obstacle?.remedy,
     tasks: isChecked
@@ -144,14 +156,25 @@ export function appState(
 function lastFailure(app: ShownApp): string {
   const failure = app.lastTaskFailure;
   if (failure === undefined || failure === null) return "";
-  return (
-    `, the last failure: ${failure.state ?? ""} ${failure.message ?? ""}`.trimEnd() + missingProgram(app)
-  );
+  return `, the last failure: ${failure.state ?? ""} ${failure.message ?? ""}`.trimEnd() + faultyProgram(app);
 }
 
-/** Returns a hint if a task exited with status 127 (command not found), since the status does not name the program. */
-function missingProgram({ cmd, args, lastTaskFailure }: ShownApp): string {
-  if (!/status 127\b/.test(lastTaskFailure?.message ?? "")) return "";
+function exitCodeIn(message: string): number | undefined {
+  const [, code] = /exited with status (\d+)/.exec(message) ?? [];
+  return code === undefined ? undefined : Number(code);
+}
+
+/** Explains the statuses 126 and 127, which do not name the program. */
+function faultyProgram(app: ShownApp): string {
+  const fault = commandFault(exitCodeIn(app.lastTaskFailure?.message ?? ""));
+  const command = commandOf(app);
+  if (fault === undefined || command === "") return "";
+  return fault === "missing"
+    ? `: the agents do not have the program in "${command}"`
+    : `: the program in "${command}" is not executable`;
+}
+
+function commandOf({ cmd, args }: ShownApp): string {
   const command = cmd ?? (args ?? []).join(" ");
-  return `: the agents do not have the program in "${command}"\nuse a program from their image, or a Docker container`;
+  return clip(printable(command.trim().replaceAll(/\s+/g, " ")), 100);
 }

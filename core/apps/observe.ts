@@ -1,9 +1,13 @@
 import { appState, type AppState, type ShownApp } from "./health";
 import type { QueueEntry } from "./queue";
 import { refusalText, tryRequest, type AppClient } from "./requests";
-import { stderrQuote } from "./stderr";
+import { ownLines, stderrQuote } from "./stderr";
 
-export type ObservedApp = AppState & { readonly id: string };
+export type ObservedApp = AppState & {
+  readonly id: string;
+  /** Says why waiting for the app is pointless, if it is. */
+  readonly cannotRun?: string;
+};
 
 /** Queries Marathon once for the state of each app. Never rejects. */
 export async function statesOf(client: AppClient, ids: readonly string[]): Promise<ObservedApp[]> {
@@ -36,7 +40,7 @@ export async function statesOf(client: AppClient, ids: readonly string[]): Promi
 }
 
 /**
- * Says what the user can do about unhealthy apps, and quotes the stderr of their last failed tasks.
+ * Quotes the stderr of the last failed tasks of unhealthy apps, and then says what the user can do.
  * @param secretEnv the names of the variables whose values must not be quoted
  */
 export async function explanations(
@@ -44,12 +48,29 @@ export async function explanations(
   states: readonly ObservedApp[],
   secretEnv: readonly string[] = [],
 ): Promise<string[]> {
-  const quotes = states.map(async ({ id, failure }) => {
-    const text = failure && (await client.stderrOf?.(failure));
-    const secrets = secretEnv.map((name) => failure?.env[name]).filter((value) => typeof value === "string");
-    return text === undefined ? [] : [stderrQuote(id, text, secrets)];
+  const quotes = states.map(async (state) => {
+    const text = state.failure && (await client.stderrOf?.(state.failure));
+    return text === undefined ? [] : [stderrQuote(state.id, text, secretsOf(state, secretEnv))];
   });
-  return [...new Set(states.flatMap(({ remedy }) => remedy ?? [])), ...(await Promise.all(quotes)).flat()];
+  return [...(await Promise.all(quotes)).flat(), ...new Set(states.flatMap(({ remedy }) => remedy ?? []))];
+}
+
+/** Returns the last line of an app that is not healthy yet. A task that has only just started has printed nothing. */
+export async function lastLineOf(
+  client: AppClient,
+  state: ObservedApp,
+  secretEnv: readonly string[],
+): Promise<string | undefined> {
+  for (const task of [state.currentTasks?.at(-1), state.failure].filter((one) => one !== undefined))
+    for (const read of ["stderrOf", "stdoutOf"] as const) {
+      const line = ownLines((await client[read]?.(task)) ?? "", secretsOf(state, secretEnv)).at(-1);
+      if (line !== undefined) return line;
+    }
+  return undefined;
+}
+
+function secretsOf({ env = {} }: AppState, secretEnv: readonly string[]): string[] {
+  return secretEnv.map((name) => env[name]).filter((value) => typeof value === "string");
 }
 
 async function launchQueue(client: AppClient): Promise<readonly QueueEntry[]> {

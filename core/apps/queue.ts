@@ -34,11 +34,17 @@ const REASONS: Readonly<Record<string, string>> = {
   DeclinedScarceResources: "GPUs are kept for apps that need them",
 };
 
-/** @param isReplacing whether tasks of the app's previous definition are still running and holding resources */
+interface AppSituation {
+  /** Whether tasks of the app's previous definition are still running and holding resources. */
+  readonly isReplacing: boolean;
+  /** Whether a task of the current definition has failed. */
+  readonly hasFailed: boolean;
+}
+
 export function obstacleOf(
   { delay, processedOffersSummary }: QueueEntry,
-  isReplacing: boolean,
-): LaunchObstacle {
+  { isReplacing, hasFailed }: AppSituation,
+): LaunchObstacle | undefined {
   if (delay?.overdue === false) {
     const time = delay.timeLeftSeconds === undefined ? "" : ` by ${delay.timeLeftSeconds} s`;
     const remedy = `Marathon delays the next launch${time} (backoffSeconds)`;
@@ -47,6 +53,8 @@ export function obstacleOf(
   const declines = (processedOffersSummary?.rejectSummaryLastOffers ?? []).filter(
     ({ declined }) => declined > 0,
   );
+  // An app that keeps failing is briefly in the queue before each launch, although offers fit it.
+  if (hasFailed && declines.length === 0) return undefined;
   const reasons = declines.map(
     ({ reason, declined }) => `${REASONS[reason] ?? reason} on ${count(declined, "agent")}`,
   );

@@ -8,7 +8,7 @@ export class AppError extends Error {
 
 /** The subset of MarathonClient that app deployment uses, so that tests can substitute a fake. */
 export type AppClient = Pick<MarathonClient, "ask"> &
-  Partial<Pick<MarathonClient, "stderrOf" | "activeAgents" | "deletable">>;
+  Partial<Pick<MarathonClient, "stderrOf" | "stdoutOf" | "activeAgents" | "deletable">>;
 
 export const pauseMilliseconds = 300;
 

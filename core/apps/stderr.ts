@@ -1,6 +1,6 @@
-// Reads the output of a failed task. The agents are looked up on the engines, because an app's resource lists only the
+// Reads the output of a task. The agents are looked up on the engines, because an app's resource lists only the
 // Marathons: listing the agents too would redeploy every app whenever one of them changes.
-import { printable } from "../base/text";
+import { printable, withCounts } from "../base/text";
 import { docker } from "../engine/docker";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
 import type { DockerContainer } from "../engine/docker-types";
@@ -9,9 +9,10 @@ import { redact } from "../engine/redact";
 import { isTaskLine } from "../mesos/log-noise";
 import { LABEL } from "../plan/labels";
 import type { ReadinessNode } from "../plan/types";
+import { commandFault } from "../readiness/command-fault";
 
-/** A task that has ended, as an app's `lastTaskFailure` describes it. */
-export interface FailedTask {
+/** A task, as an app's `lastTaskFailure` describes it. */
+export interface AppTask {
   readonly taskId: string;
   readonly host: string;
 }
@@ -21,20 +22,21 @@ const linesQuoted = 12;
 const longestLine = 300;
 
 /** The layout of an agent's work_dir is in apache/mesos src/slave/paths.hpp. */
-const readSandbox = `for file in "$1"/slaves/*/frameworks/*/executors/"$2"/runs/latest/stderr; do
+const readSandbox = `for file in "$1"/slaves/*/frameworks/*/executors/"$2"/runs/latest/"$3"; do
   exec tail -c ${bytesRead} "$file"
 done`;
 
-/** Returns the end of a task's stderr, or undefined if its sandbox is out of reach. Never rejects. */
-export async function readStderr(
-  { taskId, host }: FailedTask,
+/** Returns the end of a task's output, or undefined if its sandbox is out of reach. Never rejects. */
+export async function readOutput(
+  { taskId, host }: AppTask,
+  stream: "stdout" | "stderr",
   marathon: ReadinessNode,
   links: HostLinks,
 ): Promise<string | undefined> {
   const agents = await agentsOf(marathon, links).catch(() => []);
   const named = agents.filter(({ agent }) => flagOf(agent, "hostname") === host);
   for (const { agent, engine } of named.length > 0 ? named : agents) {
-    const script = ["sh", "-c", readSandbox, "sh", flagOf(agent, "work_dir") ?? "", taskId];
+    const script = ["sh", "-c", readSandbox, "sh", flagOf(agent, "work_dir") ?? "", taskId, stream];
     const text = await docker(["exec", agent.Id, ...script], { engine }).catch(() => undefined);
     // Drop the first word, which may be the end of a secret that the filter would no longer recognise.
     if (text !== undefined) return Buffer.byteLength(text) < bytesRead ? text : text.replace(/^\S+/, "");
@@ -44,15 +46,23 @@ export async function readStderr(
 
 /** Quotes the last lines that the task itself wrote, without its secrets or control characters. */
 export function stderrQuote(id: string, text: string, secrets: readonly string[]): string {
-  const lines = redact(text, secrets)
-    .split(/\r?\n/)
-    .filter((line) => line.trim() !== "" && isTaskLine(line))
+  const clipped = ownLines(text, secrets).map((line) =>
+    line.length > longestLine ? `${line.slice(0, longestLine)}…` : line,
+  );
+  const lines = withCounts(clipped)
     .slice(-linesQuoted)
-    .map((line) => printable(line.replaceAll("\t", "  ")))
-    .map((line) => `  | ${line.length > longestLine ? `${line.slice(0, longestLine)}…` : line}`);
+    .map((line) => `  | ${line}`);
   return lines.length === 0
     ? `the last failed task of ${id} wrote nothing to its stderr`
     : [`the stderr of the last failed task of ${id} ends with:`, ...lines].join("\n");
+}
+
+/** Returns the lines that a task wrote, and the executor's reason if it could not start the task. */
+export function ownLines(text: string, secrets: readonly string[]): string[] {
+  return redact(text, secrets)
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== "" && (isTaskLine(line) || commandFault(undefined, [line])))
+    .map((line) => printable(line.replaceAll("\t", "  ")));
 }
 
 async function agentsOf(

@@ -53,6 +53,29 @@ export function joinRemedy(text: string): string {
   return text.replace(/:\n\s*/g, ": ").replace(/\n\s*/g, "; ");
 }
 
+/** Shows each repeated line once, with its count, at the place where it last occurred. */
+export function withCounts(lines: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const line of lines) {
+    const times = (counts.get(line) ?? 0) + 1;
+    counts.delete(line);
+    counts.set(line, times);
+  }
+  return [...counts].map(([line, times]) => (times === 1 ? line : `${line} (${times} times)`));
+}
+
+/** Pads the cells of each column to one width. A column that is empty in all rows is left out. */
+export function alignedRows(rows: readonly (readonly string[])[]): string[] {
+  const widthAt = (i: number): number => Math.max(...rows.map((row) => row[i]?.length ?? 0));
+  return rows.map((row) =>
+    row
+      .map((cell, i) => cell.padEnd(widthAt(i)))
+      .filter((cell) => cell !== "")
+      .join("  ")
+      .trimEnd(),
+  );
+}
+
 /** Indents every line of a message, for nesting it under a heading. */
 export function indented(text: string): string {
   return `  ${text.replaceAll("\n", "\n  ")}`;

@@ -2,6 +2,7 @@ import type { Condition } from "../config/containers/container-spec";
 import type { ContainerState } from "../engine/container-state";
 import type { ReadinessNode } from "../plan/types";
 import { withDependencies } from "../plan/user-dependencies";
+import { type CommandFault, commandFaultMilliseconds } from "./command-fault";
 import type { Missing, NodeObservation } from "./observation";
 import { troubleOf } from "./user-trouble";
 
@@ -31,6 +32,27 @@ export function isUserFailure({ node, container }: NodeObservation): boolean {
   const vitals = container && { ...container, health: container.health?.status };
   const isJob = node.user?.finishes === true;
   return troubleOf(vitals, { isJob, faulted: false }) !== undefined;
+}
+
+/** The latest exits of a container that its restart policy starts again. */
+export interface ExitStreak {
+  /** When its latest run started, on its engine's clock. */
+  readonly started: number | undefined;
+  /** Since when every exit has shown that its command cannot run, in monotonic milliseconds. */
+  readonly since: number | undefined;
+  /** Whether that has gone on for so long that waiting is pointless. */
+  readonly isCertain: boolean;
+}
+
+/** Adds an exit that was not seen before. */
+export function withExit(
+  before: ExitStreak | undefined,
+  started: number | undefined,
+  fault: CommandFault | undefined,
+  now: number,
+): ExitStreak {
+  const since = fault === undefined ? undefined : (before?.since ?? now);
+  return { started, since, isCertain: since !== undefined && now - since >= commandFaultMilliseconds };
 }
 
 /** Lists what the user's containers lack. Those that only wait for another come last. */

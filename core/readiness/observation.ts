@@ -51,4 +51,5 @@ export interface Unready {
   readonly missing: readonly Missing[];
   readonly culprit: NodeObservation | undefined;
   readonly seconds: number;
+  readonly remedy?: string;
 }

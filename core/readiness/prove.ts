@@ -1,5 +1,5 @@
 import { marathonExit } from "../mesos/services/marathon-exit-codes";
-import { count } from "../base/text";
+import { count, withCounts } from "../base/text";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { judge, type ReadinessJudgement } from "./judge";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
@@ -125,7 +125,7 @@ function wrongVersion(judgement: ReadinessJudgement): NotReady {
 async function notReady(
   plan: ReadinessPlan,
   links: HostLinks,
-  { missing: unmet, culprit, seconds }: Unready,
+  { missing: unmet, culprit, seconds, remedy }: Unready,
 ): Promise<NotReady> {
   const missing = unmet.map((m) => m.condition);
   const problems = unmet.flatMap(({ problem }) => problem ?? []);
@@ -135,6 +135,7 @@ async function notReady(
     `not ready after ${seconds.toFixed(1)} s (deadline ${plan.timeoutSeconds} s)${areProblems ? ":" : "; missing:"}`,
     ...(areProblems ? problems : missing).map((text) => `  - ${text}`),
     ...(blame === undefined ? [] : describeCulprit(blame)),
+    ...(remedy === undefined ? [] : [remedy]),
   ].join("\n");
   return { kind: "not-ready", message, missing, blame };
 }
@@ -146,7 +147,7 @@ async function inspectCulprit(
   if (one?.container === undefined) return undefined;
   const { status, exitCode, restarts } = one.container;
   const { engine } = linkOf(links, one.node.host);
-  const lines = await logExcerpt(one.node, culpritLogLines, engine);
+  const lines = await logExcerpt(one.node, Infinity, engine);
   const cause =
     one.node.role === "marathon" && status !== "running"
       ? marathonExit(one.node.version, exitCode)
@@ -161,16 +162,11 @@ async function inspectCulprit(
   };
 }
 
-/**
- * Describes the container that keeps a cluster from being ready. Log lines that repeat at each restart are shown only
- * once.
- */
+/** Describes the container that keeps a cluster from being ready. */
 export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
   const fate = blame.restarts > 0 ? `${state}, ${count(blame.restarts, "restart")}` : state;
-  const distinct = blame.lastLines.filter(
-    (line, i, all) => blame.restarts === 0 || !all.includes(line, i + 1),
-  );
+  const distinct = withCounts(blame.lastLines).slice(-culpritLogLines);
   const lines = distinct.length > 0 ? distinct : ["(it wrote nothing)"];
   const why = blame.cause === undefined ? "" : `, because ${blame.cause}`;
   return [

@@ -5,16 +5,20 @@ import { docker, DockerError } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import {
+  type ExitStreak,
   isUserFailure,
   startableNodes,
   unmetUserConditions,
+  withExit,
   withOutdatedJobs,
   withUnawaitedJobs,
 } from "./judge-user";
 import type { Missing, NodeObservation, Unready } from "./observation";
 import { observe } from "./observe";
 import { waitFor } from "../base/wait";
-import { sum } from "../base/collections";
+import { commandFault, type CommandFault, commandFaultText, notExecutableRemedy } from "./command-fault";
+import { logExcerpt } from "./log-excerpt";
+import { WaitProgress } from "./wait-progress";
 
 /**
  * Which of the user's containers a readiness check starts. Only `all` restarts one that has exited, which in a cell or
@@ -31,6 +35,11 @@ interface Options {
 /** How long a container without a health check must stay up. Most mistakes in a command end it sooner. */
 const settleMilliseconds = 1000;
 
+const remedies: Readonly<Record<CommandFault, string>> = {
+  missing: "correct its command or entrypoint, or use an image that has the program",
+  "not-executable": notExecutableRemedy,
+};
+
 /** Starts the user's containers in the order of their dependencies, and waits until they are healthy. */
 export async function awaitUserContainers(
   plan: ReadinessPlan,
@@ -43,12 +52,14 @@ export async function awaitUserContainers(
   if (nodes.length === 0) return undefined;
   const started = new Set<string>();
   const refused: Missing[] = [];
-  let [progress, settled] = ["", 0];
-  let restarts: number | undefined;
-  const start = async (node: ReadinessNode): Promise<void> => {
+  const progress = new WaitProgress(onProgress, performance.now());
+  const streaks = new Map<string, ExitStreak>();
+  let settled = 0;
+  let restarts = "";
+  const start = async (node: ReadinessNode, verb = "start"): Promise<void> => {
     const { key, container, host } = node;
     started.add(key);
-    await docker(["start", container], { engine: linkOf(links, host).engine, signal }).catch(
+    await docker([verb, container], { engine: linkOf(links, host).engine, signal }).catch(
       (error: unknown) => {
         if (!(error instanceof DockerError)) throw error;
         const why = error.message.replaceAll("\n", "; ");
@@ -56,36 +67,62 @@ export async function awaitUserContainers(
       },
     );
   };
+  const lastLinesOf = (node: ReadinessNode): Promise<string[]> =>
+    logExcerpt(node, 1, linkOf(links, node.host).engine);
+  /** Returns the fault of a container that its restart policy keeps starting in vain. */
+  const certainFault = async ({ node, container }: NodeObservation): Promise<CommandFault | undefined> => {
+    const before = streaks.get(node.key);
+    if (container?.status !== "restarting" || container.times?.started === before?.started) return undefined;
+    const fault = commandFault(container.exitCode) ?? commandFault(undefined, await lastLinesOf(node));
+    const streak = withExit(before, container.times?.started, fault, performance.now());
+    streaks.set(node.key, streak);
+    // Docker's pause between restarts grows to a minute, and the user may have repaired a mounted script since.
+    if (fault !== undefined && starts === "all" && !started.has(node.key)) await start(node, "restart");
+    return streak.isCertain ? fault : undefined;
+  };
   const { ended, value, seconds } = await waitFor(
     async () => {
       const observed = await observe({ ...plan, nodes }, links, signal);
       const mayStart = (key: string): boolean => starts === "all" && !started.has(key);
       const seen = starts === "none" ? observed : withUnawaitedJobs(withOutdatedJobs(observed), mayStart);
       const due = starts === "none" ? [] : startableNodes(seen, started, starts === "all");
-      await Promise.all(due.map(start));
-      const restartsNow = sum(seen.map(({ container }) => container?.restarts ?? 0));
-      if (due.length > 0 || restartsNow > (restarts ?? restartsNow))
-        settled = performance.now() + settleMilliseconds;
+      await Promise.all(due.map((node) => start(node)));
+      // Docker counts a restart before its pause, so only the time shows that another run has begun.
+      const restartsNow = seen
+        .flatMap(({ container }) =>
+          container?.restarts ? [container.restarts, container.times?.started] : [],
+        )
+        .join();
+      if (due.length > 0 || restartsNow !== restarts) settled = performance.now() + settleMilliseconds;
       restarts = restartsNow;
       const missing = unmetUserConditions(seen);
-      const line = `waiting until ${missing[0]?.goal ?? ""}`;
-      if (missing.length > 0 && line !== progress) onProgress((progress = line));
+      const [first] = missing;
+      if (first !== undefined) progress.report(`waiting until ${first.goal ?? ""}`);
+      if (first?.node !== undefined && progress.takeSample(performance.now()))
+        progress.reportLastLine(first.node.key, (await lastLinesOf(first.node))[0]);
+      const faults = await Promise.all(seen.map(certainFault));
       // A container that failed before this check is about to be started again, or may recover.
       const isOver = ({ node, container }: NodeObservation): boolean =>
         container === undefined ||
         (started.has(node.key) && !due.includes(node)) ||
         (starts !== "all" && container.status !== "running");
-      const failed = seen.find((one) => isUserFailure(one) && isOver(one));
+      const failed = seen.find((one, i) => faults[i] !== undefined || (isUserFailure(one) && isOver(one)));
+      const fault = failed && faults[seen.indexOf(failed)];
       const isUnchecked = seen.some(({ container }) => container?.status === "running" && !container.health);
       const waits = missing.length > 0 || (isUnchecked && performance.now() < settled);
       const state = failed !== undefined || refused.length > 0 ? "hopeless" : waits ? "waiting" : "ready";
-      return { state, value: { seen, missing, failed } };
+      return { state, value: { seen, missing, failed, fault } };
     },
     { timeoutSeconds: plan.timeoutSeconds, pauseMilliseconds: 200, signal },
   );
-  const { seen, missing, failed } = value;
+  const { seen, missing, failed, fault } = value;
   if (refused.length > 0) return { missing: refused, culprit: undefined, seconds };
   if (ended === "ready" || missing.length === 0) return undefined;
+  if (failed !== undefined && fault !== undefined) {
+    const problem = `${failed.node.key} ${commandFaultText(fault)}`;
+    const own = missing.filter(({ node }) => node === failed.node).map((one) => ({ ...one, problem }));
+    return { missing: own, culprit: failed, seconds, remedy: remedies[fault] };
+  }
   const culprit =
     failed ??
     seen.find(

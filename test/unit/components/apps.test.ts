@@ -231,10 +231,7 @@ describe("app deployment", () => {
   it("interprets exit status 127 to mean that the program is missing on the agents", () => {
     const lastTaskFailure = { state: "TASK_FAILED", message: "Command exited with status 127" };
     const { text } = appState("/a", { cmd: "exec java -jar a.jar", instances: 1, lastTaskFailure });
-    assert.match(
-      text,
-      /status 127: the agents do not have the program in "exec java -jar a\.jar"\nuse a program/,
-    );
+    assert.match(text, /status 127: the agents do not have the program in "exec java -jar a\.jar"$/);
   });
 
   it("does not count a task whose agent has left, although Marathon still does", () => {

@@ -169,7 +169,7 @@ describe("readiness check", () => {
     assert.equal(description, "container a runs, 5 restarts; its last lines:");
   });
 
-  it("quotes a log line only once if a container prints it at every restart", () => {
+  it("quotes a log line that repeats only once, with its count", () => {
     const lastLines = ["starting", "no disk", "starting", "no disk", "no disk"];
     const blame = {
       container: "a",
@@ -181,13 +181,14 @@ describe("readiness check", () => {
     };
     assert.deepEqual(describeCulprit(blame), [
       "container a exited with code 7, 3 restarts; its last lines:",
-      "  | starting",
-      "  | no disk",
+      "  | starting (2 times)",
+      "  | no disk (3 times)",
     ]);
-    assert.deepEqual(
-      describeCulprit({ ...blame, restarts: 0 }).slice(1),
-      lastLines.map((line) => `  | ${line}`),
-    );
+    const flood = ["the cause", ...Array.from({ length: 40 }, () => "retrying")];
+    assert.deepEqual(describeCulprit({ ...blame, restarts: 0, lastLines: flood }).slice(1), [
+      "  | the cause",
+      "  | retrying (40 times)",
+    ]);
   });
 });
 
