@@ -115,9 +115,9 @@ export function asStored(wanted: ContainerPlan, stored: StoredContainer): Contai
     hostMounts: inOrderOf(wanted.hostMounts, stored.hostMounts),
     capabilities: inOrderOf(wanted.capabilities, stored.capabilities),
     uploads: inOrderOf(
-      wanted.uploads,
-      [...stored.uploads].map(([path, content]) => storedUpload(wanted, path, content)),
-    ),
+      wanted.uploads.map(({ path }) => path),
+      [...stored.uploads.keys()],
+    ).map((path) => storedUpload(wanted, path, stored.uploads.get(path) ?? "")),
   };
 }
 

@@ -17,6 +17,13 @@ export const zookeeperJvmFlags =
   "-Dzookeeper.cnxTimeout=1000 -Dzookeeper.fastleader.maxNotificationInterval=1000";
 
 /**
+ * The commands that only read (zookeeperAdmin, "The Four Letter Words"). A release ignores those that it lacks. The others are
+ * `crst` and `srst`, which reset statistics, and `stmk`, which sets the trace mask.
+ */
+export const fourLetterWords =
+  "conf cons dirs dump envi gtmk hash isro mntr ruok srvr stat wchc wchp wchs".split(" ");
+
+/**
  * Whether servers can join and leave a running ensemble. This requires ZooKeeper 3.5 or later and no image of the user's.
  */
 export function canChangeMembers({ zookeeper: { version = defaultZookeeper, image } }: ClusterSpec): boolean {
@@ -51,7 +58,7 @@ export function zookeeperFiles(
     // address.
     "maxClientCnxns=0",
     "admin.enableServer=false",
-    "4lw.commands.whitelist=srvr,ruok,mntr",
+    `4lw.commands.whitelist=${fourLetterWords.join(",")}`,
   ];
   // If the container uses host networking, listen on one address rather than on all of the host's addresses.
   const bound = self.network === "host" ? [`clientPortAddress=${self.address}`] : [];

@@ -27,6 +27,7 @@ export function withEarlierSettings(
     if (old === undefined) return container;
     if (container.role === "user")
       return withPreviousDefaults(withPreviousImageVolumes(container, plan, deployed), old);
+    if (container.role === "zookeeper") return withPreviousDefaults(withPreviousWords(container, old), old);
     const agent =
       renewAgents === true ? container : withPreviousCgroups(withPreviousWrapper(container, old), old);
     return withPreviousDefaults(
@@ -103,6 +104,19 @@ function withPreviousWrapper(container: ContainerPlan, old: ContainerPlan): Cont
   const earlierFlag = old.argv.filter((arg) => arg === `--docker=${mountedClient}`);
   const argv = container.argv.flatMap((arg) => (arg === `--docker=${dockerWrapper}` ? earlierFlag : arg));
   return { ...container, uploads, argv };
+}
+
+/** Leaves a ZooKeeper server with the four-letter words that it was created with. */
+function withPreviousWords(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
+  const setting = /^4lw\.commands\.whitelist=.*$/m;
+  const [previous] = old.uploads.flatMap((one) =>
+    "content" in one ? (setting.exec(one.content) ?? []) : [],
+  );
+  if (previous === undefined) return container;
+  const uploads = container.uploads.map((upload) =>
+    "content" in upload ? { ...upload, content: upload.content.replace(setting, previous) } : upload,
+  );
+  return { ...container, uploads };
 }
 
 /** Leaves an agent in the cgroup namespace that it was created in. */

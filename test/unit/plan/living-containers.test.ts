@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { planUpdate } from "../../../core/plan/kept/update";
 import fc from "fast-check";
 import { majorityOf } from "../../../core/mesos/majority";
 import { changesBetween } from "../../../core/plan/changes/changes";
@@ -357,5 +358,29 @@ describe("rollout order of an in-place change", () => {
         assert.deepEqual(masters.changes(), [], `${from} to ${to}, killed after ${killed}`);
       }
     }
+  });
+});
+
+describe("ZooKeeper's four-letter words", () => {
+  const spec = specOf("1.11.0");
+  const earlier = JSON.parse(
+    JSON.stringify(planOf(spec)).replaceAll(/whitelist=[a-z,]+/g, "whitelist=srvr,ruok,mntr"),
+  ) as ClusterPlan;
+  const wordsOf = (plan: ClusterPlan, key: string): string =>
+    /whitelist=([a-z,]+)/.exec(JSON.stringify(only(plan, key).uploads))?.[1] ?? "";
+  const updated = (change: Partial<ClusterSpec>): ClusterPlan =>
+    planUpdate(earlier, { ...spec, ...change }, unresolvedInputs({ ...spec, ...change }));
+
+  it("are those that only read", () => {
+    assert.match(wordsOf(planOf(spec), "zookeeper-1"), /conf.*isro.*stat/);
+    assert.doesNotMatch(wordsOf(planOf(spec), "zookeeper-1"), /crst|srst|stmk/);
+  });
+
+  it("reach a server of an earlier release only when it is replaced anyway", () => {
+    const grown = updated({ zookeeper: { ...spec.zookeeper, count: 3 } });
+    assert.equal(wordsOf(grown, "zookeeper-1"), "srvr,ruok,mntr");
+    assert.match(wordsOf(grown, "zookeeper-2"), /stat/);
+    const timings = spec.timings === "fast" ? "default" : "fast";
+    assert.match(wordsOf(updated({ timings }), "zookeeper-1"), /stat/);
   });
 });
