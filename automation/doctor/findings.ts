@@ -1,5 +1,6 @@
 import { gte, valid } from "semver";
 import { advise } from "../../core/base/advice";
+import { deniedRemedy, isDenied, noEngineText } from "../../core/engine/docker";
 import { PodmanClientError } from "../../core/engine/podman";
 import { cgroupV1Boot, hostRequirements, refusesOldClients } from "../../core/mesos/host-needs";
 import { blocker, good, warning, type DoctorFinding } from "./finding";
@@ -102,7 +103,7 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): DoctorFi
 }
 
 function dockerFindings(machine: Machine): DoctorFinding[] {
-  const { client, engine, noEngine, platform } = machine;
+  const { client, engine } = machine;
   if (client === undefined) {
     return [
       blocker(
@@ -116,13 +117,7 @@ function dockerFindings(machine: Machine): DoctorFinding[] {
   if (machine.podmanClient === true)
     return [blocker("docker-client", PodmanClientError.problem, PodmanClientError.remedy, "")];
   const clientIsThere = good("docker-client", `docker client ${client}`);
-  if (engine === undefined) {
-    const mend = platform === "darwin" ? "open -a Docker" : setUpCommand();
-    return [
-      clientIsThere,
-      blocker("docker-engine", `no Docker engine answers: ${noEngine ?? ""}`, "clusters run on it", mend),
-    ];
-  }
+  if (engine === undefined) return [clientIsThere, noEngineFinding(machine)];
   return [
     clientIsThere,
     engine.os === "linux"
@@ -152,6 +147,18 @@ function dockerFindings(machine: Machine): DoctorFinding[] {
           "sysctl -w net.ipv4.ip_forward=1",
         ),
   ];
+}
+
+function noEngineFinding({ noEngine = "", engineChoice: choice, platform }: Machine): DoctorFinding {
+  const finding = (why: string, remedy: string): DoctorFinding =>
+    blocker("docker-engine", `${noEngineText}: ${noEngine}`, why, remedy);
+  if (isDenied(noEngine)) return finding(deniedRemedy, 'sudo usermod -aG docker "$USER"');
+  if (choice !== undefined)
+    return finding(`${choice.text}\nstart that engine, or go back to this machine's own:`, choice.undo);
+  return finding(
+    "clusters run on it, so start Docker",
+    platform === "darwin" ? "open -a Docker" : setUpCommand(),
+  );
 }
 
 function engineName({ podman, rootless = false }: EngineSummary): string {

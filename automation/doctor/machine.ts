@@ -2,6 +2,8 @@ import { existsSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { findCompose } from "../../core/config/compose/run";
+import { DockerTimeoutError, NoEngineError } from "../../core/engine/docker";
+import { type EngineChoice, engineChoice } from "../../core/engine/engine-choice";
 import { errorMessage } from "../../core/base/errors";
 import { answersPing, engineInfo, engineVersion } from "../../core/engine/docker-queries";
 import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../core/engine/podman";
@@ -24,6 +26,8 @@ export interface Machine {
   readonly engine: EngineSummary | undefined;
   /** The Docker client's error, if no engine responds. */
   readonly noEngine: string | undefined;
+  /** The user's setting that points the client away from the default engine. */
+  readonly engineChoice?: EngineChoice | undefined;
   /** The Pulumi CLI's version, or undefined if it is not installed. */
   readonly pulumi: string | undefined;
   /** The installed versions of each Pulumi plugin, by plugin name. */
@@ -99,6 +103,7 @@ export async function inspectMachine(): Promise<Machine> {
     podmanClient: client?.startsWith("podman") === true,
     engine: typeof found === "string" ? undefined : found,
     noEngine: typeof found === "string" ? found : undefined,
+    engineChoice: engineChoice(),
     pulumi,
     plugins: pulumi === undefined ? {} : await plugins(),
     fetchesPlugins: process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== "true",
@@ -145,7 +150,9 @@ async function engine(): Promise<EngineSummary | string> {
       selinux: hasSecurityOption(info, "selinux"),
     };
   } catch (error) {
-    return errorMessage(error);
+    // The finding has a remedy of its own.
+    if (error instanceof DockerTimeoutError) return error.message.replace(/\n.*/s, "");
+    return error instanceof NoEngineError ? error.detail : errorMessage(error);
   }
 }
 

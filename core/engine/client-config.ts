@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
-import { clientConfigFolder } from "./docker-address";
+import { clientConfigFolder } from "./engine-choice";
 import { parseJson } from "../base/json";
 
 /** An entry of `auths`. The docker client and skopeo use the same format. */

@@ -40,7 +40,7 @@ export async function firstEntry(
   child.stdout?.on("data", (chunk: Buffer) => parser.write(chunk));
   const end = await ended;
   if (found !== undefined || end.code === 0 || missingPath.test(end.stderr)) return found;
-  throw dockerFailure(args, end, timeoutSeconds);
+  throw dockerFailure(args, end, timeoutSeconds, engine);
 }
 
 /** The files that the engine itself adds to a container. */

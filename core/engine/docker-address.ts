@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { docker } from "./docker";
+import { clientConfigFolder, contextName } from "./engine-choice";
 import { PreconditionError } from "../base/errors";
 import { forwardedAddress, selectedMachine } from "./remote/selection";
 
@@ -70,27 +68,4 @@ export async function engineAddress(): Promise<string | undefined> {
     );
   }
   return address === `unix://${defaultSocket}` || address === "" ? undefined : address;
-}
-
-/** The folder with the docker client's config.json. */
-export function clientConfigFolder(): string {
-  const { DOCKER_CONFIG = "" } = process.env;
-  return DOCKER_CONFIG === "" ? path.join(os.homedir(), ".docker") : DOCKER_CONFIG;
-}
-
-/**
- * Reads the name of the current Docker context from the client's config file. Returns undefined if the file is
- * unreadable, so that the caller can run the docker client instead.
- */
-function contextName(): string | undefined {
-  const { DOCKER_CONTEXT = "" } = process.env;
-  if (DOCKER_CONTEXT !== "") return DOCKER_CONTEXT;
-  try {
-    const { currentContext: name = "" } = JSON.parse(
-      readFileSync(path.join(clientConfigFolder(), "config.json"), "utf8"),
-    ) as { readonly currentContext?: string };
-    return name === "" ? "default" : name;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "ENOENT" ? "default" : undefined;
-  }
 }

@@ -3,7 +3,8 @@ import { collectOutput, type ProgramEnd, runProgram, startProgram } from "./prog
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import type { MountSpec } from "../config/spec";
-import { perEngine } from "./remote/selection";
+import { type EngineChoice, engineChoice } from "./engine-choice";
+import { perEngine, selectedMachine } from "./remote/selection";
 
 /** Thrown if a docker command fails. The message includes the client's error output. */
 export class DockerError extends Error {
@@ -16,19 +17,38 @@ export const noEngineText = "no Docker engine answers";
 
 /** Thrown if the docker client is not installed or cannot reach an engine. */
 export class NoEngineError extends DockerError {
-  constructor(detail: string, options?: ErrorOptions) {
-    const remedy = /permission denied/i.test(detail)
-      ? "add your user to the group docker, and log in again"
-      : detail.includes("unable to resolve docker endpoint")
-        ? "check DOCKER_HOST and docker context ls"
-        : "start it, or run the set-up again";
-    super(`${noEngineText} (${detail})\n${remedy}`, options);
+  /** @param choice the user's setting that led the client to this engine */
+  constructor(
+    readonly detail: string,
+    { choice, ...options }: ErrorOptions & { readonly choice?: EngineChoice | undefined } = {},
+  ) {
+    const where = choice === undefined ? "" : `: ${choice.text}`;
+    super(`${noEngineText}${where} (${detail})\n${noEngineRemedy(detail, choice)}`, options);
   }
+}
+
+const noClient = "there is no docker client on PATH";
+
+function noEngineRemedy(detail: string, choice: EngineChoice | undefined): string {
+  if (detail === noClient) return "install Docker, or put its client on PATH";
+  if (isDenied(detail)) return deniedRemedy;
+  return choice === undefined ? "start Docker" : choiceRemedy(choice);
+}
+
+/** Whether the client's error says that the engine's socket is closed to this user. */
+export function isDenied(detail: string): boolean {
+  return /permission denied/i.test(detail) && !detail.includes("ssh");
+}
+
+export const deniedRemedy = "add your user to the group docker, and log in again";
+
+function choiceRemedy({ undo }: EngineChoice): string {
+  return `start that engine, or go back to this machine's own: ${undo}`;
 }
 
 /** Matches the client's errors for an unreachable engine. Docker 29 says "failed to connect to the docker API". */
 const unreachable =
-  /cannot connect to the docker daemon|failed to connect to the docker API|error during connect|permission denied while trying to connect|unable to resolve docker endpoint/i;
+  /cannot connect to the docker daemon|failed to connect to the docker API|error during connect|permission denied while trying to connect|unable to resolve docker endpoint|^Failed to initialize: |unable to parse docker host/i;
 
 /**
  * Matches the error for an engine whose API is too old or too new for the docker client. For example, clients 29.0 to 29.2
@@ -81,7 +101,8 @@ export async function docker(args: readonly string[], options: DockerOptions = {
     pinnedApis().set(engine, refused[1] ?? refused[2] ?? "");
     return docker(args, options);
   }
-  if (code !== 0 && options.ignoreError?.test(stderr) !== true) throw dockerFailure(args, result, timeout);
+  if (code !== 0 && options.ignoreError?.test(stderr) !== true)
+    throw dockerFailure(args, result, timeout, engine);
   return options.both === true ? `${stdout}${stderr}` : stdout;
 }
 
@@ -163,15 +184,26 @@ export function dockerArgs(
 /**
  * Builds the error for a docker command that failed.
  * @param timeout the command's time limit in seconds
+ * @param engine the engine's address, unless the client chose it
  */
-export function dockerFailure(args: readonly string[], end: ProgramEnd, timeout: number): DockerError {
+export function dockerFailure(
+  args: readonly string[],
+  end: ProgramEnd,
+  timeout: number,
+  engine?: string,
+): DockerError {
   const { code, startError } = end;
   const command = `docker ${args[0] ?? ""}`;
   const stderr = end.stderr.trim();
-  if (end.timedOut) return new DockerTimeoutError(`${command}: timed out after ${timeout} s`);
-  if (startError?.code === "ENOENT")
-    return new NoEngineError("there is no docker client on PATH", { cause: startError });
-  if (unreachable.test(stderr)) return new NoEngineError(stderr);
+  const choice = (engine ?? selectedMachine()) === undefined ? engineChoice() : undefined;
+  if (end.timedOut) {
+    // Any engine answers these at once, so the address may lead nowhere.
+    const isProbe = choice !== undefined && ["version", "info"].includes(args[0] ?? "");
+    const where = isProbe ? `\n${choice.text}\n${choiceRemedy(choice)}` : "";
+    return new DockerTimeoutError(`${command}: timed out after ${timeout} s${where}`);
+  }
+  if (startError?.code === "ENOENT") return new NoEngineError(noClient, { cause: startError });
+  if (unreachable.test(stderr)) return new NoEngineError(stderr, { choice });
   const silent = startError?.message ?? (code === undefined ? "was killed" : `exited with code ${code}`);
   const text = stderr.replace(/\s*(?:Run|See) 'docker [\w ]*--help'.*$/, "");
   if (args[0] === "run" && text.includes(attachFailed))
@@ -218,7 +250,7 @@ export async function dockerStream(args: readonly string[], options: StreamOptio
     await docker(["rm", "--force", name], { engine, detached: true }).catch(() => undefined);
   }
   signal?.throwIfAborted();
-  throw dockerFailure(args, end, timeout);
+  throw dockerFailure(args, end, timeout, engine);
 }
 
 /** Progress reporting and cancellation for work that may take minutes. */

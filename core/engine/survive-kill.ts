@@ -27,7 +27,11 @@ export async function survivingKill(
   };
   if (process.connected) process.once("disconnect", stop).channel?.unref();
   else stop();
-  return work(cancel.signal);
+  return work(cancel.signal).catch((error: unknown) => {
+    // Whatever fails after a cancellation fails because of it. The user would see its message as progress.
+    if (cancel.signal.aborted) return 130;
+    throw error;
+  });
 }
 
 async function runAgain(input: string): Promise<number> {

@@ -45,6 +45,7 @@ async function carryOut(
     }
     return 0;
   } catch (error) {
+    signal.throwIfAborted();
     say(error instanceof HostError ? error.message : String(error));
     return 3;
   }

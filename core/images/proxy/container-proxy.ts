@@ -1,6 +1,6 @@
 import { readdir, rm, symlink, writeFile } from "node:fs/promises";
 import * as path from "node:path";
-import { clientConfigFolder } from "../../engine/docker-address";
+import { clientConfigFolder } from "../../engine/engine-choice";
 import { engineInfo } from "../../engine/docker-queries";
 import { tempFolder } from "../../system/temp-folders";
 import { readClientConfig } from "../../engine/client-config";

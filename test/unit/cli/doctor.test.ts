@@ -95,6 +95,17 @@ const scenes: readonly [
   [
     "docker-engine",
     "block",
+    findingsFor({
+      engine: undefined,
+      noEngine: "cannot connect",
+      engineChoice: { text: "DOCKER_HOST is unix:///gone", undo: "unset DOCKER_HOST" },
+    }),
+    /DOCKER_HOST is unix:\/\/\/gone/,
+    [],
+  ],
+  [
+    "docker-engine",
+    "block",
     findingsFor({ engine: undefined, noEngine: "permission denied" }),
     /permission denied/,
     [],

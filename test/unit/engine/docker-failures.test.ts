@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { engineChoice } from "../../../core/engine/engine-choice";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
@@ -60,6 +61,34 @@ describe("docker command error handling", () => {
       await fake.here(() => assert.rejects(docker(["ps"]), NoEngineError));
     });
   }
+
+  it("names the setting that chose an engine which does not answer", async () => {
+    using fake = failing("Cannot connect to the Docker daemon");
+    const messageFor = (engine?: string): Promise<string> =>
+      docker(["ps"], { engine }).catch((error: unknown) => (error as Error).message);
+    const { env } = process;
+    process.env = { ...env, DOCKER_HOST: "unix:///gone" };
+    try {
+      await fake.here(async () => {
+        assert.match(
+          await messageFor(),
+          /^no Docker engine answers: DOCKER_HOST is unix:.*\n.*unset DOCKER_HOST/,
+        );
+        assert.doesNotMatch(await messageFor("unix:///other"), /DOCKER_HOST|set-up/);
+      });
+    } finally {
+      process.env = env;
+    }
+  });
+
+  it("finds that setting among the variables and contexts, and hides a password", () => {
+    assert.equal(engineChoice({ DOCKER_HOST: "" }, "default"), undefined);
+    assert.equal(engineChoice({}, "colima")?.undo, "docker context use default");
+    assert.deepEqual(engineChoice({ DOCKER_HOST: "ssh://me:pw@box", DOCKER_TLS_VERIFY: "1" }, "colima"), {
+      text: "DOCKER_HOST is ssh://me:***@box and DOCKER_TLS_VERIFY is 1",
+      undo: "unset DOCKER_HOST DOCKER_TLS_VERIFY",
+    });
+  });
 
   it("does not mistake a file permission error for an unreachable engine", async () => {
     using fake = failing("Error response from daemon: permission denied: /var/lib/docker/volumes/a");

@@ -17,7 +17,7 @@ describe("a command of a Pulumi resource", () => {
     child.stdin?.end("wait");
     await once(child.stdout!, "data");
     child.kill("SIGKILL");
-    await ended;
+    assert.equal((await ended).stderr, "", "a cancellation is no error");
     assert.equal(stdout(), "started\nprogram: SIGTERM, cancelled: true\n");
   });
 });

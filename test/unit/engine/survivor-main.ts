@@ -11,6 +11,7 @@ async function main(): Promise<void> {
     process.stdout.write("started\n");
     await ended;
     process.stdout.write(`program: ${child.signalCode ?? ""}, cancelled: ${signal.aborted}\n`);
+    signal.throwIfAborted();
     return 1;
   });
 }

@@ -2,7 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import { getCACertificates } from "node:tls";
-import { clientConfigFolder } from "../../../engine/docker-address";
+import { clientConfigFolder } from "../../../engine/engine-choice";
 import { runProgram } from "../../../engine/program";
 import { readClientConfig, type RegistryAuth } from "../../../engine/client-config";
 import { basic, loginKey, registryHost, type Registry } from "../login";
