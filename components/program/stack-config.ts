@@ -1,6 +1,13 @@
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { diskFiles, loadStackConfig, readConfigText, stackKey, withFiles } from "../../core/config/load";
+import {
+  diskFiles,
+  loadStackConfig,
+  otherStackFiles,
+  readConfigText,
+  stackKey,
+  withFiles,
+} from "../../core/config/load";
 import { parseJson, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { encryptedPaths } from "../../core/config/stack/encrypted-values";
@@ -66,7 +73,11 @@ function clusterOfStack(): { readonly name: string; readonly value: unknown; rea
   const decrypted = parseJson(values[stackKey] ?? "");
   if (file === undefined)
     return {
-      name: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey).name,
+      name: withFiles(
+        parseGivenConfig(given, name, () => otherStackFiles(usual)),
+        diskFiles(usual),
+        stackKey,
+      ).name,
       value: decrypted,
     };
   const spec = loadStackConfig({ file, projectKey: stackKey, decrypted, name });

@@ -45,6 +45,7 @@ import {
   type WrittenValue,
 } from "./stack/project-config";
 import { inheritedCluster, parseStackConfig, type StackOptions } from "./stack/stack";
+import { unreadableByPulumi } from "./stack/pulumi-yaml";
 import { valueAt } from "../base/json";
 import { documentKind } from "./problems/wrong-kind";
 import { printable } from "../base/text";
@@ -106,6 +107,29 @@ export function loadAnyFile(path: string): AnyFile {
   };
 }
 
+/**
+ * Checks that Pulumi can read a stack's or a project's file, and the project's file that goes with a stack's. Other
+ * commands read such a file without Pulumi, and need not refuse it.
+ * @throws ConfigError
+ */
+export function requireReadableByPulumi(path: string): void {
+  const isStack = stackOfFile(path) !== undefined;
+  if (!isStack && !projectNames.includes(basename(path))) return;
+  const files = [{ file: path, text: readText(path) }, isStack ? projectOnDisk(path) : undefined];
+  const problems = files.flatMap((one) => (one === undefined ? [] : unreadableByPulumi(one.text, one.file)));
+  if (problems.length > 0) throw new ConfigError(problems);
+}
+
+/** Lists the files next to a stack's config that have a cluster. */
+export function otherStackFiles(file: string): string[] {
+  const hasCluster = (name: string): boolean =>
+    orUndefined(() => hasOwnValue(readSource(readText(join(dirname(file), name)), name).value, stackKey)) ===
+    true;
+  return neighbours(dirname(file)).filter(
+    (name) => name !== basename(file) && stackOfFile(name) !== undefined && hasCluster(name),
+  );
+}
+
 function withExistingFiles(written: MatrixSpec, path: string): MatrixSpec {
   const disk = diskFiles(path);
   const missing = new Set<string>();
@@ -161,6 +185,7 @@ export function parseWithoutFiles(
       decrypted,
       compose,
       project,
+      otherStacks: () => otherStackFiles(path),
     });
     return { kind: "Cluster", cluster };
   }
@@ -342,6 +367,7 @@ export function loadStackConfig({ file, projectKey, ...options }: StackFile): Cl
     ...options,
     key: projectKey,
     project: () => projectOnDisk(file),
+    otherStacks: () => otherStackFiles(file),
   });
   return withFiles(spec, diskFiles(file), file);
 }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { noteLine, refusedCell, reviewCluster } from "../../../core/config/compatibility/review";
-import { loadAnyFile } from "../../../core/config/load";
+import { loadAnyFile, requireReadableByPulumi } from "../../../core/config/load";
 import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/config/spec";
 import { count, printableLines } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
@@ -36,6 +36,7 @@ export function checkCommand(
   options: { readonly json?: boolean; readonly on?: string },
 ): number {
   const found = loadAnyFile(file);
+  requireReadableByPulumi(file);
   const placeNotes =
     found.kind === "Matrix" ? checkPlace(found.matrix, parseOnOption(options.on)) : undefined;
   // Also read the files that Mesos flags refer to, because `up` and `run` would fail if one were unreadable.

@@ -9,7 +9,7 @@ export function withResourceFiles(spec: ClusterSpec, read: (file: string) => str
     const { resources } = group;
     if (resources === undefined || !isResourceFile(resources)) return group;
     const file = resources.slice("file://".length);
-    const text = read(file).trim();
+    const text = readResources(file, i, read).trim();
     const finding = isResourceFile(text)
       ? {
           message: "the file names another file",
@@ -22,4 +22,19 @@ export function withResourceFiles(spec: ClusterSpec, read: (file: string) => str
     ]);
   });
   return { ...spec, agents };
+}
+
+/** Mesos would read this file inside the agent, so a user may well have named a path that exists only there. */
+function readResources(file: string, group: number, read: (file: string) => string): string {
+  try {
+    return read(file);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const problems = error.problems.map((problem) => ({
+      ...problem,
+      path: `agents[${group}].resources`,
+      cure: `${problem.cure.replace(/^check the path.*/, "name the file's path on this machine")} (we read it here, not in the agent)`,
+    }));
+    throw new ConfigError(problems, { cause: error });
+  }
 }

@@ -1,7 +1,7 @@
 import type { z } from "zod";
-import { type Fault, formatPath, type Path, show, type View } from "./fault";
+import { type Fault, formatPath, type Path, show, startsWith, type View } from "./fault";
 import { nearest } from "./nearest";
-import { keysOf, pathsIn, schemasAt } from "./schema-walk";
+import { alternativesOf, keysOf, pathsIn, schemasAt } from "./schema-walk";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
 import { wrongType } from "./wrong-type";
@@ -76,6 +76,10 @@ function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.ZodType):
   const parent = path.slice(0, -1);
   const parentName = formatPath(view.toDocument(parent).slice(-1));
   const known = schemasAt(schema, parent).flatMap(keysOf);
+  // The schema's paths have 0 for every index.
+  const place = (home === schema ? parent : view.toDocument(parent)).map((part) =>
+    typeof part === "number" ? 0 : part,
+  );
   const [own] = schemasAt(schema, parent).flatMap((one) => hintOf(one)?.otherKeyRemedy?.(key) ?? []);
   return {
     path,
@@ -84,11 +88,17 @@ function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.ZodType):
       parentName === "" || parentName.startsWith("[")
         ? `there is no key ${show(key)} here`
         : `${parentName} has no key ${show(key)}`,
-    cure: own ?? remedyFor(key, known, valueAt(view.value, path), home),
+    cure: own ?? remedyFor(key, known, valueAt(view.value, path), home, place),
   };
 }
 
-function remedyFor(key: string, known: readonly string[], value: unknown, home: z.ZodType): string {
+function remedyFor(
+  key: string,
+  known: readonly string[],
+  value: unknown,
+  home: z.ZodType,
+  parent: Path,
+): string {
   if (key === "secure" && typeof value === "string") {
     return "`secure:` works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }";
   }
@@ -96,14 +106,24 @@ function remedyFor(key: string, known: readonly string[], value: unknown, home: 
   if (near !== undefined) return `did you mean ${near}?`;
   // Find the places where the schema allows this key. List the least nested places first, because the user probably
   // forgot to indent the key.
-  const homes = pathsIn(home)
+  const named = pathsIn(home)
     .filter((path) => path.at(-1) === key)
     .toSorted((a, b) => a.length - b.length);
-  if (homes.length > 0) {
-    const places = new Set(homes.map((path) => formatPath(path.slice(0, -1)) || "the top of the file"));
-    return `it belongs to ${oneOf([...places].slice(0, 4))}`;
-  }
+  // A key of the same name that takes another type of value means something else.
+  const fitting = named.filter((path) => schemasAt(home, path).some((one) => takesType(one, value)));
+  const homes = (fitting.length > 0 ? fitting : named).map((path) => path.slice(0, -1));
+  const places = [...new Set(homes.map((path) => formatPath(path) || "the top of the file"))];
+  const belongs = `it belongs to ${oneOf(places.slice(0, 4))}`;
+  if (homes.some((path) => startsWith(path, parent) || startsWith(parent, path))) return belongs;
   const all = [...new Set(known)];
   const shown = all.length > 20 ? [...all.slice(0, 16), `and ${all.length - 16} more`] : all;
-  return all.length === 0 ? "remove it" : `the keys here are ${shown.join(", ")}`;
+  const here = all.length === 0 ? "remove it" : `the keys here are ${shown.join(", ")}`;
+  // The key is not merely indented wrongly, so the user may have meant it for this section.
+  return homes.length === 0 ? here : `${here}; ${belongs}`;
+}
+
+function takesType(schema: z.ZodType, value: unknown): boolean {
+  return alternativesOf(schema).some(
+    (one) => one.safeParse(value).error?.issues.some(isRootTypeError) !== true,
+  );
 }

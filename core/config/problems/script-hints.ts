@@ -1,6 +1,7 @@
 // The config's remedies are written for YAML files. This rewrites them for settings that come from JavaScript.
 import { parseDocument } from "yaml";
 import { isMapping } from "../../base/json";
+import { findVersion } from "../../mesos/versions";
 import type { Problem } from "./problem";
 import { printable } from "../../base/text";
 
@@ -8,7 +9,7 @@ export function inJavaScript(problem: Problem): Problem {
   return {
     ...problem,
     message: problem.message.replace(/^a (?:list|mapping) was given| must be .*/g, inScriptWords),
-    cure: durationCure(problem) ?? withLiterals(problem.cure),
+    cure: durationCure(problem) ?? versionRemedy(problem) ?? withLiterals(problem.cure),
   };
 }
 
@@ -19,6 +20,14 @@ function durationCure({ message }: Problem): string | undefined {
   return given >= 1000 && given % 500 === 0
     ? `write "${Math.ceil(given / 1000)}s" if you meant milliseconds`
     : `write "${given}s" for seconds or "${given}m" for minutes`;
+}
+
+/** JavaScript has dropped the zero of 1.10 before we see it, whereas a file shows what was typed. */
+function versionRemedy({ message }: Problem): string | undefined {
+  const [, given] = /^(\d+\.\d) is a number, but .*\bMesos\b/.exec(message) ?? [];
+  if (given === undefined || findVersion(`${given}0.0`) === undefined) return undefined;
+  const other = findVersion(`${given}.0`) === undefined ? "" : `, or "${given}.0" if you meant that`;
+  return `write "${given}0.0" for ${given}0, which JavaScript reads as ${given}${other}`;
 }
 
 function inScriptWords(text: string): string {

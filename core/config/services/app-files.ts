@@ -19,7 +19,7 @@ export function withAppFiles(
   const written = spec.apps.flatMap((app) =>
     "definition" in app
       ? [{ definition: app.definition, where: "the cluster" }]
-      : appsIn(app.file, read(app.file)).map(({ definition }) => ({
+      : appsIn(app.file, readApps(app.file, read)).map(({ definition }) => ({
           definition: locatedSecrets(definition, locate),
           where: app.file,
         })),
@@ -34,6 +34,18 @@ export function withAppFiles(
     return { definition };
   });
   return { ...spec, apps };
+}
+
+function readApps(file: string, read: (file: string) => string): string {
+  try {
+    return read(file);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    throw new ConfigError(
+      error.problems.map((one) => ({ ...one, path: "apps" })),
+      { cause: error },
+    );
+  }
 }
 
 function appsIn(file: string, text: string): { readonly definition: JsonObject }[] {

@@ -8,7 +8,7 @@ import { ConfigError } from "../problems/problem";
 import type { ClusterSpec } from "../spec";
 import { readSource } from "../yaml/source";
 import { encryptedPaths } from "./encrypted-values";
-import { parseStackConfig } from "./stack";
+import { parseStackConfig, type StackOptions } from "./stack";
 import { stackKeys } from "./stack-keys";
 
 /** The config that Pulumi has passed to the program. */
@@ -41,14 +41,18 @@ export function isSourceOf(text: string, { key, values, hasSecrets }: GivenConfi
  * @param name the stack's name
  * @throws ConfigError
  */
-export function parseGivenConfig({ key, values, hasSecrets }: GivenConfig, name: string): ClusterSpec {
+export function parseGivenConfig(
+  { key, values, hasSecrets }: GivenConfig,
+  name: string,
+  otherStacks?: StackOptions["otherStacks"],
+): ClusterSpec {
   if (hasSecrets) {
     const message = `it has secrets and does not come from Pulumi.${name}.yaml, so we cannot tell which values to hide`;
     const cure = `set ${configFileVariable} to the path that you gave to --config-file`;
     throw new ConfigError([{ place, path: key, message, cure }]);
   }
   try {
-    return parseStackConfig(JSON.stringify({ config: values }), place.file, { key, name });
+    return parseStackConfig(JSON.stringify({ config: values }), place.file, { key, name, otherStacks });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     // The positions are in a text that the user has never seen.

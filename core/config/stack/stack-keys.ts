@@ -1,7 +1,7 @@
 import { type Fault, type Path, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { isMapping, valueAt } from "../../base/json";
-import { printable } from "../../base/text";
+import { oneOf, printable } from "../../base/text";
 
 /** The `mesos-matrix:` stack config keys that mesos-matrix writes itself. Users do not set them. */
 const INTERNAL_KEYS = ["run", "expires"];
@@ -53,8 +53,18 @@ export function noProjectCluster(path: Path, written: unknown): Fault {
   };
 }
 
-/** Explains why no cluster was found under `config: <key>:`. */
-export function noCluster(document: unknown, key: string, written: unknown): Fault {
+/**
+ * Explains why no cluster was found under `config: <key>:`.
+ * @param otherStacks the config files next to this one that have a cluster
+ */
+export function noCluster(
+  document: unknown,
+  key: string,
+  written: unknown,
+  otherStacks: readonly string[] = [],
+): Fault {
+  const copy =
+    otherStacks.length === 0 ? "" : `copy the cluster from ${oneOf(otherStacks.map(printable))}, or `;
   const example = `config: { "${key}": { mesos: "1.11.0" } }`;
   if (!isMapping(document)) {
     const message = `${show(document)} was given, but a stack's config must be a mapping`;
@@ -63,8 +73,9 @@ export function noCluster(document: unknown, key: string, written: unknown): Fau
   const config = document.config;
   if (config === undefined) {
     const found = nearest("config", Object.keys(document));
-    const cure = found === undefined ? `add ${example}` : `write config: instead of ${printable(found)}:`;
-    return { path: ["config"], at: "value", message: "config: is missing", cure };
+    const cure =
+      found === undefined ? `${copy}add ${example}` : `write config: instead of ${printable(found)}:`;
+    return { path: ["config"], at: "value", message: "it is missing, so this stack has no cluster", cure };
   }
   if (!isMapping(config)) {
     const message = `${show(config)} was given, but config must be a mapping`;
@@ -73,7 +84,7 @@ export function noCluster(document: unknown, key: string, written: unknown): Fau
   const place = { path: ["config", key], at: "value" } as const;
   if (written === undefined) {
     const message = "it is missing, so there is no cluster";
-    return { ...place, message, cure: `add "${key}": { mesos: "1.11.0" } below config:` };
+    return { ...place, message, cure: `${copy}add "${key}": { mesos: "1.11.0" } below config:` };
   }
   if (typeof written === "string" && written.trimStart().startsWith("{")) {
     return {

@@ -36,6 +36,8 @@ export interface StackOptions extends WithCompose {
   readonly name: string;
   /** Reads the stack's Pulumi.yaml. It is called only if the stack has no cluster of its own. */
   readonly project?: (() => ProjectFile | undefined) | undefined;
+  /** Names the config files of other stacks that have a cluster. It is called only if this stack has none. */
+  readonly otherStacks?: (() => readonly string[]) | undefined;
 }
 
 /**
@@ -52,7 +54,8 @@ export function parseStackConfig(text: string, file: string, options: StackOptio
       { file, source: own, path: ["config", keys.cluster] },
       keys.faults,
       options,
-      (written) => (keys.cluster === key ? [noCluster(own.value, key, written)] : []),
+      (written) =>
+        keys.cluster === key ? [noCluster(own.value, key, written, options.otherStacks?.())] : [],
     );
   }
   const strays = [...own.faults, ...strayKeys(own.value, key)];

@@ -217,7 +217,7 @@ const LEAD =
  * Replaces Unicode spaces with plain spaces wherever YAML requires them. Also replaces the lone carriage returns that
  * some programs use as line endings. Character offsets are preserved.
  */
-function withPlainWhitespace(text: string): string {
+export function withPlainWhitespace(text: string): string {
   return text.replace(/\r(?!\n)/g, "\n").replace(LEAD, (lead) => lead.replace(OTHER_SPACES, " "));
 }
 

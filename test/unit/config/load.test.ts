@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { clusterSpec } from "../../../components/program/cluster-spec";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,6 +10,7 @@ import {
   loadMatrixFile,
   loadStackConfig,
   parseAny,
+  requireReadableByPulumi,
 } from "../../../core/config/load";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { clusterFile, KEY, refusals, stackFile } from "./problems";
@@ -33,6 +35,50 @@ describe("config file loading", () => {
     assert.deepEqual(problems[0]?.place, { file, line: 0, column: 0 });
     return new ConfigError(problems).message.replace(folder, "DIR");
   };
+
+  it("names the key whose file is missing, and says where a file of resources is read", () => {
+    const problemIn = (...lines: string[]): string =>
+      new ConfigError(
+        refusals(() => loadClusterFile(written("c.yaml", clusterFile([MESOS, ...lines].join("\n"))))),
+      ).message;
+    assert.match(
+      problemIn('agents: [{ resources: "file:///no/offer" }]'),
+      /^\/no\/offer: agents\[0\]\.resources: there is no such file\n.*on this machine.*not in the agent/,
+    );
+    assert.match(
+      problemIn('marathon: "1.7.216"', "apps: [{ file: no.json }]"),
+      /no\.json: apps: there is no such file/,
+    );
+  });
+
+  it("points a stack without config at the stacks next to it that have a cluster", () => {
+    written("Pulumi.dev.yaml", stackFile(MESOS));
+    written("Pulumi.empty.yaml", "config: {}");
+    const [problem] = refusals(() => parseAny("encryptionsalt: a", join(folder, "Pulumi.new.yaml")));
+    assert.match(problem?.cure ?? "", /^copy the cluster from Pulumi\.dev\.yaml, or add config: /);
+  });
+
+  it("holds only a stack's file and its project's to the YAML that Pulumi reads", () => {
+    requireReadableByPulumi(written("cluster.yaml", "name:\u00A0a"));
+    const project = written("Pulumi.yaml", "runtime: nodejs\nname:\u00A0a");
+    const [problem] = refusals(() => requireReadableByPulumi(written("Pulumi.dev.yaml", stackFile(MESOS))));
+    assert.deepEqual(problem?.place, { file: project, line: 2, column: 6 });
+  });
+
+  it("does not send a misplaced key to a namesake that takes another type of value", () => {
+    const file = written("c.yaml", clusterFile(`${MESOS}\nzookeeper: { env: { A: b } }`));
+    const [problem] = refusals(() => loadClusterFile(file));
+    assert.match(problem?.cure ?? "", /^the keys here are .*version.*; it belongs to cluster\.masters/);
+    assert.doesNotMatch(problem?.cure ?? "", /secret/);
+  });
+
+  it("offers a script the version that JavaScript has shortened", () => {
+    const remedyFor = (mesos: number): string | undefined =>
+      refusals(() => clusterSpec({ mesos } as never))[0]?.cure;
+    assert.match(remedyFor(1.1) ?? "", /^write "1\.10\.0" for 1\.10, .*"1\.1\.0"/);
+    assert.match(remedyFor(0.2) ?? "", /^write "0\.20\.0" for 0\.20, which JavaScript reads as 0\.2$/);
+    assert.equal(remedyFor(1.9), 'write "1.9.0"');
+  });
 
   it("names an unnamed cluster after its file", () => {
     const file = written("My small_one.cluster.yaml", clusterFile(MESOS));

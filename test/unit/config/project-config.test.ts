@@ -58,7 +58,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
   it("belongs only to the stacks in the project's stackConfigDir", () => {
     const text = project(`${KEY}: { value: ${three} }`, "name: shop\nstackConfigDir: stacks");
     assert.equal(load(text, salt, "stacks/Pulumi.dev.yaml").masters.count, 3);
-    assert.equal(refusals(() => load(text))[0]?.message, "config: is missing");
+    assert.equal(refusals(() => load(text))[0]?.message, "it is missing, so this stack has no cluster");
   });
 
   it("can be checked without a stack's file", () => {

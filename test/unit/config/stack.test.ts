@@ -118,7 +118,7 @@ describe("Pulumi stack config", () => {
   it('rejects a file that has no "config" section', () => {
     assertRefused(stack, "«encryptionsalt: v1:abc\n", {
       path: "config",
-      message: /config: is missing/,
+      message: /^it is missing, so this stack has no cluster/,
       cure: /"mesos-matrix:cluster": \{ mesos: "1\.11\.0" \}/,
     });
   });
