@@ -46,6 +46,27 @@ const groups: Readonly<
   },
 };
 
+/** What Pulumi, Compose, Vagrant and npm call our commands. No spelling check would find these. */
+const otherNames: Readonly<Record<string, readonly string[]>> = {
+  run: ["test", "tests", "matrix"],
+  up: ["create", "deploy", "apply", "update", "launch"],
+  down: ["destroy", "delete", "remove", "rm", "teardown", "stop"],
+  ls: ["list", "ps", "clusters"],
+  status: ["info", "inspect", "show", "health"],
+  check: ["validate", "lint", "config"],
+  preview: ["diff"],
+  init: ["new"],
+  gc: ["clean", "cleanup", "prune"],
+  "--version": ["version"],
+};
+
+/** Adds our name for a command to Commander's error about an unknown one, in place of its guess. */
+export function withOurCommand(error: string): string {
+  const [line = "", word = ""] = /^error: unknown command '(.*)'/.exec(error) ?? [];
+  const [ours] = Object.entries(otherNames).find(([, names]) => names.includes(word)) ?? [];
+  return ours === undefined ? error : `${line}\n(Did you mean ${ours}?)\n`;
+}
+
 /** Groups the commands in `--help`, and adds an example to each command's own help. */
 export function addHelp(root: Command): void {
   const names = Object.values(groups).flatMap((commands) => Object.keys(commands));

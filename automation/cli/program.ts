@@ -4,7 +4,7 @@ import { advise } from "../../core/base/advice";
 import { packageVersion } from "../../core/system/paths";
 import { logFormats } from "./progress/choose";
 import { addClusterCommands } from "./cluster/commands";
-import { addHelp } from "./help";
+import { addHelp, withOurCommand } from "./help";
 import { addInfoCommands } from "./info/commands";
 import { addMatrixCommands } from "./matrix/commands";
 import { type Act, backend } from "./options";
@@ -34,7 +34,7 @@ export function program(act: Act): Command {
     .configureOutput({
       outputError: (text, write) =>
         write(
-          text.replace(/missing required argument 'name'/, (said) =>
+          withOurCommand(text).replace(/missing required argument 'name'/, (said) =>
             forThisShell(`${said}; to see the names: ${advise("ls")}`),
           ),
         ),

@@ -388,7 +388,7 @@ describe("a database, its migration and an application in a cluster from up", fu
   });
 
   it("shows the migration as finished", async () => {
-    assert.match(await must("status", name), /^migrate +exited {2}finished$/m);
+    assert.match(await must("status", name), /^migrate +exited +finished$/m);
     assert.match(await must("ls"), new RegExp(`^${name} .* 5/5 `, "m"));
   });
 

@@ -1,9 +1,10 @@
 import * as os from "node:os";
-import { printable } from "../../../core/base/text";
+import { alignedRows, printable } from "../../../core/base/text";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
 import { listClusters, type Listed } from "../../../core/inventory/list-clusters";
 import type { WarmStatus } from "../../../core/inventory/warm-record";
 import { livenessOf, pidOf } from "../../../core/system/process-name";
+import { widthOf } from "../../terminal/wrap";
 import { answer, say, warn } from "../messages";
 
 /**
@@ -30,15 +31,24 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
       state(cluster),
     ]),
   ];
-  const widths = rows[0]?.map((_, i) => Math.max(...rows.map((row) => (row[i] ?? "").length))) ?? [];
-  const lines = rows.map((row) =>
-    row
-      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-      .join("  ")
-      .trimEnd(),
-  );
-  answer(options, clusters, `${lines.join("\n")}\n`);
+  answer(options, clusters, `${clusterTable(rows, widthOf(process.stdout)).join("\n")}\n`);
   return 0;
+}
+
+/**
+ * Lays out the rows, of which the first has the headings. In a narrow terminal the state, and then the name, gets a line of
+ * its own, so that nothing wraps into another column.
+ */
+export function clusterTable(rows: readonly (readonly string[])[], width = Infinity): string[] {
+  const fit = (lines: readonly string[]): boolean => lines.every((line) => line.length <= width);
+  const whole = alignedRows(rows);
+  if (fit(whole)) return whole;
+  const withoutState = alignedRows(rows.map((row) => row.slice(0, -1)));
+  const withoutName = alignedRows(rows.map((row) => row.slice(1, -1)));
+  return rows.flatMap((row, i) => [
+    ...(fit(withoutState) ? [withoutState[i] ?? ""] : [row[0] ?? "", `  ${withoutName[i] ?? ""}`]),
+    ...(i === 0 || row.at(-1) === "" ? [] : [`  ${row.at(-1) ?? ""}`]),
+  ]);
 }
 
 function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string {

@@ -1,6 +1,6 @@
 import { linkOf, withHosts } from "../../../core/engine/hosts";
 import { isRouted } from "../../../core/engine/routed";
-import { count, list } from "../../../core/base/text";
+import { alignedRows, count, list } from "../../../core/base/text";
 import { connectCommandOf } from "../../../core/plan/connect-command";
 import { certificateNotes } from "../../../core/plan/kept/certificate-names";
 import { taskNetworkNotes } from "../../../core/plan/kept/container-settings";
@@ -92,23 +92,20 @@ export async function statusCommand(
     ...unmetForApps,
   ];
   const finished = seen.filter(hasFinished).map(({ node }) => node.key);
-  const width = Math.max(...nodes.map(({ node }) => node.length));
-  const rows = nodes.map(({ node, status, restarts, version, leads, published, ports }, i) =>
-    [
-      node.padEnd(width),
-      status,
-      finished.includes(node) ? "finished" : "",
-      version ?? "",
-      seen[i]?.container?.status === "running" ? seen[i].container.health?.status : "",
-      ports
-        ?.flatMap((one) => (one.published === undefined ? [] : `${one.published} (its port ${one.port})`))
-        .join(", ") ??
-        (published === null ? "" : `${clientScheme(readiness.nodes, node)}://127.0.0.1:${published}`),
-      leads ? "leads" : "",
-      restarts > 0 ? count(restarts, "restart") : "",
-    ]
-      .filter(Boolean)
-      .join("  "),
+  const rows = alignedRows(
+    nodes.map(({ node, status, restarts, version, leads, published, ports }, i) => {
+      const health = status === "running" ? seen[i]?.container?.health?.status : undefined;
+      const url = published === null ? "" : `${clientScheme(readiness.nodes, node)}://127.0.0.1:${published}`;
+      const own = ports?.flatMap((one) =>
+        one.published === undefined ? [] : `${one.published} (its port ${one.port})`,
+      );
+      return [
+        [node],
+        [status],
+        [finished.includes(node) ? "finished" : "", version, health],
+        [own?.join(", ") ?? url, leads ? "leads" : "", restarts > 0 ? count(restarts, "restart") : ""],
+      ].map((parts) => parts.filter(Boolean).join("  "));
+    }),
   );
   const explained = seen.flatMap(({ node }, i) => [rows[i], ...exitLines(node, exits[i])]);
   const needsTunnels =

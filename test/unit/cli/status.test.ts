@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { clusterTable } from "../../../automation/cli/cluster/ls";
+import { withOurCommand } from "../../../automation/cli/help";
+import { alignedRows } from "../../../core/base/text";
 import { exitLines, versionsText } from "../../../automation/cli/cluster/status";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -31,5 +34,41 @@ describe("status", () => {
 
   it("gives leader.mesos the masters' scheme", () => {
     assert.equal(clientScheme(nodes, "leader.mesos"), "https");
+  });
+});
+
+describe("the tables of ls and status", () => {
+  it("keep a value in its column if the one before it is empty", () => {
+    const rows = [
+      ["master-1", "", "1.11.0", "http://a"],
+      ["dns", "", "", "http://b"],
+    ];
+    assert.deepEqual(alignedRows(rows), ["master-1  1.11.0  http://a", "dns               http://b"]);
+  });
+
+  it("give the state, and then the name, a line of its own in a narrow terminal", () => {
+    const rows = [
+      ["NAME", "MESOS", "STATE"],
+      ["a-long-name", "1.11.0", "kept by run 1"],
+      ["b", "1.4.3", ""],
+    ];
+    assert.equal(clusterTable(rows)[1], "a-long-name  1.11.0  kept by run 1");
+    assert.deepEqual(clusterTable(rows, 20), [
+      "NAME         MESOS",
+      "a-long-name  1.11.0",
+      "  kept by run 1",
+      "b            1.4.3",
+    ]);
+    assert.deepEqual(clusterTable(rows, 16).slice(2, 5), ["a-long-name", "  1.11.0", "  kept by run 1"]);
+  });
+});
+
+describe("an unknown command", () => {
+  it("gets our name for what another tool calls so", () => {
+    const error = (word: string, guess: string): string =>
+      `error: unknown command '${word}'\n(Did you mean ${guess}?)\n`;
+    assert.equal(withOurCommand("error: unknown command 'destroy'\n"), error("destroy", "down"));
+    assert.equal(withOurCommand(error("test", "lend")), error("test", "run"));
+    assert.equal(withOurCommand(error("stats", "status")), error("stats", "status"));
   });
 });

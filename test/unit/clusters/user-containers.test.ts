@@ -35,7 +35,7 @@ describe("a cluster with the user's containers", () => {
     using docker = machineWith({ db: { ports: { 5432: 32768, 9187: 32769 } } });
     assert.match(
       (await docker.run("status", "c")).stdout,
-      /^db +running {2}127\.0\.0\.1:32768 \(its port 5432\), 127\.0\.0\.1:32769 \(its port 9187\)$/m,
+      /^db +running +127\.0\.0\.1:32768 \(its port 5432\), 127\.0\.0\.1:32769 \(its port 9187\)$/m,
     );
   });
 
