@@ -113,6 +113,12 @@ const setup = z.strictObject({
   ownParts: z.array(z.enum(ownParts)).describe("What mesos-matrix supplied in place of the real program."),
   containers: z.array(verbatim).optional().describe("The names of your own containers, if there are any."),
   service: verbatim.optional().describe("The container that was the test, with `test.service`."),
+  addressIn: z
+    .array(verbatim)
+    .optional()
+    .describe(
+      "The variables in `test.env` whose values contain an address of the cluster, if there are any.",
+    ),
   writable: z
     .array(quote)
     .optional()

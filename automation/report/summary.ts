@@ -1,5 +1,5 @@
 import { advise } from "../../core/base/advice";
-import { count, plural } from "../../core/base/text";
+import { count, list, plural } from "../../core/base/text";
 import { groupBy } from "../../core/base/collections";
 import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
@@ -277,9 +277,13 @@ function withoutFramework(cells: readonly CellResult[]): string[] {
 
 /** Builds the warning for the `idle` cells of a run, followed by any remedies. */
 export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly CellResult[]): string[] {
+  if (idle.every(foundNoTests))
+    return [
+      "no test case ran, because the test's tool found none\n  check the paths and filters in test.command, which runs in the folder where you start the run",
+    ];
   const skipped = Math.max(...idle.map(({ tests }) => unrunCases(tests)));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${plural(skipped, "was", "were")} skipped`;
-  const { containers = [], service } = idle[0]?.setup ?? {};
+  const { containers = [], service, addressIn = [] } = idle[0]?.setup ?? {};
   const others = containers.filter((name) => name !== service);
   const key =
     others.length === 0
@@ -288,15 +292,34 @@ export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly Ce
   // The address is not the problem if the same test had a framework in another cell, reached its cluster, or never ran.
   if (
     cells.some(({ contact }) => contact === "framework") ||
-    idle.every((cell) => cell.reached === true || didNotLoad(cell))
+    idle.every((cell) => cell.reached === true || didNotLoad(cell) || foundNoTests(cell) || didNotStart(cell))
   )
     return [noFramework + some];
+  const remedy =
+    others.length === 0 && addressIn.length > 0
+      ? `test.env has the cluster's address in ${list(addressIn)}; check that your framework reads it there`
+      : `check which address your framework gets in ${key}; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`;
   return [
-    `${noFramework}${some}\n  check which address your framework gets in ${key}; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
+    `${noFramework}${some}\n  ${remedy}`,
     ...(skipped > 0
       ? []
       : ["  if the test is not meant to register one, write framework: false under test:"]),
   ];
+}
+
+/** What pytest, unittest, Jest, Vitest, Mocha, Maven, Gradle and ctest print if they find nothing to run. */
+const nothingToRun =
+  /\bno tests ran\b|^Ran 0 tests\b|\bNo test(?: file)?s (?:found|were (?:executed|found))\b/i;
+
+/** A tool's words count only without JUnit files, because one module of a build may have no tests. */
+function foundNoTests({ tests, testTail, unreadJunit = [] }: CellResult): boolean {
+  if (tests !== null) return tests.total === 0 && unreadJunit.length === 0;
+  return testTail.slice(-8).some((line) => nothingToRun.test(line));
+}
+
+/** A shell exits with 126 or 127 if it cannot run a program. */
+function didNotStart({ tests, reason }: CellResult): boolean {
+  return tests === null && /^the test ended with exit code 12[67]\b/m.test(reason);
 }
 
 const collectionFailure = "collection failure";

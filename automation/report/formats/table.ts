@@ -1,5 +1,5 @@
 import { stepAxis, withoutStep } from "../../../core/config/axes/axis-names";
-import { printable, printableLines } from "../../../core/base/text";
+import { printable, printableLines, withCounts } from "../../../core/base/text";
 import { groupBy } from "../../../core/base/collections";
 import { claimCounts, claimMark, outcomeWord } from "../claims";
 import {
@@ -155,7 +155,9 @@ function lastLines({ testTail }: CellResult, columns: number): string[] {
   if (lines.length === 0) return ["the test printed nothing"];
   return [
     "last lines of the test:",
-    ...lines.slice(-linesOfTail).map((line) => `  ${line.replaceAll("\t", " ")}`),
+    ...withCounts(lines)
+      .slice(-linesOfTail)
+      .map((line) => `  ${line.replaceAll("\t", " ")}`),
   ];
 }
 

@@ -16,11 +16,17 @@ import { selectedMachine } from "../../../core/engine/remote/selection";
 const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
 
 /** Describes what a cell's test runs with, for readers who have neither the matrix file nor the machine. */
-export function cellSetup(prepared: PreparedCluster, { command, service, mounts = [] }: TestSpec): Setup {
+export function cellSetup(
+  prepared: PreparedCluster,
+  { command, service, env, mounts = [] }: TestSpec,
+): Setup {
   const { containers } = prepared.spec;
   const mounted = [...writableMounts(prepared.spec), ...mounts.filter(({ readOnly }) => !readOnly)];
   // On another machine, each cell writes to its own copy.
   const writable = selectedMachine() === undefined ? mounted : [];
+  const addressIn = Object.entries(env).flatMap(([name, value]) =>
+    typeof value === "string" && /\$\{MESOS_MATRIX_(?:MASTER|ZK|LEADER)/.test(value) ? name : [],
+  );
   return {
     project: path.basename(process.cwd()),
     command:
@@ -33,6 +39,7 @@ export function cellSetup(prepared: PreparedCluster, { command, service, mounts 
     ownParts: ownPartsOf(prepared),
     ...(containers && { containers: containers.map(({ name }) => name) }),
     ...(service && { service: service.name }),
+    ...(addressIn.length > 0 && { addressIn }),
     ...(writable.length > 0 && { writable: [...new Set(writable.map(({ source }) => shownPath(source)))] }),
   };
 }

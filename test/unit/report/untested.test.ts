@@ -74,6 +74,30 @@ describe("a cell that passes without a framework", () => {
     assert.doesNotMatch(verdictTable(run([{ ...cell(0, "none", "failed"), tests }])), /check which address/);
   });
 
+  it("says that no test case ran, and blames no address, if the test's tool found none", () => {
+    const failed = cell(0, "none", "failed");
+    const tests = { files: 1, total: 0, failures: 0, errors: 0, skipped: 0, cases: [] };
+    for (const empty of [{ tests }, { tests: null, testTail: ["No tests found, exiting with code 1"] }]) {
+      const table = verdictTable(run([{ ...failed, ...empty }]));
+      assert.match(table, /no test case ran/);
+      assert.doesNotMatch(table, /address|framework: false/);
+    }
+    const missing = {
+      ...failed,
+      tests: null,
+      reason: "the test ended with exit code 127: pytest: not found",
+    };
+    assert.doesNotMatch(verdictTable(run([missing])), /address/);
+  });
+
+  it("is not told to write the address that its file already has", () => {
+    const texts = { project: "", command: "", cluster: "", system: "", tool: "" };
+    const setup = { ...texts, ownParts: [], addressIn: ["MESOS_URL"] };
+    const table = verdictTable(run([{ ...cell(0, "none", "failed"), setup }]));
+    assert.match(table, /has the cluster's address in MESOS_URL/);
+    assert.doesNotMatch(table, /MESOS_MATRIX_MASTER/);
+  });
+
   it("gets no advice about the master's address if it failed while another cell had a framework", () => {
     const failed = cell(0, "none", "failed");
     assert.match(verdictTable(run([failed])), /check which address/);
