@@ -110,8 +110,6 @@ export function sightingsIn(recording: Recording): Sightings {
     mayHaveCome: async (when, { earlier, needsFramework }) => {
       // Without a framework of its own, a test's task is one of Marathon's that only the masters can tell apart.
       if (when === "now" || (when === "task" && !needsFramework)) return true;
-      // A resident framework subscribed before the record began.
-      if ((earlier.residents ?? []).length > 0) return true;
       const shows = (): boolean =>
         recording.gaps.some(({ minor }) => minor !== true) ||
         [...frameworks[when]].some((id) => id === undefined || isOwnFramework(id, earlier));

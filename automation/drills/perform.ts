@@ -12,8 +12,8 @@ import { requireFullView } from "../observation/claims/visibility";
 import type { Witness } from "../observation/claims/witness";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import type { Message } from "../observation/exchange/message";
-import { faultMoment } from "../report/fault-moment";
-import type { DrillResult } from "../report/run-report";
+import { faultMoment, lostText } from "../report/fault-moment";
+import type { FaultMoment } from "../report/run-report";
 import { awaitMessage, awaitMoment, type Miss, type Moment } from "./await-moment";
 import { readEarlier } from "./earlier";
 import { type FaultEffect, effectiveSeconds, effectOf } from "./effects";
@@ -87,7 +87,7 @@ export async function performDrill(
   await using monitor = await monitorCluster(
     plan.readiness,
     links,
-    { ...subject, waive: drill.waive ?? [], witness: options.witness, unsaved },
+    { ...subject, waive: drill.waive ?? [], witness: options.witness, unsaved, subnet: plan.network?.subnet },
     signal,
   );
   // Prefer the state on which the claims are based, because the framework may have left since the moment.
@@ -120,18 +120,19 @@ export async function performDrill(
     const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
     const released = Date.now();
-    if (app === undefined)
-      await completeFault(drill, scheduler && [scheduler.address, leaderProxyOf(plan)?.address], options);
-    else {
-      await killApp(app, plan, view.agents, links);
-      onStep(`the task of the app ${app} is killed`);
-    }
+    const tasks = app === undefined ? undefined : await killApp(app, plan, view.agents, links);
+    if (app !== undefined) onStep(`the task of the app ${app} is killed`);
+    const addresses = scheduler && [scheduler.address, leaderProxyOf(plan)?.address];
+    const struck = {
+      at: app === undefined ? await completeFault(drill, addresses, options) : Date.now(),
+      tasks,
+    };
     const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
     const ineffective = await hold(drill, effect, { ...options, signal: stop });
-    return { ineffective, released, seconds: (performance.now() - injected) / 1000 };
+    return { ineffective, released, struck, seconds: (performance.now() - injected) / 1000 };
   });
   cell?.onFault(undone);
-  const { ineffective, released, seconds } = await undone;
+  const { ineffective, released, struck, seconds } = await undone;
   const performed = {
     name,
     targets: faults.map(({ node }) => node.key),
@@ -143,6 +144,10 @@ export async function performDrill(
   signal.throwIfAborted();
 
   const { outcome, gate } = cell ?? {};
+  const held = heldMoment(drill, gate);
+  // `completeFault` has named the one message that message-lost is about.
+  if (held !== undefined && held.lost.length > (name === "message-lost" ? 1 : 0))
+    onStep(`the fault lost ${lostText(held)}`);
   if (outcome !== undefined && isAtMessage(drill.when))
     outcome.fault = {
       name,
@@ -165,15 +170,16 @@ export async function performDrill(
   await requireFullView(plan.readiness, links, signal);
   return {
     name,
-    result: withMoment(result, drill, cell?.gate),
+    result: held === undefined ? result : { ...result, moment: held },
     cutShort,
+    ...(name === "scheduler-dies" && { crash: { ...struck, frameworks: monitor.disturbed() } }),
     ...(ineffective === undefined ? {} : { ineffective }),
   };
 }
 
-function withMoment(result: DrillResult, { name, when }: DrillSpec, open: OpenGate | undefined): DrillResult {
-  if (!isAtMessage(when) || open?.gate.message === undefined) return result;
-  return { ...result, moment: faultMoment(when, open.gate.message, lossesAt(open, name).certain) };
+function heldMoment({ name, when }: DrillSpec, open: OpenGate | undefined): FaultMoment | undefined {
+  if (!isAtMessage(when) || open?.gate.message === undefined) return undefined;
+  return faultMoment(when, open.gate.message, lossesAt(open, name).certain);
 }
 
 /** Returns the held messages that the fault lost. The report shows the certain losses, and a claim allows for all. */
@@ -207,7 +213,9 @@ async function momentOf(
       needsFramework,
       testSeconds,
     };
-    return awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
+    // A resident framework subscribed before the record began.
+    const sightings = (earlier.residents ?? []).length > 0 ? undefined : cell?.sightings;
+    return awaitMoment({ when: when as DrillMoment, after }, subject, sightings, waiting);
   }
   const view = await awaitMessage(when, cell.gate, waiting);
   if ("missed" in view) return view;
@@ -222,13 +230,15 @@ async function momentOf(
 /**
  * Does what a fault needs beyond the cluster's containers, and lets the exchange go on.
  * @param scheduler the addresses from which its container's calls may come
+ * @returns when the fault was in place and the exchange had yet to go on, in epoch milliseconds
  */
 async function completeFault(
   { name, when }: DrillSpec,
   scheduler: readonly (string | undefined)[] | undefined,
   { cell, onStep }: PerformOptions,
-): Promise<void> {
+): Promise<number> {
   const gate = cell?.gate?.gate;
+  let struck = Date.now();
   if (name === "message-lost" && isAtMessage(when)) {
     await gate?.release(({ hasMoment }) => hasMoment);
     const step = stepText(when);
@@ -239,9 +249,13 @@ async function completeFault(
   // Calls that the dying scheduler sent after the moment must not reach Mesos.
   else if (scheduler !== undefined) await gate?.release(({ address }) => scheduler.includes(address));
   else {
-    await killScheduler(cell?.out ?? "", async () => gate?.release(() => true));
+    await killScheduler(cell?.out ?? "", async () => {
+      struck = Date.now();
+      await gate?.release(() => true);
+    });
     onStep("the scheduler's process is killed");
   }
+  return struck;
 }
 
 /**

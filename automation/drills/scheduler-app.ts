@@ -14,7 +14,7 @@ pids=$(grep -lszxF -e "$1" /proc/[0-9]*/environ | cut -d/ -f3)
 [ -z "$pids" ] || { kill -STOP $pids; kill -KILL $pids; echo $pids; } 2>/dev/null`;
 
 /**
- * Crashes the tasks of an app, which Marathon then replaces.
+ * Crashes the tasks of an app, which Marathon then replaces. Returns their ids.
  * @throws PreconditionError if the app has no task
  */
 export async function killApp(
@@ -22,7 +22,7 @@ export async function killApp(
   plan: ClusterPlan,
   agents: LeaderView["agents"],
   links: HostLinks,
-): Promise<void> {
+): Promise<string[]> {
   const marathon = marathonOf(plan.readiness, links);
   const listed = await request(marathon, "GET", `/v2/apps${app}/tasks`);
   const { tasks = [] } = (listed.status === 200 ? listed.body : {}) as {
@@ -43,6 +43,7 @@ export async function killApp(
       );
   };
   await Promise.all(tasks.map(kill));
+  return tasks.map(({ id }) => id);
 }
 
 /** Sends SIGKILL to a task's Docker container, or to its processes on the agent. Returns whether it found any. */
@@ -59,18 +60,15 @@ async function crash(
     .filter(({ Config, State }) => State.Status === "running" && Config.Env?.includes(mark) === true)
     .map(({ Name }) => Name.replace(/^\//, ""));
   if (containers.length > 0) return docker(["kill", ...containers], { engine }).then(() => true);
-  // Reading the environment of another user's process takes a capability that the agent may lack.
-  const command = [
-    "exec",
-    "--privileged",
-    "--user",
-    "0",
-    agent.container,
-    "sh",
-    "-c",
-    killScript,
-    "sh",
-    mark,
-  ];
-  return (await docker(command, { engine }).catch(() => "")).trim() !== "";
+  const run = (user: string, script: string): Promise<string> =>
+    docker(["exec", "--user", user, agent.container, "sh", "-c", script, "sh", mark], { engine }).catch(
+      () => "",
+    );
+  if ((await run("0", killScript)).trim() !== "") return true;
+  // Without CAP_SYS_PTRACE, only a process's own user can read its environment.
+  const users = new Set(
+    (await run("0", "stat -c %u:%g /proc/[0-9]* 2>/dev/null; true")).match(/^[1-9]\d*:\d+$/gm),
+  );
+  for (const user of users) if ((await run(user, killScript)).trim() !== "") return true;
+  return false;
 }

@@ -8,8 +8,16 @@ import {
   isOutcomePending,
   outcomeClaim,
   type StepFacts,
+  type TestFailure,
 } from "../observation/claims/outcome/claim";
 import type { Observer } from "../observation/claims/outcome/observer";
+import type { TestOutcome } from "../observation/evidence/facts";
+
+/** @param isCutShort whether the test ended before the drill was over */
+export function failureOf(test: TestOutcome | undefined, isCutShort: boolean): TestFailure | undefined {
+  if (test?.code === 0 && !test.timedOut) return undefined;
+  return isCutShort ? "during the drill" : "after the drill";
+}
 
 export class StepOutcome {
   readonly #observer: Observer;
@@ -34,14 +42,14 @@ export class StepOutcome {
     return typeof facts !== "string" && (step === undefined || isOutcomePending(facts, step));
   }
 
-  /** @param finish tells the test that the drill is over, and waits for its end */
-  async judge(finish: () => Promise<void>): Promise<ClaimResult> {
+  /** @param finish tells the test that the drill is over, waits for its end, and says if it failed */
+  async judge(finish: () => Promise<TestFailure | undefined>): Promise<ClaimResult> {
     const drilled = await this.#observer.footprint(undefined, this.fault);
-    await finish();
+    const failure = await finish();
     if (drilled === undefined) return notChecked("no leading master answered GET_STATE");
     const ended = await this.#observer.footprint(drilled.taken, this.fault);
     const facts = this.#facts();
-    return typeof facts === "string" ? notChecked(facts) : outcomeClaim(facts, drilled, ended);
+    return typeof facts === "string" ? notChecked(facts) : outcomeClaim(facts, drilled, ended, failure);
   }
 
   /** Returns the facts as of the latest footprint, or why some are missing. */

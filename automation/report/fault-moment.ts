@@ -1,8 +1,10 @@
 // Ties a fault at a message to the record. The gate and the recorder number messages independently, and the record is
 // made on the scheduler's side of the gate: it has the calls that were lost, but not the events and answers.
 import { isDeepStrictEqual } from "node:util";
+import { groupBy } from "../../core/base/collections";
 import type { MessageMoment } from "../../core/config/drills/drill-spec";
 import { momentText } from "../../core/config/drills/message-moment";
+import { hasArrived } from "../observation/exchange/delivery";
 import { jsonAt, listAt, type Message, textAt } from "../observation/exchange/message";
 import type { DrillResult, FaultMoment, HeldMessage } from "./run-report";
 
@@ -56,14 +58,33 @@ export function placeFault(
     held === undefined
       ? indexAfter(started)
       : messages.indexOf(held) + (moment?.delivery === "after" ? 1 : 0);
+  for (const message of recorded) if (!hasArrived(message)) lost.add(message);
   return { messages, lost, held, next: messages[index] };
+}
+
+/** Finds the record's copies of the calls among a gate's messages. */
+export function recordedCalls(held: readonly HeldMessage[], recorded: readonly Message[]): Set<Message> {
+  const found = new Set<Message>();
+  for (const one of held) {
+    const message = one.kind === "call" ? findRecorded(one, recorded, found) : undefined;
+    if (message !== undefined) found.add(message);
+  }
+  return found;
+}
+
+/** Names the messages that a fault lost, such as `REQUEST, ACCEPT, DECLINE (2)`. Empty if there are none. */
+export function lostText({ lost }: FaultMoment): string {
+  const names = groupBy(lost, ({ kind, type, state }) =>
+    [kind === "response" ? "the answer to" : [], type, state ?? []].flat().join(" "),
+  );
+  return [...names].map(([name, { length }]) => (length === 1 ? name : `${name} (${length})`)).join(", ");
 }
 
 export function isPlaceholder({ id }: Message): boolean {
   return id < 0;
 }
 
-function identityOf({ kind, type, at, status, body }: Message): HeldMessage {
+export function identityOf({ kind, type, at, status, body }: Message): HeldMessage {
   const content = jsonAt(body, type.toLowerCase());
   const subject = jsonAt(content, "status") ?? content;
   const [state, task] = [textAt(subject, "state"), textAt(subject, "task_id", "value")];

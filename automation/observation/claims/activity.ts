@@ -1,6 +1,6 @@
 // Decides whether a framework that is connected after a fault can also act. Pure.
 import { count } from "../../../core/base/text";
-import { declinesOffers, type OfferFate } from "./conduct";
+import { type Conduct, declinesOffers, type OfferFate } from "./conduct";
 import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed, shown } from "./facts";
 import type { FrameworkHistory } from "./history";
 import { isOverdue } from "./updates";
@@ -12,6 +12,10 @@ export function inactivityOf(framework: FrameworkHistory, facts: Facts): ClaimRe
   if (framework.inactiveSince !== undefined)
     return failed(
       `${name} is connected but inactive, because its driver has aborted; let no exception escape a callback, and start a new driver with the old id after an abort`,
+    );
+  if (facts.stuck?.includes(framework.id) === true)
+    return failed(
+      `${name} is subscribed, but its driver is stuck in a callback and has answered nothing since the fault; take a thread dump of the scheduler`,
     );
   const owed = owedBy(framework, facts);
   if (!owed.some((since) => isOverdue(since, facts))) return undefined;
@@ -39,15 +43,31 @@ function owedBy({ id }: FrameworkHistory, facts: Facts): number[] {
   return unanswered(id, facts).map(({ sent }) => Math.max(sent, Date.parse(drill.ended)));
 }
 
+/** Returns the subscribed frameworks that have answered nothing that was sent since the fault. */
+export function silentFrameworks(facts: Facts): { readonly id: string; readonly conduct: Conduct }[] {
+  const { testimony } = facts;
+  return drilledFrameworks(facts)
+    .filter(isSubscribed)
+    .flatMap(({ id }) => {
+      const conduct = "missing" in testimony ? undefined : testimony.conducts.get(id);
+      return conduct === undefined || conduct.lastAnswered >= sinceWhen(conduct, facts)
+        ? []
+        : { id, conduct };
+    });
+}
+
 /** Returns the open offers since the fault, unless the framework has answered anything that was sent since then. */
-function unanswered(id: string, { testimony, drill, after }: Facts): OfferFate[] {
-  const conduct = "missing" in testimony ? undefined : testimony.conducts.get(id);
+function unanswered(id: string, facts: Facts): OfferFate[] {
+  const { conduct } = silentFrameworks(facts).find((one) => one.id === id) ?? {};
   if (conduct === undefined) return [];
-  const inEffect = Date.parse(drill.ended) - drill.effectiveSeconds * 1000;
-  // What it did on an earlier subscription, or while the fault was being set up, shows nothing.
-  const since = conduct.subscribed > Date.parse(drill.started) ? conduct.subscribed : inEffect;
-  if (conduct.lastAnswered >= since) return [];
+  const since = sinceWhen(conduct, facts);
   return conduct.offers.filter(
-    ({ master, sent, ended }) => master === after.leader && sent >= since && ended === undefined,
+    ({ master, sent, ended }) => master === facts.after.leader && sent >= since && ended === undefined,
   );
+}
+
+/** What a framework did on an earlier subscription, or while the fault was being set up, shows nothing. */
+function sinceWhen({ subscribed }: Conduct, { drill }: Facts): number {
+  const inEffect = Date.parse(drill.ended) - drill.effectiveSeconds * 1000;
+  return subscribed > Date.parse(drill.started) ? subscribed : inEffect;
 }

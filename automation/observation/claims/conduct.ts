@@ -9,6 +9,8 @@ export interface Conduct {
   readonly subscribed: number;
   /** When Mesos sent the latest message that it has answered. */
   readonly lastAnswered: number;
+  /** The address of its latest libmesos driver, if it has one. */
+  readonly pid: string | undefined;
 }
 
 export interface OfferFate {
@@ -26,6 +28,7 @@ interface Tracked {
   subscribed: number;
   lastAnswered: number;
   lastSent: number;
+  pid?: string | undefined;
 }
 
 /** A framework that keeps an offer for longer than this many milliseconds is taken to hold offers on purpose. */
@@ -51,6 +54,8 @@ export class ConductReader {
     const answer = (sent = 0): void => void (own.lastAnswered = Math.max(own.lastAnswered, sent));
     const named = offersIn(message).flatMap((id) => own.offers.get(id) ?? []);
     if (kind === "event") own.lastSent = at;
+    // A driver that has been replaced still gets an ERROR.
+    if (type === "SUBSCRIBED" || type === "OFFERS") own.pid = message.pid;
     if (launchedIn(message).length > 0) own.launches.push(at);
     switch (type) {
       case "SUBSCRIBED":
@@ -90,13 +95,14 @@ export class ConductReader {
   /** Returns each framework's conduct so far, by its id. */
   conducts(): Map<string, Conduct> {
     return new Map(
-      [...this.#frameworks].map(([id, { offers, launches, subscribed, lastAnswered }]) => [
+      [...this.#frameworks].map(([id, { offers, launches, subscribed, lastAnswered, pid }]) => [
         id,
         {
           offers: [...offers.values()].map((one) => ({ ...one })),
           launches: [...launches],
           subscribed,
           lastAnswered,
+          pid,
         },
       ]),
     );

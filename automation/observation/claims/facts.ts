@@ -35,6 +35,8 @@ export interface Facts {
   readonly history: History;
   /** The ids of frameworks that use the scheduler driver, not the HTTP API. */
   readonly drivers: ReadonlySet<string>;
+  /** The ids of the frameworks whose driver is stuck in a callback. */
+  readonly stuck?: readonly string[];
   readonly after: Aftermath;
   /** The frameworks' calls and events. They cover at least the time that `history` does. */
   readonly testimony: Testimony;

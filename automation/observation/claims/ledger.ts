@@ -1,3 +1,4 @@
+import { hasArrived } from "../exchange/delivery";
 import { type Message, textAt } from "../exchange/message";
 import { statusIn, type TaskStatus } from "./fields";
 
@@ -47,6 +48,8 @@ export class Ledger {
 
   add(message: Message): void {
     const { kind, type } = message;
+    // A framework has done its part once it has sent an acknowledgement, and the agent repeats the update if that is lost.
+    if (!hasArrived(message) && type !== "ACKNOWLEDGE") return;
     const status = statusIn(message);
     if (status !== undefined) this.#sent(status, message);
     else if (kind === "event" && type === "SUBSCRIBED") this.#subscribed(message.framework);

@@ -9,7 +9,8 @@ import type { PerformedDrill } from "../../../core/plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/plan/types";
 import { gentlePause, waitFor, waitUntil } from "../../../core/base/wait";
 import type { DrillResult } from "../../report/run-report";
-import { owedOffers } from "./activity";
+import { owedOffers, silentFrameworks } from "./activity";
+import { probeDriver } from "./driver-probe";
 import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
@@ -25,6 +26,8 @@ export interface Monitor extends AsyncDisposable {
   readonly hasFramework: boolean | undefined;
   /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
   readonly resubscribed: () => boolean;
+  /** Returns the ids of the frameworks that have disconnected or subscribed again since the start. */
+  readonly disturbed: () => string[];
   /**
    * Waits until all recovery checks pass or the timeout expires. Call this after the fault has been undone.
    */
@@ -48,6 +51,8 @@ interface MonitorOptions extends Pick<Facts, "earlier" | "waive"> {
   readonly witness: Witness;
   /** The frameworks whose scheduler may not have its id after the fault. They count only if they subscribe again. */
   readonly unsaved?: readonly string[] | undefined;
+  /** The cluster's network, if it is on this machine. */
+  readonly subnet?: string | undefined;
 }
 
 const pollMilliseconds = 250;
@@ -62,7 +67,7 @@ const stableMilliseconds = acknowledgeMilliseconds + 1000;
 export async function monitorCluster(
   plan: ReadinessPlan,
   links: HostLinks,
-  { earlier, waive, witness, unsaved = [] }: MonitorOptions,
+  { earlier, waive, witness, unsaved = [], subnet }: MonitorOptions,
   signal: AbortSignal,
 ): Promise<Monitor> {
   const stop = new AbortController();
@@ -114,6 +119,19 @@ export async function monitorCluster(
   const before = history;
   const ignored = (known: History): Earlier => ignoredByClaims({ earlier, before, history: known }, unsaved);
 
+  // A driver is asked again only if it was stuck, or has been sent more since.
+  const asked = new Set<string>();
+  const stuckAmong = async (facts: Facts): Promise<string[]> => {
+    const probes = silentFrameworks(facts).map(async ({ id, conduct: { pid, subscribed, offers } }) => {
+      const key = `${id} ${subscribed} ${offers.length}`;
+      if (pid === undefined || subnet === undefined || asked.has(key)) return [];
+      if ((await probeDriver(pid, subnet)) === "stuck") return [id];
+      asked.add(key);
+      return [];
+    });
+    return (await Promise.all(probes)).flat();
+  };
+
   return {
     hasFramework:
       masters.length === 0 ? undefined : drilledFrameworks({ before, history, earlier }).length > 0,
@@ -123,13 +141,17 @@ export async function monitorCluster(
       );
       return frameworks.every((one) => hasReacted(one, before, history));
     },
+    disturbed: () =>
+      [...before.frameworks].flatMap(([id, { changes }]) =>
+        history.frameworks.get(id)?.changes.length === changes.length ? [] : id,
+      ),
     judge: (drill, options) => {
       const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
         // Keep the history as it is now, so that the record explains all of it.
         const known = history;
         const testimony = await witness.testify();
-        return {
+        const facts = {
           drill,
           nodes: plan.nodes,
           before,
@@ -140,6 +162,7 @@ export async function monitorCluster(
           earlier: ignored(known),
           waive,
         };
+        return { ...facts, stuck: await stuckAmong(facts) };
       };
       return settle(collectFacts, options, signal);
     },

@@ -134,7 +134,15 @@ export interface TestEvidence {
         Partial<Pick<TestOutcome, "message" | "complaint" | "contact" | "otherMasters">>)
     | undefined;
   /** When a drill's fault began, and when the recovery was checked. */
-  readonly drill?: { readonly started: string; readonly ended: string } | undefined;
+  readonly drill?:
+    | {
+        readonly started: string;
+        readonly ended: string;
+        readonly claims?: readonly { readonly id: string }[];
+      }
+    | undefined;
+  /** The ids of the tasks that the drill killed. */
+  readonly killedTasks?: readonly string[] | undefined;
   /** The faults that were caused on purpose, also by commands of the test itself. */
   readonly faults?: readonly IntendedFault[];
   /** The first and last lines of the test's output. */

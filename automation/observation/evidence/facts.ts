@@ -1,6 +1,7 @@
 // The facts of an attempt at a cell, as plain values for the judge and the known causes.
 import type { BaselineFacts } from "../claims/baseline-facts";
 import type { DrillName } from "../../../core/config/drills/drill-spec";
+import type { Crash } from "../exchange/delivery";
 import type { Reach } from "../exchange/recording";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import type {
@@ -81,6 +82,8 @@ export interface DrillOutcome {
   readonly when?: string;
   /** The results of the recovery checks, if the fault was injected and undone. */
   readonly result?: DrillResult;
+  /** Set if it killed the scheduler. */
+  readonly crash?: Crash;
   /** Why the drill was never triggered. */
   readonly missed?: string;
   /** Like `missed`, for a message that a sweep chose. Whether it comes may depend on timing, so the framework is not to blame. */

@@ -32,6 +32,7 @@ export function failedTasksIn(
   for (const [task, output] of outputs)
     if (badState.test(output.state) && !ends.has(task))
       ends.set(task, { task, state: output.state, reason: "", message: loggedReason(output, evidence) });
+  for (const task of evidence.test?.killedTasks ?? []) ends.delete(task);
   const kinds = groupBy([...ends.values()].reverse(), ({ task, state, reason, message }) =>
     withoutIds(`${state} ${reason} ${message.replaceAll(`'${task}'`, "")}`),
   );

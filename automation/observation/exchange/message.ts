@@ -54,6 +54,10 @@ export interface Message {
   readonly pid?: string;
   /** The id of the framework that made a call or received an event, if it is known. */
   readonly framework?: string;
+  /** False for a call that a fault kept from Mesos, and for an event to a dead process. Absent in older records. */
+  readonly arrived?: boolean;
+  /** Which process of the framework's scheduler made a call or was sent an event, counted from 1. */
+  readonly process?: number;
   /** The id of the call or request that a response answers, or of the SUBSCRIBE whose stream carried an event. */
   readonly inReplyTo?: number;
   /** A response's HTTP status. */

@@ -1,5 +1,6 @@
 import { STATUS_CODES } from "node:http";
 import { groupBy } from "../../../core/base/collections";
+import { hasArrived } from "./delivery";
 import { nameOf } from "./difference/actions";
 import { type Exchange, type Message, textAt, tlsHandshake } from "./message";
 import { excerpt, withoutIds } from "./mask";
@@ -15,9 +16,9 @@ export interface Refusal {
 
 const mostRefusals = 30;
 
-/** Lists every 4xx and 5xx response and every ERROR event of a record, the latest first. Repeats count as one. */
+/** Lists every 4xx and 5xx response and every ERROR event that arrived, the latest first. Repeats count as one. */
 export function refusedRequests({ messages }: Exchange): Refusal[] {
-  const refused = messages.filter(isRefusal).reverse();
+  const refused = messages.filter(hasArrived).filter(isRefusal).reverse();
   const wanted = new Set(refused.map(({ inReplyTo }) => inReplyTo));
   const requests = new Map(messages.filter(({ id }) => wanted.has(id)).map((one) => [one.id, one]));
   const all = refused.map((one) => ({

@@ -1,7 +1,7 @@
 import { stepAxis, withoutStep } from "../../../core/config/axes/axis-names";
 import { printable, printableLines, withCounts } from "../../../core/base/text";
 import { groupBy } from "../../../core/base/collections";
-import { claimCounts, claimMark, outcomeWord } from "../claims";
+import { claimCounts, claimMark, failedClaims, outcomeWord } from "../claims";
 import {
   answerLines,
   confirmLine,
@@ -125,14 +125,23 @@ function detailsOf(cell: CellResult, cells: readonly CellResult[], columns: numb
     cell.contact === "framework" || cells.some((one) => !needsReason(one) && one.contact === "none");
   return [
     ...(answer.length > 0 || isHarmless ? answer : idle),
-    ...openClaims(cell),
-    ...[lastReason(cell)].filter((reason) => reason !== "" && reason !== cell.verdict),
+    ...reasonLines(cell),
     ...otherFailures(cell),
     ...(cell.difference?.outcome === "found"
       ? [...failedTaskLines(cell), ...confounderLines(cell), ...refusalLines(cell)]
       : evidenceLines(cell)),
     ...(doubtOf(cell) === undefined ? [] : lastLines(cell, columns)),
   ];
+}
+
+/** Puts the titles of the open claims before their messages, which the test's own failure may precede. */
+function reasonLines(cell: CellResult): string[] {
+  const reason = lastReason(cell);
+  const [claim] = cell.drill === undefined ? [] : failedClaims(cell.drill);
+  const start = reason.startsWith("the test ") && claim ? reason.indexOf(`\n${claim.message}`) : -1;
+  return [reason.slice(0, Math.max(0, start)), ...openClaims(cell), reason.slice(start + 1)].filter(
+    (text) => text !== "" && text !== cell.verdict,
+  );
 }
 
 /** Lists the claims that kept a drill from passing. */

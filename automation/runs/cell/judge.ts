@@ -1,9 +1,12 @@
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import { clip, count, plural } from "../../../core/base/text";
 import { drillDoubt, drillProblem } from "../../drills/problem";
+import { faultLabel } from "../../observation/claims/outcome/account";
 import { executorRemedy } from "../../observation/claims/tasks";
 import { otherAgentRule } from "../../../core/config/compatibility/observed";
 import { strayTasksText, taskTotal } from "../../report/agents";
+import { failedClaims } from "../../report/claims";
+import { lostText } from "../../report/fault-moment";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { oneLine } from "../../report/text";
@@ -66,12 +69,18 @@ function judgeOwnCrash({ program, error }: OwnCrash): Judged {
   return { verdict: "error", reason, exitCode: 1 };
 }
 
-/** Says how to repeat a failure that followed a fault at a message. */
+/** Says what a fault at a message lost, and how to repeat the failure that followed it. */
 function withMoment(judged: Judged, drill: DrillOutcome | undefined): Judged {
   if (isPass(judged) || drill?.when === undefined || drill.result === undefined) return judged;
+  const { moment } = drill.result;
+  const lost = moment === undefined || judged.reason.includes(`\n${faultLabel}`) ? "" : lostText(moment);
   return {
     ...judged,
-    reason: lines(judged.reason, `to repeat ${drill.name} here, write when: ${drill.when}`),
+    reason: lines(
+      judged.reason,
+      lost && `the fault lost ${lost}`,
+      `to repeat ${drill.name} here, write when: ${drill.when}`,
+    ),
   };
 }
 
@@ -83,7 +92,7 @@ function judgeWork(
   if (upgrade?.failure !== undefined) return judgeStoppedUpgrade(upgrade);
   // A test that exits with 0 after its timeout has not passed.
   const failure = test?.code === 0 && !test.timedOut ? "" : testFailure(test, policy.timeout);
-  const ofDrill = drill && judgeDrill(drill, failure);
+  const ofDrill = drill && judgeDrill(drill, failure, test?.timedOut === true);
   if (ofDrill !== undefined) return ofDrill;
   if (test === undefined || failure !== "") return failed(failure, lastStep(upgrade));
   if (upgrade?.over === false) {
@@ -300,7 +309,7 @@ function flakyCases(tests: CellTests | undefined): string {
  * Decides the verdict of a cell whose drill did not pass. Returns undefined if it passed.
  * @param ofTest why the test failed, or an empty string
  */
-function judgeDrill(drill: DrillOutcome, ofTest: string): Judged | undefined {
+function judgeDrill(drill: DrillOutcome, ofTest: string, timedOut: boolean): Judged | undefined {
   const problem = drillProblem(drill);
   if (problem === undefined && drill.cutShort !== true) return undefined;
   if (problem?.of === "drill") return { verdict: "error", reason: problem.reason, exitCode: 3 };
@@ -310,10 +319,18 @@ function judgeDrill(drill: DrillOutcome, ofTest: string): Judged | undefined {
     `the test ended before the drill ${drill.name} was over`,
     ofTest === "" ? 'keep it running until the file "drilled" appears in MESOS_MATRIX_OUT' : "",
   ];
-  // Put the likely root cause first. If the drill ran, its failure probably caused the test to fail. If the drill
-  // never began, the test's failure is probably the reason.
-  const causes = drill.missed === undefined ? [ofDrill, ofTest] : [ofTest, ofDrill];
+  const causes = isTestFirst(drill, timedOut) ? [ofTest, ofDrill] : [ofDrill, ofTest];
   return failed(...causes, ...(drill.cutShort === true ? early : []));
+}
+
+/**
+ * Decides whether the test's failure is the likelier root cause. A broken claim about recovery usually makes the test
+ * fail. But a test that has failed may keep the drill from beginning, leave it early, or differ from its baselines.
+ */
+function isTestFirst({ missed, cutShort, result }: DrillOutcome, timedOut: boolean): boolean {
+  if (missed !== undefined) return true;
+  const isOnlyCompared = result !== undefined && failedClaims(result).every(({ id }) => id === "outcome");
+  return !timedOut && (cutShort === true || isOnlyCompared);
 }
 
 function upgradeNote(upgrade: UpgradeOutcome | undefined): string {

@@ -109,6 +109,11 @@ async function saveEvidence(
 
   const { keepEvidence } = await import("../../observation/evidence/keep.js");
   const source = { plan, out: job.out, engineStop, stopContainers };
-  const withFaults = test && { ...test, drill: drill?.result, faults: faultsSoFar(cell) };
+  const withFaults = test && {
+    ...test,
+    drill: drill?.result,
+    killedTasks: drill?.crash?.tasks,
+    faults: faultsSoFar(cell),
+  };
   return keepEvidence(source, up, withFaults, secrets, (drill ?? upgrade)?.steps, drill?.result?.claims);
 }

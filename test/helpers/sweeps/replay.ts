@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { finishBaseline } from "../../../automation/drills/baseline";
-import { StepOutcome } from "../../../automation/drills/step-outcome";
+import { failureOf, StepOutcome } from "../../../automation/drills/step-outcome";
 import type { Facts, ClaimResult } from "../../../automation/observation/claims/facts";
 import {
   type History,
@@ -106,7 +106,7 @@ function withPoll(history: History, poll: Poll): History {
 }
 
 async function outcomeOf(
-  { lines, checkpoints, fault }: RecordedStep,
+  { lines, checkpoints, fault, attempt, course }: RecordedStep,
   drill: DrillSpec,
   expected: ExpectedOutcome,
 ): Promise<ClaimResult> {
@@ -117,10 +117,11 @@ async function outcomeOf(
     outcome.fault = { ...fault, message };
     return outcome;
   };
+  const finish = () => Promise.resolve(failureOf(attempt.test, course.cutShort === true));
   // The real wait ended at the third checkpoint from the end. A judge that stops sooner must not see what came later.
   for (const early of checkpoints.slice(0, -3))
-    if (!(await at(early).isPending())) return at(early, early).judge(immediately);
-  return at(...checkpoints.slice(-2)).judge(immediately);
+    if (!(await at(early).isPending())) return at(early, early).judge(finish);
+  return at(...checkpoints.slice(-2)).judge(finish);
 }
 
 /** Returns an observer that takes each footprint at the next checkpoint, instead of querying a master. */

@@ -1,5 +1,10 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { probeDriver } from "../../../automation/observation/claims/driver-probe";
 import { drillResult } from "../../../automation/observation/claims/result";
+import { subscriptionClaim } from "../../../automation/observation/claims/subscription";
 import { framework, scene, verdict } from "./scene";
 import { acknowledge, call, event, type Sent, subscribe, update } from "./wire";
 
@@ -83,5 +88,41 @@ describe("a framework that is connected after a fault", () => {
   it("is said to hold its offers if it has answered nothing", () => {
     assert.match(after(launched), /; it holds its offers, as it may$/);
     assert.match(after(launched, []), /after the fault began$/);
+  });
+});
+
+describe("the probe of a libmesos driver", () => {
+  /** The server stands in for libprocess, with one process that answers and one that does not. */
+  async function probe(name: string, subnet = "127.0.0.0/8", isFrozen = false): Promise<string> {
+    let requests = 0;
+    const server = createServer(({ url = "" }, response) => {
+      requests++;
+      if (!isFrozen && !url.startsWith("/busy/")) response.writeHead(404).end();
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const state = await probeDriver(`${name}@127.0.0.1:${(server.address() as AddressInfo).port}`, subnet);
+    server.close().closeAllConnections();
+    return `${state} after ${requests}`;
+  }
+
+  it("finds it stuck only if the library answers and the driver does not, and stays in the cluster's network", async function () {
+    this.timeout(20_000);
+    const states = [
+      probe("idle"),
+      probe("busy"),
+      probe("busy", undefined, true),
+      probe("busy", "10.0.0.0/20"),
+    ];
+    assert.deepEqual(await Promise.all(states), [
+      "free after 2",
+      "stuck after 2",
+      "unknown after 2",
+      "unknown after 0",
+    ]);
+  });
+
+  it("fails the claim for a driver that is stuck", () => {
+    const facts = scene("scheduler-dies", [before, { second: 9, frameworks: [again] }]);
+    assert.match(subscriptionClaim({ ...facts, stuck: ["f1"] }).message, /its driver is stuck in a callback/);
   });
 });

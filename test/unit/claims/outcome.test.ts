@@ -4,6 +4,7 @@ import {
   isOutcomePending,
   outcomeClaim,
   type StepFacts,
+  type TestFailure,
 } from "../../../automation/observation/claims/outcome/claim";
 import { activityOf } from "../../../automation/observation/claims/outcome/rest";
 import type { Message } from "../../../automation/observation/exchange/message";
@@ -300,7 +301,40 @@ describe("the claim about the outcome", () => {
     );
   });
 
-  it("names a call that was lost behind the chosen one, if it explains the difference", () => {
+  it("names what a crash lost besides its message, and nothing that Mesos sent to the dead process", () => {
+    const wire = [call(1, "REQUEST"), launch(1, "web.1"), event(2.5, "ERROR")];
+    const { facts, drilled, ended } = factsOf(service, wire, {});
+    const lost = facts.messages.filter(({ type }) => type === "REQUEST" || type === "ACCEPT");
+    const fault = { ...facts.fault, when: { ...facts.fault.when, type: "REQUEST" }, message: lost[0], lost };
+    assert.deepEqual(
+      outcomeClaim({ ...facts, fault }, drilled, ended)
+        .message.split("\n")
+        .slice(1, 3),
+      [
+        'the fault: a crash before REQUEST reached Mesos, which also lost ACCEPT for "web.1"',
+        "then: SUBSCRIBE",
+      ],
+    );
+  });
+
+  it("compares a step whose test failed only as far as it got", () => {
+    const word = (baseline: Given, step: Given, failure?: TestFailure): string => {
+      const { facts, drilled, ended } = factsOf(baseline, step, { delivery: "after" });
+      return outcomeWord(outcomeClaim(facts, drilled, ended, failure));
+    };
+    const cleanedUp = [...service, ...kills(21, "web.1")];
+    assert.equal(word(cleanedUp, service), "failed");
+    assert.equal(word(cleanedUp, service, "after the drill"), "passed");
+    assert.equal(word(service, [...service, ...runs(5, "web.2")], "after the drill"), "failed");
+    const twoJobs = [...job, ...finishes(15, "index.1", "other")];
+    assert.equal(word(twoJobs, { wire: job, drilled: 8 }), "failed");
+    assert.equal(word(twoJobs, { wire: job, drilled: 8 }, "during the drill"), "passed");
+    assert.equal(word(twoJobs, { wire: job, drilled: 30 }, "during the drill"), "failed");
+    assert.equal(word(job, { wire: [launch(1, "load.1")], drilled: 4 }, "during the drill"), "failed");
+    assert.equal(word(job, [...job, ...finishes(5, "load.2")], "during the drill"), "failed");
+  });
+
+  it("names every call that was lost behind the chosen one", () => {
     const wire = [offer(1, "o1"), call(1, "REVIVE"), call(1, "MESSAGE"), decline(1, "o1")];
     const { facts, drilled, ended } = factsOf(wire, { wire, offers: ["o1"] }, { name: "message-lost" });
     const faultLine = (lost: Message[]) => {
@@ -309,7 +343,7 @@ describe("the claim about the outcome", () => {
       return outcomeClaim({ ...facts, fault }, drilled, ended).message.split("\n")[1];
     };
     const calls = facts.messages.filter(({ kind }) => kind === "call");
-    assert.equal(faultLine(calls.slice(-3)), "the fault: REVIVE was lost, and with it DECLINE");
+    assert.equal(faultLine(calls.slice(-3)), "the fault: REVIVE was lost, and with it MESSAGE, DECLINE");
     assert.equal(faultLine(calls.slice(-1)), "the fault: DECLINE was lost");
     assert.equal(faultLine([calls[0]!, { ...calls[0]! }]), "the fault: SUBSCRIBE was lost");
   });

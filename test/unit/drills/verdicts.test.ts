@@ -50,6 +50,17 @@ describe("a matrix cell that runs a drill", () => {
     );
   });
 
+  it("reports the test's failure before a difference from the baselines, and names what the fault lost", () => {
+    const held = (type: string) => ({ kind: "call" as const, type, at });
+    const lost = ["REQUEST", "DECLINE", "DECLINE"].map(held);
+    const moment = { name: "before REQUEST", delivery: "before" as const, message: held("REQUEST"), lost };
+    const claims = [{ id: "outcome", title: "", message: "a task is missing", outcome: "failed" } as const];
+    assert.match(
+      verdictFor({ result: { ...result(), claims, moment }, when: "{}" }, 1),
+      /^failed 5 the test .*code 1\na task is missing\nthe fault lost REQUEST, DECLINE \(2\)\nto repeat/,
+    );
+  });
+
   it("fails if the test ended before the drill's checks ran", () => {
     assert.match(
       verdictFor({ result: result(), cutShort: true }),

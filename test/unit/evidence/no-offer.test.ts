@@ -57,6 +57,11 @@ const onlyFact = /^the framework web got no offer$/;
 
 const found: readonly (readonly [what: string, Evidence, RegExp])[] = [
   [
+    "a REVIVE that was lost",
+    scene([...subscribe(), offer(), decline(3600), call(13, "REVIVE", {}, { arrived: false })]),
+    /its REVIVE was lost, so its filter of 3600 s stayed in force\n {2}repeat REVIVE [^\n]*$/,
+  ],
+  [
     "GPUs",
     scene(subscribe(), { slaves: [withGpus] }),
     /no offer\n {2}agents with GPUs need the capability GPU_RESOURCES/,

@@ -354,6 +354,7 @@ describe("a cell's recorder", () => {
         });
         return {
           gaps,
+          listen: () => undefined,
           begin: () => Promise.resolve(done.push("begin")),
           stop: () => Promise.resolve(done.push("stop") + gaps.push({ text: "late" })),
           [Symbol.asyncDispose]: () => Promise.resolve(done.push("free")),
@@ -363,7 +364,7 @@ describe("a cell's recorder", () => {
         await using companion = new CellRecorder(job, secrets, signal);
         assert.equal(companion.attach(plan), companion.attach(plan));
         await companion.start();
-        assert.deepEqual(await companion.end(), found);
+        assert.deepEqual(await companion.end({ up: { kind: "ready" } }), found);
       }
       assert.equal(done.join(" "), calls);
     });

@@ -1,14 +1,18 @@
 // Tells what happened between a fault and a difference, from the record alone. Pure.
 import { stepText } from "../../../../core/config/drills/message-moment";
+import { hasArrived } from "../../exchange/delivery";
 import { type Message, textAt } from "../../exchange/message";
 import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../fields";
 import { isActive } from "../history";
 import type { StepDifference } from "./difference";
-import type { StepFault } from "./fault";
+import { afterFault, type StepFault } from "./fault";
 import { hasRun, usedOffer } from "./launches";
 import { quoted } from "./work";
 
 const mostMessages = 6;
+
+/** Begins the line that names the fault and all that it lost. */
+export const faultLabel = "the fault: ";
 
 /** Returns a line for the fault, one for what followed, and advice if the record shows a known mistake. */
 export function accountOf(
@@ -18,14 +22,12 @@ export function accountOf(
 ): string[] {
   const tasks = new Set(difference.launches?.map(({ id }) => id));
   const before = messages.filter(({ at }) => Date.parse(at) <= fault.started);
-  const after = messages.filter(({ at }) => Date.parse(at) > fault.started);
+  const after = afterFault(messages, fault).filter(
+    (one) => Date.parse(one.at) > fault.started && hasArrived(one),
+  );
   const told = after.filter((one) => bearsOn(difference, tasks, one)).map((one) => lineOf(one, tasks));
-  // A reset also takes the calls that were queued behind the chosen message.
-  const alsoLost = fault.lost
-    .filter((one) => one !== fault.message && one.kind === "call" && bearsOn(difference, tasks, one))
-    .map((one) => lineOf(one, tasks));
   return [
-    `the fault: ${faultText(fault, alsoLost)}`,
+    `${faultLabel}${faultText(fault)}`,
     `then: ${told.length === 0 ? "the framework sent nothing about it" : shortList(told)}`,
     ...remediesFor(difference, before, after).slice(0, 1),
   ];
@@ -36,16 +38,27 @@ function shortList(lines: readonly string[]): string {
   return [...distinct.slice(0, mostMessages), ...(distinct.length > mostMessages ? ["..."] : [])].join(", ");
 }
 
-function faultText({ name, when, message }: StepFault, alsoLost: readonly string[]): string {
+function faultText({ name, when, message, lost }: StepFault): string {
   const step = `${stepText(when)}${message === undefined ? "" : objectOf(message)}`;
+  const chosen = when.delivery === "before" ? step : `the answer to ${stepText(when)}`;
+  // The fault also takes what was queued behind the chosen message. After a cut, that may still have arrived.
+  const names = (name === "connection-cut" ? [] : lost).filter((one) => one !== message).map(lostName);
   if (name === "message-lost") {
-    const lost = when.delivery === "before" ? step : `the answer to ${step}`;
     // libmesos repeats a SUBSCRIBE while the gate holds the first.
-    const others = alsoLost.filter((line) => line !== lost);
-    return `${lost} was lost${others.length === 0 ? "" : `, and with it ${shortList(others)}`}`;
+    const others = [...new Set(names)].filter((one) => one !== chosen);
+    const main = when.delivery === "before" ? step : `the answer to ${step}`;
+    return `${main} was lost${others.length === 0 ? "" : `, and with it ${others.join(", ")}`}`;
   }
   const arrival = `${when.delivery} ${step} reached ${when.kind === "call" ? "Mesos" : "the scheduler"}`;
-  return `${name === "scheduler-dies" ? "a crash" : name} ${arrival}`;
+  const others = [...new Set(names)].join(", ");
+  const also = others === "" ? "" : `, which ${when.delivery === "before" ? "also " : ""}lost ${others}`;
+  return `${name === "scheduler-dies" ? "a crash" : name} ${arrival}${also}`;
+}
+
+function lostName(message: Message): string {
+  const { kind, type } = message;
+  if (kind === "response") return `the answer to ${type}`;
+  return [type, statusIn(message)?.state ?? []].flat().join(" ") + objectOf(message);
 }
 
 function bearsOn(

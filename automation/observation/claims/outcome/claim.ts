@@ -66,15 +66,24 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
   return step.taken < Math.max(rests, back + quiet) || awaitsRepetition(fault, messages);
 }
 
+/** When a step's test failed: before it got the file "drilled", or in the checks and the clean-up that follow it. */
+export type TestFailure = "during the drill" | "after the drill";
+
 /** @param ended undefined if Mesos could not be asked after the test */
 export function outcomeClaim(
   facts: StepFacts,
   drilled: Footprint,
   ended: Footprint | undefined,
+  failure?: TestFailure,
 ): ClaimResult {
   const overall = (span: Span): Comparison => {
     const first = compared(facts, "drilled", drilled, span);
-    return ended === undefined ? first : combined(first, compared(facts, "ended", ended, span));
+    const both = ended === undefined ? first : combined(first, compared(facts, "ended", ended, span));
+    const wasReached = (one: StepDifference): boolean =>
+      failure === undefined ||
+      isBeyondDoubt(one) ||
+      (first.differences.includes(one) && (failure === "after the drill" || isOverdue(one, facts, drilled)));
+    return { ...both, differences: both.differences.filter(wasReached) };
   };
   const wrongIn = (span: Span): StepDifference[] =>
     overall(span).differences.filter((one) => !isAllowed(one, facts) && one.isDoubtful !== true);
@@ -96,6 +105,8 @@ export function outcomeClaim(
           : []),
       ].join("\n"),
     );
+  if (failure !== undefined)
+    return passed(`nothing differed from the baselines until the test failed ${failure}`);
   if (ended === undefined) return notChecked("no leading master answered GET_STATE after the test");
   const all = overall("all");
   const doubt = doubtIn(all, facts, longer);
@@ -112,6 +123,21 @@ export function outcomeClaim(
     remarks.join("\n") ||
       `nothing differs from the baselines: ${count(ran, "task")} launched, ${running} running`,
   );
+}
+
+/** Whether a difference cannot come from a test's stopping early: work ran twice, or a launch or a kill was lost. */
+function isBeyondDoubt({ kind, nature, launches = [] }: StepDifference): boolean {
+  if (kind === "repeats") return nature === "final";
+  return launches.some(({ fate, isKillLost }) =>
+    kind === "omissions" ? fate === "dropped" : isKillLost === true,
+  );
+}
+
+/** Whether a step that stopped early lacks work which the baselines had long launched by then. */
+function isOverdue({ kind, launches = [] }: StepDifference, facts: StepFacts, step: Footprint): boolean {
+  const downtime = downtimeOf(facts.fault, facts.messages);
+  const due = afterUptime(step.began, workOf(facts) + quiet, downtime);
+  return kind === "omissions" && launches.length === 0 && step.taken > due;
 }
 
 /**
@@ -189,13 +215,17 @@ function horizonOf(
 /** After an early fault, all work remains to be done. A scheduler that is back only just in time gets a whole run for it. */
 function deadlineOf(facts: StepFacts): number {
   const { expected, fault, recovery } = facts;
-  const work = expected.drilled
+  const [back, due] = [recoveredAt(facts), fault.ended + recovery * 1000];
+  return Math.max(due + workOf(facts), back <= due ? back + durationOf(expected.drilled) : 0);
+}
+
+/** Returns how many milliseconds the baselines' work took. */
+function workOf({ expected }: StepFacts): number {
+  return expected.drilled
     .flatMap(({ began, launches, lastOperation }) =>
       [lastOperation, ...launches.map(({ at, ended = at }) => ended)].map((time) => time - began),
     )
     .reduce((most, time) => Math.max(most, time), 0);
-  const [back, due] = [recoveredAt(facts), fault.ended + recovery * 1000];
-  return Math.max(due + work, back <= due ? back + durationOf(expected.drilled) : 0);
 }
 
 function isAllowed(

@@ -1,7 +1,8 @@
 // Derives the direct effects of a fault: the calls that Mesos never got, and the scheduler's downtime. Pure.
 import type { DrillName, MessageMoment } from "../../../../core/config/drills/drill-spec";
+import { identityOf, recordedCalls } from "../../../report/fault-moment";
+import { hasArrived, withDeliveries } from "../../exchange/delivery";
 import type { Message } from "../../exchange/message";
-import { tasksIn } from "../fields";
 
 /** A fault at a message. Times are in epoch milliseconds. */
 export interface StepFault {
@@ -40,25 +41,30 @@ export function afterUptime(start: number, uptime: number, downtime: readonly Pe
   );
 }
 
-/** Returns the KILL calls that Mesos accepted. The record is made on the scheduler's side, so it has lost ones too. */
+/** Marks the messages that a fault kept from arriving. The record is made on the scheduler's side, so it has lost calls too. */
+export function afterFault(messages: readonly Message[], fault: StepFault | undefined): readonly Message[] {
+  if (fault === undefined) return messages;
+  return withDeliveries(messages, {
+    messages: recordedCalls(fault.lost.map(identityOf), messages),
+    // The exchange is held from before `started` until the scheduler is dead.
+    crash: fault.name === "scheduler-dies" ? { at: fault.started } : undefined,
+  });
+}
+
+/** Returns the KILL calls that Mesos accepted. */
 export function deliveredKills(messages: readonly Message[], fault: StepFault | undefined): Set<Message> {
-  const { lost = [], started = Infinity } = fault ?? {};
-  const isKill = ({ kind, type }: Message): boolean => kind === "call" && type === "KILL";
   const statuses = new Map(
     messages.flatMap((one) => (one.kind === "response" ? [[one.inReplyTo, one.status]] : [])),
   );
-  const calls = messages.filter(isKill);
-  const passedGate = calls.filter(({ at }) => Date.parse(at) <= started);
-  const dropped = lost.filter(isKill).flatMap((held) => {
-    const index = passedGate.findLastIndex((one) => tasksIn(one)[0] === tasksIn(held)[0]);
-    return index < 0 ? [] : passedGate.splice(index, 1);
-  });
   return new Set(
-    calls.filter((call) => {
+    messages.filter((call) => {
+      if (call.kind !== "call" || call.type !== "KILL") return false;
       const status = statuses.get(call.id);
       if (status !== undefined) return status < 300;
       // libmesos never gets an answer, and the fault may have taken that of an earlier call.
-      return call.protocol === "libmesos" ? !dropped.includes(call) : passedGate.includes(call);
+      const needsNoAnswer =
+        call.protocol === "libmesos" || Date.parse(call.at) <= (fault?.started ?? Infinity);
+      return needsNoAnswer && hasArrived(call);
     }),
   );
 }

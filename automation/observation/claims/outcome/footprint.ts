@@ -1,8 +1,9 @@
 // Reduces a baseline or a step to the same plain value: what Mesos did for the test's frameworks. Pure.
 import type { OperatorResource, OperatorState } from "../../../../core/readiness/operator-state";
+import { hasArrived } from "../../exchange/delivery";
 import { type Json, listAt, type Message, textAt } from "../../exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "../fields";
-import type { StepFault } from "./fault";
+import { afterFault, type StepFault } from "./fault";
 import { type Launch, launchesOf } from "./launches";
 
 /** Times are in epoch milliseconds, and durations in milliseconds. */
@@ -44,7 +45,7 @@ export function footprintOf(
   fault?: StepFault,
 ): Footprint {
   // The state would contradict what came after it.
-  const known = messages.filter(({ at }) => Date.parse(at) <= taken);
+  const known = afterFault(messages, fault).filter(({ at }) => Date.parse(at) <= taken);
   const resources = (state.get_agents?.agents ?? []).flatMap(({ total_resources = [] }) => total_resources);
   const reserved = new Map<string, number>();
   for (const one of resources.filter(isDynamicallyReserved))
@@ -58,7 +59,7 @@ export function footprintOf(
     launches: launchesOf(known, state, drilled, fault),
     reserved: Object.fromEntries(reserved),
     volumes: resources.filter(({ disk }) => disk?.persistence !== undefined).length,
-    erasedVolumes: erasedVolumes(known),
+    erasedVolumes: erasedVolumes(known.filter((one) => one.kind === "event" || hasArrived(one))),
     lastOperation: operation === undefined ? 0 : Date.parse(operation.at),
     ...offersOf(known, state, taken),
   };

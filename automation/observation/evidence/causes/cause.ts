@@ -1,3 +1,4 @@
+import { hasArrived } from "../../exchange/delivery";
 import type { Message } from "../../exchange/message";
 import { shownId } from "../../../report/text";
 import type { Evidence, FrameworkState, LogLine, NodeEvidence } from "../evidence";
@@ -62,6 +63,11 @@ export function gaveUpWaiting({ test }: Evidence): boolean {
   return test?.outcome?.timedOut === true || firstMatch(test?.lines ?? [], signs) !== undefined;
 }
 
+/** Whether the same test has passed on the same agents, as the baselines of a drill at a message have. */
+export function hadSameOffersWithoutFault({ test }: Evidence): boolean {
+  return test?.drill?.claims?.some(({ id }) => id === "outcome") === true;
+}
+
 /** Returns the active and completed frameworks that any of the masters report. */
 export function frameworksOf(evidence: Evidence): FrameworkState[] {
   return nodesWithRole(evidence, "master").flatMap(({ state }) => [
@@ -78,13 +84,18 @@ export function frameworkName({ name = "" }: Pick<FrameworkState, "name">): stri
   return name === "" ? "without a name" : shownId(name);
 }
 
-/** The recorded messages. They show what was sent, but not that anything else was not. */
+/** The recorded messages that arrived. They do not show that no other did. */
 export function messagesOf({ exchange }: Evidence): readonly Message[] {
-  return exchange?.messages ?? [];
+  return exchange?.messages.filter(hasArrived) ?? [];
 }
 
-/** The recorded messages, or undefined if any may be missing. */
-export function completeExchange({ exchange }: Evidence): readonly Message[] | undefined {
+/** The messages that arrived, or undefined if any may be missing. */
+export function completeExchange(evidence: Evidence): readonly Message[] | undefined {
+  return everythingSent(evidence)?.filter(hasArrived);
+}
+
+/** The same with the messages that were lost. They show what a framework tried to do. */
+export function everythingSent({ exchange }: Evidence): readonly Message[] | undefined {
   return exchange?.gaps.every(({ minor }) => minor === true) === true ? exchange.messages : undefined;
 }
 

@@ -25,7 +25,9 @@ export const failedTask: Cause = {
   title: "a task of the framework that failed",
   source: "apache/mesos docs/task-state-reasons.md, docs/sandbox.md",
   find: ({ tasks, test }) => {
-    const failed = tasks.filter(({ state }) => bad.includes(state));
+    const failed = tasks.filter(
+      ({ id, state }) => bad.includes(state) && test?.killedTasks?.includes(id) !== true,
+    );
     // Search the test's failure message if there is one, because the rest of its output may mention task states
     // that the test expected.
     const lines = failureMessageOf(test)?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);

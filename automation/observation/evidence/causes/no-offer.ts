@@ -5,11 +5,12 @@ import { statusIn } from "../../claims/fields";
 import type { Evidence } from "../evidence";
 import {
   type Cause,
-  completeExchange,
+  everythingSent,
   failureMessageOf,
   frameworkName,
   frameworksOf,
   gaveUpWaiting,
+  hadSameOffersWithoutFault,
   hasTasks,
   messagesOf,
   nodesWithRole,
@@ -25,7 +26,7 @@ export const noOffer: Cause = {
     if (evidence.test === undefined) return undefined;
     // A test that succeeded lacked nothing, although its cell may have failed a drill.
     if (evidence.test.outcome?.code === 0 && !evidence.test.outcome.timedOut) return undefined;
-    const messages = completeExchange(evidence);
+    const messages = everythingSent(evidence);
     if (messages === undefined) return fromStateAlone(evidence);
     const histories = offerHistories(messages);
     const testEnd = Date.parse(evidence.exchange?.ended ?? evidence.test.ended);
@@ -74,7 +75,7 @@ function neverOffered({ evidence, history, end, isLast }: Wait, role: string): s
     ...closedAgents(masterOf(evidence).state, history.capabilities, role),
     ...otherQuotas(masterOf(evidence), role),
     ...fullQuota(masterOf(evidence), history, role),
-    ...ownRefusal(history, role, end),
+    ...ownRefusal(history, role, end, !hadSameOffersWithoutFault(evidence)),
   ];
   // Mesos may give a whole agent to one role or framework, and the others often need nothing.
   const isBusyElsewhere = history.tasks.size > 0 || (own.length === 0 && offers.length > 0);
@@ -99,7 +100,9 @@ function noLongerOffered({ evidence, history, end }: Wait, role: string): string
   const isWaiting = isSilent(history, end) || own.slice(-1).every((offer) => !isUsable(offer));
   const obstacles = [
     ...(isWaiting ? fullQuota(masterOf(evidence), history, role) : []),
-    ...(isSilent(history, end) && wantsOffers ? ownRefusal(history, role, end) : []),
+    ...(isSilent(history, end) && wantsOffers
+      ? ownRefusal(history, role, end, !hadSameOffersWithoutFault(evidence))
+      : []),
   ];
   return obstacles.length === 0
     ? undefined

@@ -1,6 +1,7 @@
 // Follows each framework's offers through a record of the exchange.
 import { detailsOf, launchedIn, offersIn, statusIn } from "../../claims/fields";
 import { isActive } from "../../claims/history";
+import { hasArrived } from "../../exchange/delivery";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../../exchange/message";
 import { sum } from "../../../../core/base/collections";
 
@@ -18,6 +19,8 @@ export interface OfferHistory {
   /** The resources of each task that it launched, by id. The list is empty once the task has ended. */
   readonly tasks: Map<string, readonly Json[]>;
   suppressed: readonly string[];
+  /** Whether its latest REVIVE did not arrive. */
+  isReviveLost: boolean;
 }
 
 export interface ReceivedOffer {
@@ -35,6 +38,8 @@ export function offerHistories(messages: readonly Message[]): OfferHistory[] {
   for (const message of messages) {
     const { kind, type, id, pid, inReplyTo, framework, at } = message;
     if (kind !== "call" && kind !== "event") continue;
+    if (type === "REVIVE") Object.assign(all.get(framework) ?? {}, { isReviveLost: !hasArrived(message) });
+    if (!hasArrived(message)) continue;
     if (type === "SUBSCRIBE") subscriptions.set(pid ?? id, detailsOf(message));
     else if (type === "SUBSCRIBED") {
       const subscription = subscriptions.get(pid ?? inReplyTo);
@@ -64,6 +69,7 @@ function newHistory(at: number): OfferHistory {
     offers: new Map(),
     tasks: new Map(),
     suppressed: [],
+    isReviveLost: false,
   };
 }
 

@@ -83,17 +83,31 @@ export function fullQuota({ metrics }: Master, { tasks }: OfferHistory, role: st
 }
 
 /** Names the suppression or the filter with which the framework itself turned offers away until the end. */
-export function ownRefusal({ suppressed, offers, tasks }: OfferHistory, role: string, end: number): string[] {
+export function ownRefusal(
+  history: OfferHistory,
+  role: string,
+  end: number,
+  mayBeTooSmall: boolean,
+): string[] {
+  const { suppressed, offers, tasks, isReviveLost } = history;
   const seconds = [...offers.values()].flatMap(({ role: own, refusal }) =>
     own === role && refusal !== undefined && refusal.until > end && refusal.seconds > usualRefusalSeconds
       ? refusal.seconds
       : [],
   );
+  const isSuppressed = suppressed.includes(role);
+  if (!isSuppressed && seconds.length === 0) return [];
+  if (isReviveLost)
+    return [
+      `its REVIVE was lost, so ${isSuppressed ? "its offers stayed suppressed" : `its filter of ${seconds.at(-1) ?? 0} s stayed in force`}`,
+      "repeat REVIVE while it has work and gets no offer",
+    ];
   const ifTooSmall =
-    offers.size > 0 && tasks.size === 0 ? ["if the offers were too small, raise agents[].resources"] : [];
-  if (suppressed.includes(role))
+    mayBeTooSmall && offers.size > 0 && tasks.size === 0
+      ? ["if the offers were too small, raise agents[].resources"]
+      : [];
+  if (isSuppressed)
     return ["it suppressed offers, and did not revive them", "send REVIVE when it has work", ...ifTooSmall];
-  if (seconds.length === 0) return [];
   return [
     `it answered an offer with a filter of ${seconds.at(-1) ?? 0} s, which was still in force`,
     "send REVIVE when it has work, or set a shorter refuse_seconds",

@@ -1,14 +1,16 @@
 import { kinds, quotasIn } from "../../../../core/mesos/allocation";
+import { hasArrived } from "../../exchange/delivery";
 import { listAt, type Message, textAt } from "../../exchange/message";
 import { launchedIn, statusIn } from "../../claims/fields";
 import { oneLine } from "../../../report/text";
 import type { Evidence } from "../evidence";
 import {
   type Cause,
-  completeExchange,
+  everythingSent,
   frameworkName,
   frameworksOf,
   gaveUpWaiting,
+  hadSameOffersWithoutFault,
   hasTasks,
   messagesOf,
   nodesWithRole,
@@ -58,7 +60,7 @@ function tooLarge(evidence: Evidence): string | undefined {
 function nothingLaunched(evidence: Evidence): string | undefined {
   if (frameworksOf(evidence).some(hasTasks) || messagesOf(evidence).some((one) => launchedIn(one).length > 0))
     return undefined;
-  const idle = idleFrameworks(completeExchange(evidence) ?? []);
+  const idle = idleFrameworks(everythingSent(evidence) ?? []);
   return tooSmall(evidence, idle) ?? unanswered(evidence, idle);
 }
 
@@ -66,7 +68,9 @@ function nothingLaunched(evidence: Evidence): string | undefined {
 function idleFrameworks(messages: readonly Message[]): Conduct[] {
   const all = new Map<string | undefined, Conduct>();
   const names = new Map<string | number | undefined, string>();
-  for (const { kind, type, id, pid, inReplyTo, framework, body } of messages) {
+  for (const { kind, type, id, pid, inReplyTo, framework, body } of messages.filter(
+    (one) => one.kind !== "event" || hasArrived(one),
+  )) {
     const conduct = all.get(framework);
     if (kind === "response" || kind === "request") continue;
     if (type === "SUBSCRIBE") names.set(pid ?? id, textAt(body, "subscribe", "framework_info", "name"));
@@ -83,7 +87,7 @@ function idleFrameworks(messages: readonly Message[]): Conduct[] {
 
 /** Detects a framework that declined every offer and launched nothing. */
 function tooSmall(evidence: Evidence, idle: readonly Conduct[]): string | undefined {
-  if (!gaveUpWaiting(evidence)) return undefined;
+  if (!gaveUpWaiting(evidence) || hadSameOffersWithoutFault(evidence)) return undefined;
   const [framework] = idle.toSorted((a, b) => b.declined - a.declined);
   if (framework === undefined || framework.declined === 0) return undefined;
   const { declined, offered } = framework;

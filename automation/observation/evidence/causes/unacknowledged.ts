@@ -1,7 +1,7 @@
 import { Ledger, type OpenUpdate, wrongAgent } from "../../claims/ledger";
 import { oneLine, shownId } from "../../../report/text";
 import type { Evidence, TestEvidence } from "../evidence";
-import { type Cause, completeExchange, nodesWithRole } from "./cause";
+import { type Cause, everythingSent, nodesWithRole } from "./cause";
 
 /**
  * If a framework stays connected for this many seconds after a status update, it has had enough time to
@@ -21,7 +21,7 @@ export const unacknowledged: Cause = {
     const { test } = evidence;
     if (test === undefined) return undefined;
     const ledger = new Ledger();
-    for (const message of completeExchange(evidence) ?? []) ledger.add(message);
+    for (const message of everythingSent(evidence) ?? []) ledger.add(message);
     const { open, acknowledged } = ledger.duties();
     const ends = connectionEnds(evidence);
     for (const update of open) {

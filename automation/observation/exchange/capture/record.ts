@@ -1,5 +1,6 @@
 import { errorMessage } from "../../../../core/base/errors";
 import { filterOf, type Secrets } from "../../../../core/engine/redact";
+import { SchedulerProcesses } from "../delivery";
 import type { Gap, Message, Versions } from "../message";
 import { RecordFile } from "./record-file";
 import { LineFilter } from "./secrets";
@@ -17,6 +18,7 @@ export class ExchangeRecord {
   readonly gaps: Gap[] = [];
   readonly #output: { readonly file: string; readonly filter: LineFilter } | undefined;
   readonly #listeners = new Set<(line: Message | Gap) => void>();
+  readonly #processes = new SchedulerProcesses();
   #file: RecordFile | undefined;
 
   constructor({ file, secrets = [] }: RecordOptions) {
@@ -36,7 +38,7 @@ export class ExchangeRecord {
   add(line: Message | Gap, wire?: WireBody): void {
     if (line.kind === "gap") this.gaps.push(line);
     // The filter must learn the line's values even if the file can no longer be written.
-    const clean = this.#output?.filter.hide(line, wire);
+    const clean = this.#output?.filter.hide(line.kind === "gap" ? line : this.#processes.stamp(line), wire);
     if (clean !== undefined) this.#write(() => this.#file?.add(clean.line, clean.source));
     for (const listener of this.#listeners) listener(line);
   }

@@ -1,3 +1,4 @@
+import { hasArrived } from "../delivery";
 import { type Exchange, type Json, jsonAt, listAt, type Message, textAt } from "../message";
 import { final, type Action, type RecordEntry, type Reply } from "./action";
 import { excerpt, longestId, withoutIds, withoutNumbers } from "../mask";
@@ -39,7 +40,7 @@ export function sortIntoActions(exchange: Exchange): SortedRecord {
   const entries = messages.map((message, index) => ({ message, index, time: Date.parse(message.at) }));
   for (const entry of entries) {
     for (; (breaks.at(-1) ?? Infinity) < entry.message.id; breaks.pop()) reader.gap();
-    reader.add(entry);
+    if (hasArrived(entry.message)) reader.add(entry);
   }
   if (breaks.length > 0) reader.gap();
   const end = Math.max(entries.at(-1)?.time ?? 0, Date.parse(ended ?? "") || 0);

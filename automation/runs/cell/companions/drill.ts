@@ -11,11 +11,11 @@ import { clusterNotReady, sightingsIn } from "../../../drills/moment";
 import { performDrill } from "../../../drills/perform";
 import { observeBaseline } from "../../../drills/baseline";
 import { withSite } from "../../../drills/running-cluster";
-import { StepOutcome } from "../../../drills/step-outcome";
+import { failureOf, StepOutcome } from "../../../drills/step-outcome";
 import { registryOf } from "../../../../core/images/registry/look-up";
 import { located } from "../../../../core/inventory/host-addresses";
 import type { CellJob } from "../../../worker/protocol";
-import type { DrillOutcome } from "../../../observation/evidence/facts";
+import type { DrillOutcome, TestOutcome } from "../../../observation/evidence/facts";
 import type { Cell } from "../cell";
 import { learnWhatWasSent } from "../cell-filter";
 import type { Companion } from "./companion";
@@ -34,6 +34,8 @@ interface Cues {
   readonly begun: AbortSignal;
   readonly onFault: (undone: Promise<unknown>) => void;
   readonly onGate: (gate: OpenGate) => void;
+  /** Returns how the test ended, once it has. */
+  readonly testOutcome: () => TestOutcome | undefined;
 }
 
 /** Runs a drill alongside the test. Only a drill at a message injects its fault before the test's command starts. */
@@ -41,7 +43,9 @@ export function drillDuringTest(cell: Cell, drill: DrillSpec, { say }: TestStatu
   const [prepared, begun] = [new AbortController(), new AbortController()];
   let fault: Promise<boolean> | undefined;
   let gate: OpenGate | undefined;
+  let ofTest: TestOutcome | undefined;
   const cues: Cues = {
+    testOutcome: () => ofTest,
     onGate: (opened) => (gate = opened),
     onPrepared: () => prepared.abort(),
     begun: begun.signal,
@@ -66,7 +70,10 @@ export function drillDuringTest(cell: Cell, drill: DrillSpec, { say }: TestStatu
     },
     afterFault: async () => (await fault) === true,
     onCommand: () => begun.abort(),
-    end: async () => ({ drill: await running?.end() }),
+    end: async ({ test }) => {
+      ofTest = test;
+      return { drill: await running?.end() };
+    },
     // Closing the gate cuts the connections that still pass through it, which must not show in the evidence.
     [Symbol.asyncDispose]: async () => gate?.[Symbol.asyncDispose](),
   };
@@ -151,7 +158,11 @@ async function runDrill(
     await finish();
     return outcome;
   }
-  const claim = judgeOutcome(await compared.judge(finish), {
+  const found = await compared.judge(async () => {
+    await finish();
+    return failureOf(context.testOutcome(), outcome.cutShort === true);
+  });
+  const claim = judgeOutcome(found, {
     nodes: plan.readiness.nodes,
     waive: drill.waive ?? [],
   });

@@ -1,12 +1,15 @@
 import * as path from "node:path";
+import { errorMessage } from "../../../../core/base/errors";
 import type { SecretFilter } from "../../../../core/plan/hidden/filter";
 import type { ClusterPlan } from "../../../../core/plan/types";
 import { recordExchange } from "../../../observation/recorder/recording";
+import { isFarewell } from "../../../observation/exchange/delivery";
 import { exchangeFile, type Gap, noKeyLog } from "../../../observation/exchange/message";
 import type { Recording } from "../../../observation/exchange/recording";
 import { cellSecrets } from "../../../../core/system/secrets";
 import type { Warning } from "../../../report/warnings";
 import type { CellJob } from "../../../worker/protocol";
+import type { TestFacts } from "../cell";
 import type { Companion, CellFindings } from "./companion";
 
 /** Records a cell's exchange into its folder, unless `test.record` is false. */
@@ -15,6 +18,7 @@ export class CellRecorder implements Companion, AsyncDisposable {
   readonly #signal: AbortSignal;
   readonly #filter: SecretFilter;
   #recording: Recording | undefined;
+  #hasFarewell = false;
 
   constructor(job: CellJob, filter: SecretFilter, signal: AbortSignal) {
     this.#filter = filter;
@@ -33,6 +37,7 @@ export class CellRecorder implements Companion, AsyncDisposable {
       watchesContact: true,
       signal: this.#signal,
     });
+    this.#recording.listen((line) => (this.#hasFarewell ||= line.kind !== "gap" && isFarewell(line)));
     return this.#recording;
   }
 
@@ -41,10 +46,21 @@ export class CellRecorder implements Companion, AsyncDisposable {
   }
 
   /** Completes the record. Returns a warning if something is missing from it. */
-  async end(): Promise<Partial<CellFindings>> {
+  async end({ drill }: TestFacts): Promise<Partial<CellFindings>> {
     await this.#recording?.stop();
     if (this.#signal.aborted || this.#recording === undefined) return {};
-    return { warnings: gapWarning(this.#recording.gaps) };
+    const gaps = [...this.#recording.gaps];
+    // In any other record, every message has arrived.
+    if (drill?.result !== undefined || this.#hasFarewell) {
+      try {
+        const { correctDeliveries } = await import("../../../drills/deliveries.js");
+        correctDeliveries(path.join(this.#job.out, exchangeFile), drill);
+      } catch (error) {
+        const text = `its lost messages cannot be marked (${errorMessage(error)})`;
+        gaps.push({ kind: "gap", reason: "cut-short", text, after: 0 });
+      }
+    }
+    return { warnings: gapWarning(gaps) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
