@@ -8,13 +8,13 @@ import {
   isOutcomePending,
   outcomeClaim,
   type StepFacts,
-  type TestFailure,
+  type FailedWhen,
 } from "../observation/claims/outcome/claim";
 import type { Observer } from "../observation/claims/outcome/observer";
 import type { TestOutcome } from "../observation/evidence/facts";
 
 /** @param isCutShort whether the test ended before the drill was over */
-export function failureOf(test: TestOutcome | undefined, isCutShort: boolean): TestFailure | undefined {
+export function failureOf(test: TestOutcome | undefined, isCutShort: boolean): FailedWhen | undefined {
   if (test?.code === 0 && !test.timedOut) return undefined;
   return isCutShort ? "during the drill" : "after the drill";
 }
@@ -43,7 +43,7 @@ export class StepOutcome {
   }
 
   /** @param finish tells the test that the drill is over, waits for its end, and says if it failed */
-  async judge(finish: () => Promise<TestFailure | undefined>): Promise<ClaimResult> {
+  async judge(finish: () => Promise<FailedWhen | undefined>): Promise<ClaimResult> {
     const drilled = await this.#observer.footprint(undefined, this.fault);
     const failure = await finish();
     if (drilled === undefined) return notChecked("no leading master answered GET_STATE");

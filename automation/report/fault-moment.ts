@@ -17,8 +17,8 @@ export function faultMoment(when: MessageMoment, message: Message, lost: readonl
   return {
     name: momentText(when),
     delivery: when.delivery,
-    message: identityOf(message),
-    lost: lost.slice(0, mostLost).map(identityOf),
+    message: heldMessageOf(message),
+    lost: lost.slice(0, mostLost).map(heldMessageOf),
   };
 }
 
@@ -84,7 +84,7 @@ export function isPlaceholder({ id }: Message): boolean {
   return id < 0;
 }
 
-export function identityOf({ kind, type, at, status, body }: Message): HeldMessage {
+export function heldMessageOf({ kind, type, at, status, body }: Message): HeldMessage {
   const content = jsonAt(body, type.toLowerCase());
   const subject = jsonAt(content, "status") ?? content;
   const [state, task] = [textAt(subject, "state"), textAt(subject, "task_id", "value")];
@@ -111,7 +111,7 @@ function findRecorded(
     .filter((one) => one.kind === wanted.kind && one.type === wanted.type)
     .filter((one) => one.peer === undefined && !taken.has(one))
     .map((message) => {
-      const { key, task, at } = identityOf(message);
+      const { key, task, at } = heldMessageOf(message);
       const unlike = Number(key !== wanted.key) + Number(task !== wanted.task);
       return { message, unlike, away: Math.abs(Date.parse(at) - Date.parse(wanted.at)) };
     })

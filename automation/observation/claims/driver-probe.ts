@@ -23,8 +23,8 @@ export async function probeDriver(pid: string, subnet: string): Promise<DriverSt
       });
       request.on("error", () => resolve(signal.aborted ? "silent" : "failed"));
     });
-  // libprocess itself answers for a process that does not exist.
-  const [ofDriver, ofLibrary] = await Promise.all([ask(`/${name ?? ""}/probe`), ask("/mesos-matrix/probe")]);
+  // Another process of the same library serves /version, which shows that the program runs and can be reached.
+  const [ofDriver, ofLibrary] = await Promise.all([ask(`/${name ?? ""}/probe`), ask("/version")]);
   if (ofDriver === "answered") return "free";
   return ofDriver === "silent" && ofLibrary === "answered" ? "stuck" : "unknown";
 }

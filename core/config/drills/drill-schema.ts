@@ -4,6 +4,7 @@ import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
 import type { Finding, Rule } from "../problems/fault";
 import { field, optional, withRule } from "../problems/hints";
+import { absoluteId } from "../services/apps";
 import {
   claimIds,
   differenceKinds,
@@ -15,7 +16,6 @@ import {
   type DrillSpec,
 } from "./drill-spec";
 import { buildMoment, messageSchema } from "./message-moment";
-import { absoluteId } from "./scheduler-apps";
 
 const defaultRecovery = 90;
 

@@ -1,4 +1,5 @@
 // Guesses from their definitions which of Marathon's apps are schedulers.
+import { absoluteId } from "../services/apps";
 import type { JsonObject } from "../spec";
 
 export interface DefinedApp {
@@ -11,15 +12,11 @@ export interface DefinedApp {
 const masterAddress = /MESOS_MATRIX_(?:MASTERS?|ZK)\b|\b(?:leader|master)\.mesos\b|zk:\/\/|:5050\b/;
 
 /** Lists the apps in a definition of an app or a group. */
-export function appsIn(definition: JsonObject, parent = ""): DefinedApp[] {
+export function appsIn(definition: JsonObject, parent = "/"): DefinedApp[] {
   const id = absoluteId(typeof definition.id === "string" ? definition.id : "", parent);
   const members = [definition.apps, definition.groups].filter((one) => Array.isArray(one));
   if (members.length === 0) return [{ id, definition }];
   return (members.flat() as JsonObject[]).flatMap((member) => appsIn(member, id));
-}
-
-export function absoluteId(id: string, parent = ""): string {
-  return id.startsWith("/") ? id : `${parent.replace(/\/$/, "")}/${id}`;
 }
 
 /** Returns the ids of the apps that are called scheduler, or else of those that are given the masters' address. */

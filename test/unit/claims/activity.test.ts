@@ -97,7 +97,7 @@ describe("the probe of a libmesos driver", () => {
     let requests = 0;
     const server = createServer(({ url = "" }, response) => {
       requests++;
-      if (!isFrozen && !url.startsWith("/busy/")) response.writeHead(404).end();
+      if (!isFrozen && /^\/(?:idle\/|version$)/.test(url)) response.writeHead(404).end();
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
     const state = await probeDriver(`${name}@127.0.0.1:${(server.address() as AddressInfo).port}`, subnet);

@@ -4,7 +4,7 @@ import {
   isOutcomePending,
   outcomeClaim,
   type StepFacts,
-  type TestFailure,
+  type FailedWhen,
 } from "../../../automation/observation/claims/outcome/claim";
 import { activityOf } from "../../../automation/observation/claims/outcome/rest";
 import type { Message } from "../../../automation/observation/exchange/message";
@@ -318,7 +318,7 @@ describe("the claim about the outcome", () => {
   });
 
   it("compares a step whose test failed only as far as it got", () => {
-    const word = (baseline: Given, step: Given, failure?: TestFailure): string => {
+    const word = (baseline: Given, step: Given, failure?: FailedWhen): string => {
       const { facts, drilled, ended } = factsOf(baseline, step, { delivery: "after" });
       return outcomeWord(outcomeClaim(facts, drilled, ended, failure));
     };

@@ -4,7 +4,7 @@ import type { DrillOutcome } from "../../../automation/observation/evidence/fact
 import { ExchangeRecord } from "../../../automation/observation/exchange/capture/record";
 import { deactivation, type Message, readExchange } from "../../../automation/observation/exchange/message";
 import { refusedRequests } from "../../../automation/observation/exchange/refusals";
-import { identityOf } from "../../../automation/report/fault-moment";
+import { heldMessageOf } from "../../../automation/report/fault-moment";
 import type { DrillName } from "../../../core/config/drills/drill-spec";
 import { Scratch } from "../../helpers/harness";
 import { call, event, exchangeOf, gap, response, type Sent, subscribe } from "../claims/wire";
@@ -20,8 +20,8 @@ const time = (second: number): string => new Date(second * 1000).toISOString();
 
 /** The fault comes at second 5, and the claims are judged at second 20. */
 function drill(name: DrillName, ...lost: Message[]): DrillOutcome {
-  const [message] = lost.map(identityOf);
-  const moment = message && { name: "", delivery: "before" as const, message, lost: lost.map(identityOf) };
+  const [message] = lost.map(heldMessageOf);
+  const moment = message && { name: "", delivery: "before" as const, message, lost: lost.map(heldMessageOf) };
   const result = {
     name,
     targets: [],

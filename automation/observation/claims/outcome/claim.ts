@@ -67,14 +67,14 @@ export function isOutcomePending(facts: StepFacts, step: Footprint): boolean {
 }
 
 /** When a step's test failed: before it got the file "drilled", or in the checks and the clean-up that follow it. */
-export type TestFailure = "during the drill" | "after the drill";
+export type FailedWhen = "during the drill" | "after the drill";
 
 /** @param ended undefined if Mesos could not be asked after the test */
 export function outcomeClaim(
   facts: StepFacts,
   drilled: Footprint,
   ended: Footprint | undefined,
-  failure?: TestFailure,
+  failure?: FailedWhen,
 ): ClaimResult {
   const overall = (span: Span): Comparison => {
     const first = compared(facts, "drilled", drilled, span);

@@ -1,6 +1,6 @@
 // Derives the direct effects of a fault: the calls that Mesos never got, and the scheduler's downtime. Pure.
 import type { DrillName, MessageMoment } from "../../../../core/config/drills/drill-spec";
-import { identityOf, recordedCalls } from "../../../report/fault-moment";
+import { heldMessageOf, recordedCalls } from "../../../report/fault-moment";
 import { hasArrived, withDeliveries } from "../../exchange/delivery";
 import type { Message } from "../../exchange/message";
 
@@ -45,7 +45,7 @@ export function afterUptime(start: number, uptime: number, downtime: readonly Pe
 export function afterFault(messages: readonly Message[], fault: StepFault | undefined): readonly Message[] {
   if (fault === undefined) return messages;
   return withDeliveries(messages, {
-    messages: recordedCalls(fault.lost.map(identityOf), messages),
+    messages: recordedCalls(fault.lost.map(heldMessageOf), messages),
     // The exchange is held from before `started` until the scheduler is dead.
     crash: fault.name === "scheduler-dies" ? { at: fault.started } : undefined,
   });
