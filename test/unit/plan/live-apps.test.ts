@@ -160,9 +160,9 @@ describe("the losses of the apps that Marathon has", () => {
       [],
     ],
     [
-      "name each app if Marathon is removed",
+      "name each app with its tasks if Marathon is removed",
       { from: withApps(), to: {}, has: [app("/db", stateful)] },
-      ["marathon-state", "app /db", "app-volume /db"],
+      ["marathon-state", "app /db", "app-tasks /db", "app-volume /db"],
       ["marathon-state-loss"],
     ],
   ];

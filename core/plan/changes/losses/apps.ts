@@ -76,7 +76,7 @@ export function impactsOnApps(
   ];
 }
 
-function heldFor(id: string): [tasks: Held, scale: Held] {
+export function heldFor(id: string): [tasks: Held, scale: Held] {
   return [
     { what: "app-tasks", node: id },
     { what: "app-scale", node: id },

@@ -6,9 +6,9 @@ import { same } from "../../../base/same";
 import { COMMAND } from "../../logical-names";
 import type { AppPlan } from "../../types";
 import type { Change, ResourceOperation } from "../types";
-import { lossesOfRemovedApp, volumesOfApp, whyOfApp, withMarathonState } from "./apps";
+import { heldFor, lossesOfRemovedApp, volumesOfApp, whyOfApp, withMarathonState } from "./apps";
 import { revised, withImpact } from "./impacts";
-import type { Loss } from "./types";
+import type { Held, Loss } from "./types";
 import { lossesOfRestoring } from "./unseen";
 
 /** The entries of `apps` before and after an update. */
@@ -78,8 +78,9 @@ export function withLiveApps(
     [...update.applied, ...update.attempted].flatMap(({ definition }) => appDefinitions(definition)),
   );
   const apps = found?.apps ?? listed;
-  const heldBy = (id: string): Pick<Loss, "what" | "node" | "volume">[] => [
-    ...(listed.has(id) ? [] : [{ what: "app", node: id } as const]),
+  const heldBy = (id: string): Held[] => [
+    { what: "app", node: id },
+    ...heldFor(id),
     ...volumesOfApp(id, apps.get(id) ?? {}),
   ];
   const settled = changes.map((change) =>
