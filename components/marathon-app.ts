@@ -8,6 +8,7 @@ import { aliasesFromParent } from "./child-names";
 import type { ClientAccess } from "./client-access";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { disposable } from "./protection";
+import { withoutStdout } from "./quiet-command";
 import { withLogins } from "./hosts/connection";
 import type { ReadinessArgs } from "./readiness";
 import { COMMAND } from "../core/plan/logical-names";
@@ -74,6 +75,7 @@ export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.Res
       interpreter: helperCommand("components/apps/main"),
       ...(plan.apps.length > 0 && { create: "deploy" }),
       update: "deploy",
+      ...withoutStdout.args,
       stdin: withLogins(appsInput(plan.apps, plan.readiness), hosts),
       environment: {
         MESOS_MATRIX_TRIGGERS: pulumi.all(holders).apply((ids) => ids.join(" ")),
@@ -84,6 +86,7 @@ export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.Res
       parent,
       dependsOn: [ready, ...deliverTaskImage(plan, infrastructure)],
       hideDiffs: ["stdin"],
+      ignoreChanges: [...withoutStdout.ignoreChanges],
       ...(secrets && { additionalSecretOutputs: ["environment"] }),
       ...disposable,
     },

@@ -5,6 +5,7 @@ import { helperCommand } from "../core/engine/helper-command";
 import type { ReadinessPlan } from "../core/plan/types";
 import type { ChildNames } from "./child-names";
 import { type HostConnection, withLogins } from "./hosts/connection";
+import { withoutStdout } from "./quiet-command";
 import { rerunOn } from "./protection";
 import { digestEnvironment } from "../core/pulumi/short-diff";
 import { COMMAND } from "../core/plan/logical-names";
@@ -37,18 +38,23 @@ export class Readiness extends pulumi.ComponentResource {
       this,
     );
     const digest = digestEnvironment(JSON.stringify([args.plan.nodes, args.plan.timeoutSeconds]));
+    const stdin = withLogins(args.plan, args.hosts);
+    // `hideDiffs` does not apply to a new resource. A preview shows the plan as unknown instead, while a container is new.
+    const isDeferred = args.shortDiff && pulumi.runtime.isDryRun();
     const proof = new command.local.Command(
       args.names.name(COMMAND.readiness),
       {
         interpreter: helperCommand("readiness/main"),
         create: "wait",
-        stdin: withLogins(args.plan, args.hosts),
+        stdin: isDeferred ? pulumi.all([stdin, ...rerun.args.triggers]).apply(([text = ""]) => text) : stdin,
+        ...withoutStdout.args,
         ...rerun.args,
         ...(args.shortDiff && { environment: { ...rerun.args.environment, ...digest } }),
       },
       args.names.options(COMMAND.readiness, {
         parent: this,
         ...rerun.options,
+        ignoreChanges: [...(rerun.options.ignoreChanges ?? []), ...withoutStdout.ignoreChanges],
         ...(args.shortDiff && { hideDiffs: ["stdin"] }),
       }),
     );

@@ -12,7 +12,7 @@ interface Input extends Omit<RetirementPlan, "host"> {
 }
 
 /**
- * Entry point of the command that stops a host's surplus containers. Reads its input from stdin, and prints the names
+ * Entry point of the command that stops a host's surplus containers. Reads its input from stdin, and logs the names
  * of the stopped containers. The verb is `refuse` for a protected cluster, and `stop` otherwise.
  */
 async function main(verb: string): Promise<void> {
@@ -22,7 +22,6 @@ async function main(verb: string): Promise<void> {
     waitForNetwork(process.env[newClusterVariable] ?? ""),
   ]);
   for (const name of stopped) process.stderr.write(`${name} is no longer planned: stopped\n`);
-  process.stdout.write(`${JSON.stringify({ stopped })}\n`);
 }
 
 /**

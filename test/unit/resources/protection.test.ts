@@ -31,9 +31,10 @@ describe("the commands of a cluster with protect and retainOnDelete", () => {
   it("are updated rather than replaced when a protected cluster grows", async () => {
     const rerun = (await commands({ protect: true })).filter(({ name }) => /^(?:ready|retired)/.test(name));
     assert.ok(rerun.length > 1);
-    for (const { inputs, options } of rerun) {
+    for (const { name, inputs, options } of rerun) {
+      const ignored = name.startsWith("ready") ? ["triggers", "logging"] : ["triggers"];
       const values = { MESOS_MATRIX_TRIGGERS: (inputs.triggers as string[]).join(" ") };
-      assert.deepEqual([options.ignoreChanges, inputs.environment], [["triggers"], values]);
+      assert.deepEqual([options.ignoreChanges, inputs.environment], [ignored, values]);
     }
   });
 
