@@ -32,7 +32,7 @@ jobs:
           mkdir -p previews
           if [ "$EVENT" != requested ]; then gh run download "$RUN" --dir previews || touch incomplete; fi
       - name: Write the comment
-        # The first line repeats each headline that does not rule out a loss and a danger. A comment holds 65,536 characters.
+        # The first line repeats the worst headline that does not rule out a loss and a danger. A comment holds 65,536 characters.
         run: |
           if [ "$EVENT" = requested ]; then gap="the preview has not finished"
           elif [ "${CONCLUSION:-success}" != success ]; then gap="a job failed or was cancelled"
@@ -49,14 +49,16 @@ jobs:
             | ($count == 1 and $gap == "") as $alone
             | map(split("\n")[0] | ltrimstr("## mesos-matrix: ")[:1500]) as $headlines
             | ($headlines | map(select(test("(: no change|(?<!dangerous); nothing is lost)$") | not))) as $harmful
+            | [("(?<!may) deletes? data|loses all", "delete data|tasks or data|ruled out", "⚠️", "^") as $words
+                | $harmful[] | select(test($words))] as $worstFirst
             | env.MARK + "\n## mesos-matrix: " + (
                 if $alone then $headlines[0]
                 elif $harmful == [] and $gap == "" then "\($count) previews; nothing is lost"
                 else [
                   ($gap | select(. != "") | "\(.), so losses cannot be ruled out"),
-                  $harmful[:5][],
-                  ($harmful[5:] | length | select(. > 0) | "\(.) more to check"),
-                  ($count - ($harmful | length) | select(. > 0) | "\(.) without losses")
+                  $worstFirst[:1][],
+                  ($harmful[1:] | length | select(. > 0) | "\(.) more to check"),
+                  ($count - ($harmful | length) | select(. > 0 and ($harmful | length) <= 1) | "\(.) without losses")
                 ] | join(" · ") end),
               "\nFor commit \(env.COMMIT).\n",
               (.[] | shortened(55000 / $count | floor) | if $alone then split("\n")[1:] | join("\n") else . end | . + "\n")

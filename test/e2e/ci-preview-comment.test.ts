@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import { root } from "../helpers/harness";
 import { MergeRequest } from "../helpers/merge-request";
 import { PullRequest } from "../helpers/pull-request";
 
+const { combinePreviews } = createRequire(`${root}/`)("./packages/toolchain/action/comment.js") as {
+  combinePreviews: (previews: readonly string[], about: object) => string;
+};
 const [current, released] = ["examples/ci", "test/fixtures/earlier-workflows/0.8.0"];
 const previews = {
   prod: "## mesos-matrix: prod: 1 change, all dangerous; loses tasks\n\n### agents of prod\n",
@@ -42,6 +47,15 @@ describe("the comment on a GitHub pull request", () => {
       assert.doesNotMatch(failed, /prod|hunter2/);
     });
   }
+
+  it("begins with the worst headline, as the action's own summary does", () => {
+    using pull = pullRequest(current);
+    const verdicts = ["1 ends tasks", "2 may delete data", "1 deletes data", "nothing is lost"];
+    const texts = verdicts.map((verdict, i) => `## mesos-matrix: s${i}: 3 changes; ${verdict}\n`);
+    for (const [i, text] of texts.entries()) pull.upload(`a${i}`, text);
+    const worst = "## mesos-matrix: s2: 3 changes; 1 deletes data · 2 more to check";
+    assert.deepEqual([pull.comment(), combinePreviews(texts, {})].map(firstLine), [worst, worst]);
+  });
 
   it("shows every job of a job matrix", () => {
     using pull = pullRequest(current);
@@ -96,7 +110,7 @@ describe("the comment on a GitHub pull request", () => {
       );
     const comment = pull.comment();
     assert.ok(comment.length < 65_000);
-    assert.match(firstLine(comment), /s4: 1 dangerous; nothing is lost · 3 more to check$/);
+    assert.match(firstLine(comment), /s0: 1 dangerous; nothing is lost · 7 more to check$/);
     assert.equal(comment.match(/^## mesos-matrix: s\d: 1 dangerous; nothing is lost$/gm)?.length, 8);
     assert.doesNotMatch(comment, /<details>/);
   });

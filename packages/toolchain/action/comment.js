@@ -5,10 +5,11 @@
 
 const prefix = "## mesos-matrix: ";
 
-/** Only these endings of `headline` in automation/preview/formats/summary.ts rule out a loss and a danger. */
+/** Only these endings of `previewHeadline` in automation/preview/formats/summary.ts rule out a loss and a danger. */
 const harmless = /(?:: no change|(?<!dangerous); nothing is lost)$/;
 
-const maxHeadlines = 5;
+/** The words of `harmSummary` in core/plan/changes/rows/harm.ts, the worst first. */
+const worstFirst = [/(?<!may) deletes? data|loses all/, /delete data|tasks or data|ruled out/, /⚠️/, /^/];
 
 /** GitHub refuses a comment of more than 65,536 characters. The rest is for the first line and the notices. */
 const room = 55_000;
@@ -32,12 +33,13 @@ function combinePreviews(previews, { commit = "", gap }) {
 function summary(headlines, gap) {
   const harmful = headlines.filter((line) => !harmless.test(line));
   if (harmful.length === 0 && gap === undefined) return `${headlines.length} previews; nothing is lost`;
-  const [more, others] = [harmful.length - maxHeadlines, headlines.length - harmful.length];
+  const worst = worstFirst.flatMap((words) => harmful.filter((line) => words.test(line))).slice(0, 1);
+  const others = headlines.length - harmful.length;
   return [
     ...(gap === undefined ? [] : [`${gap}, so losses cannot be ruled out`]),
-    ...harmful.slice(0, maxHeadlines),
-    ...(more > 0 ? [`${more} more to check`] : []),
-    ...(others > 0 ? [`${others} without losses`] : []),
+    ...worst,
+    ...(harmful.length > 1 ? [`${harmful.length - 1} more to check`] : []),
+    ...(harmful.length <= 1 && others > 0 ? [`${others} without losses`] : []),
   ].join(" · ");
 }
 
