@@ -51,14 +51,14 @@ describe("mesos-matrix up on a cluster with data", function () {
     cluster.write(settings("debug"));
     assert.match(
       await cluster.expect(2, "up"),
-      /Remove the container cache\n +Deletes its volume rows\.[^]*data-deleted/,
+      /Remove the container cache\n +This deletes its volume rows\.[^]*data-deleted/,
     );
     assert.equal(await cluster.exec("cache", "cat /data/row"), "precious");
   });
 
   it("previews that loss, and deletes the volume with --yes @long", async () => {
-    assert.match(await cluster.expect(11, "preview"), /Deletes its volume rows/);
-    assert.match(await cluster.expect(0, "up", "--yes"), /cache\n +Deletes its volume rows/);
+    assert.match(await cluster.expect(11, "preview"), /This deletes its volume rows/);
+    assert.match(await cluster.expect(0, "up", "--yes"), /cache\n +This deletes its volume rows/);
     assert.equal((await docker(["volume", "ls", "-q", "-f", `name=${cluster.name}-volume-rows`])).trim(), "");
   });
 

@@ -92,7 +92,7 @@ describe("a MOUNT disk of an agent with Docker tasks", function () {
     const mounts = [{ source: cluster.scratch.path, target: "/mnt/a", readOnly: false }];
     const refused = await cluster.up({ ...agents({ env, mounts }), confirm: ["tasks-lost"] });
     assert.notEqual(refused.code, 0);
-    assert.match(refused.stderr, /Deletes the persistent volume rows of agent-1[^]*data-deleted/);
+    assert.match(refused.stderr, /This deletes the persistent volume rows of agent-1[^]*data-deleted/);
 
     await succeeds(cluster.run("drill", "agent-lost", "--when", "now"));
     assert.equal(await files(), "");

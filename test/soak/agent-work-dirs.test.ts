@@ -103,8 +103,8 @@ for (const version of ["1.4.3", "1.11.0"])
       await docker(["restart", `${name}-master-1`]);
       const { code, stderr } = await up("b", 1);
       assert.equal(code, 2, stderr);
-      assert.match(stderr, /agent-2-1.*\n +Deletes its persistent volumes[^]*data-deleted/);
-      assert.doesNotMatch(stderr, /agent-3-1.*\n +Deletes/);
+      assert.match(stderr, /agent-2-1.*\n +This deletes its persistent volumes[^]*data-deleted/);
+      assert.doesNotMatch(stderr, /agent-3-1.*\n +This deletes/);
     });
 
     it("make Mesos exit if the settings contradict its id, or the resources its reservations", async () => {

@@ -61,9 +61,19 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
 }
 
 function tableLine(row: Row): string {
-  const settings = settingsText(row, { quote: word, arrow: "→" });
-  const effects = row.effects.map((sentence) => prose(sentence, longestText)).join(" ");
-  return tableRow([row.isAlarming ? "⚠️" : "", `**${prose(row.action)}**${settings}`, effects]);
+  const quote = (text: string): string => (/^\d+(?:\.\d+){0,2}$/.test(text) ? text : word(text));
+  const settings = settingsText(row, { quote, arrow: "→" });
+  // A name such as `rows` would otherwise read as part of its sentence.
+  const names = [
+    ...row.losses.flatMap(({ node = "", volume = "" }) => [node, volume]),
+    /the container (\S+)$/.exec(row.action)?.[1] ?? "",
+  ];
+  const effects = row.effects.map((sentence) => prose(sentence, longestText, names)).join(" ");
+  return tableRow([
+    row.isAlarming ? "⚠️" : "",
+    `**${prose(row.action, longestLine, names)}**${settings}`,
+    effects,
+  ]);
 }
 
 function foldedDetails({ cluster }: PreviewReport, room: number): string {
@@ -101,7 +111,7 @@ const plainWord = /^(?:[a-z\d]+(?:['-][a-z]+)*'?|\d+(?:\.\d+){1,2}|->)$/i;
  * Formats a sentence that may contain user input. Plain words stay text, and everything else, such as a path, a flag or
  * a mention, goes in a code span. Escaping would not do, because GitHub finds mentions and links after rendering.
  */
-function prose(text: string, longest = longestLine): string {
+function prose(text: string, longest = longestLine, names: readonly string[] = []): string {
   const tokens = oneLine(joinRemedy(text), longest).match(/\(?`[^`]+`\)?[,.:;]?(?!\S)|\S+/g) ?? [];
   const parts: { before: string; core: string; after: string; isCode: boolean }[] = [];
   for (const token of tokens) {
@@ -111,7 +121,7 @@ function prose(text: string, longest = longestLine): string {
       /^(\(?)(.+\([^()]*\)|.+\.\.\.|.+?)(\)?[,.:;]?)$/.exec(token) ?? [];
     const last = parts.at(-1);
     const startsList = last === undefined && /^\d+[.)]$/.test(token);
-    const isCode = startsList || !plainWord.test(core);
+    const isCode = startsList || names.includes(core) || !plainWord.test(core);
     const bare = core.replace(/^`([^`]+)`$/, "$1");
     if (isCode && last?.isCode === true && last.after + before === "")
       Object.assign(last, { core: `${last.core} ${bare}`, after });

@@ -9,7 +9,7 @@ import { COMMAND } from "../logical-names";
 import type { AppPlan, ClusterPlan } from "../types";
 import { changedValues } from "./changed-values";
 import { differingParts, settingsOf } from "./edits/values";
-import type { Consequence, Described, Edit, Operation, Reason, ResourceOperation, Setting } from "./types";
+import type { Consequence, Described, Edit, Operation, Reason, ResourceOperation, ChangedKey } from "./types";
 
 /** Predicts the Pulumi operation for an app that is in both plans. */
 export function appOperation(old: AppPlan, now: AppPlan): Operation | undefined {
@@ -118,8 +118,8 @@ function asOneGroup(ofApps: readonly Reason[], { id }: AppPlan, isNew: boolean, 
 
 /** Lists what changes in an entry besides its apps. */
 function entryReasons(old: AppPlan, now: AppPlan, place: string, filter: SecretFilter): Reason[] {
-  const withoutApps = ({ kind, definition: { apps: _, groups: __, ...own } }: AppPlan): JsonObject =>
-    kind === "group" ? own : {};
+  const withoutApps = ({ kind, definition }: AppPlan): JsonObject =>
+    kind === "group" ? { ...definition, apps: [], groups: [] } : {};
   const reasons: Reason[] = fieldChanges(withoutApps(old), withoutApps(now), filter).map(
     ({ field, what, settings }) => ({
       what,
@@ -155,7 +155,7 @@ function resent(
 }
 
 /** The settings by which a reader recognises a new app. */
-function outline(definition: JsonObject, filter: SecretFilter): Setting[] {
+function outline(definition: JsonObject, filter: SecretFilter): ChangedKey[] {
   const shown = hideInJson(definition, filter);
   const values = {
     instances: valueAt(shown, ["instances"]),
@@ -172,7 +172,7 @@ function fieldChanges(
   old: JsonObject,
   now: JsonObject,
   filter: SecretFilter,
-): { field: string; what: string; settings: Setting[] }[] {
+): { field: string; what: string; settings: ChangedKey[] }[] {
   return changedFields(old, now).flatMap((field) =>
     changedValues([old[field], now[field]], filter, field).map(({ path, shown, how }) => {
       if (shown === undefined) return { field, what: `${path} ${how}`, settings: [{ key: path, how }] };

@@ -56,7 +56,7 @@ export interface Reason {
 export interface Edit {
   /** What it does, such as `Remove agent-3`. Reasons with the same action are one edit. Default: it updates the subject. */
   readonly action?: string;
-  readonly settings?: readonly Setting[];
+  readonly settings?: readonly ChangedKey[];
   /** The agents or apps that it concerns, if it leaves the subject's others alone. */
   readonly nodes?: readonly string[];
   /** The keys that would explain it. If one of them has changed too, it is part of that edit. */
@@ -66,7 +66,7 @@ export interface Edit {
 }
 
 /** A changed key. Its values are shortened, and absent if they are missing, hidden or too complex for one line. */
-export interface Setting {
+export interface ChangedKey {
   readonly key: string;
   readonly from?: string;
   readonly to?: string;

@@ -12,7 +12,7 @@ import { entrySettings } from "./edits/values";
 import type { Owner } from "./owners";
 import { same } from "../../base/same";
 import type { ContainerPlan } from "../types";
-import type { Reason, Setting } from "./types";
+import type { Reason, ChangedKey } from "./types";
 
 /** The key of Compose behind each field of a container's plan. */
 const composeKeys: Readonly<Record<string, string>> = {
@@ -41,7 +41,7 @@ export function userReasons({ name: section, before, after, moves }: Owner, filt
     key: `${section}.${key}`,
     edit: { settings: key === "volumes" ? volumeSettings(old, now) : [{ key, how: "changed" }] },
   });
-  const variable = (name: string, how: NonNullable<Setting["how"]>): Reason => ({
+  const variable = (name: string, how: NonNullable<ChangedKey["how"]>): Reason => ({
     what: `${name} ${how}`,
     key: `${section}.environment.${name}`,
     edit: name.startsWith("MESOS_MATRIX_") ? {} : { settings: [{ key: `environment.${name}`, how }] },
@@ -103,7 +103,7 @@ export function userReasons({ name: section, before, after, moves }: Owner, filt
 }
 
 /** Shows only the names of volumes, as a loss does. */
-function volumeSettings(old: ContainerPlan, now: ContainerPlan): Setting[] {
+function volumeSettings(old: ContainerPlan, now: ContainerPlan): ChangedKey[] {
   const names = (container: ContainerPlan): string =>
     container.mounts.map(({ volume }) => shownVolume(volume, container)).join(";");
   return entrySettings("volumes", names(old), names(now));

@@ -54,7 +54,10 @@ describe(`the volumes of images in a cluster that ${release} created`, function 
 
   it("are deleted with their container only if the user accepts that", async () => {
     cluster.write({ containers: { db: { ...db, environment: { LOG: "trace" } } } });
-    assert.match(await cluster.expect(2, "up"), /cache\n +Deletes its volume \/srv\/db\.[^]*data-deleted/);
+    assert.match(
+      await cluster.expect(2, "up"),
+      /cache\n +This deletes its volume \/srv\/db\.[^]*data-deleted/,
+    );
     assert.match(await rowOf("cache"), /precious/);
   });
 });

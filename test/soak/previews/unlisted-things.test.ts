@@ -47,7 +47,7 @@ describe("an update of a cluster that has more than its file lists", function ()
     write(grouped);
     assert.match(
       await cluster.expect(11, "preview"),
-      /! Remove the app \/shop\/db\n +Deletes its definition/,
+      /! Remove the app \/shop\/db\n +This deletes its definition/,
     );
     await cluster.expect(2, "up");
     assert.equal(await marathon("/shop/db"), 200);
@@ -70,7 +70,7 @@ describe("an update of a cluster that has more than its file lists", function ()
     assert.equal(await marathon("/shop/late"), 200);
     assert.match(
       await cluster.expect(0, "up", "--yes"),
-      /! Remove the app \/shop\/late\n +Deletes its definition/,
+      /! Remove the app \/shop\/late\n +This deletes its definition/,
     );
     assert.deepEqual([await marathon("/shop/late"), await marathon("/shop/db")], [404, 404]);
   });
@@ -89,7 +89,7 @@ describe("an update of a cluster that has more than its file lists", function ()
       "-c",
       "echo precious >/data/row",
     ]);
-    assert.match(await cluster.expect(11, "preview"), /Deletes the volume rows/);
+    assert.match(await cluster.expect(11, "preview"), /This deletes the volume rows/);
     await cluster.expect(2, "up");
     await cluster.expect(0, "up", "--yes");
     assert.equal(await cluster.exec("db", "ls /data"), "");

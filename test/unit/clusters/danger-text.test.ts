@@ -61,7 +61,7 @@ describe("the warning about a dangerous change", () => {
     const refusal = (confirm: string): string | undefined =>
       dangerRefusal(changeTo(db("", `\nconfirm: [${confirm}]`), [], db('"rows:/data"')), { file: "c.yaml" });
     const text = refusal("tasks-lost, container-data-loss") ?? "";
-    assert.match(text, /^ {2}! Update the container db .*\n +Deletes its volume rows\.$/m);
+    assert.match(text, /^ {2}! Update the container db .*\n +This deletes its volume rows\.$/m);
     assert.match(text, /confirm: \[data-deleted\]$/);
     assert.equal(refusal("data-deleted"), undefined);
   });

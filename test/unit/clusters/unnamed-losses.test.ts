@@ -61,7 +61,7 @@ describe("what an update deletes beyond the edits of its file", () => {
       for (const change of [await plan(withDb, pruned), await plan(withDb, anew), await plan({}, anew)]) {
         assert.match(
           dangerRefusal(change, { file: "c.yaml" }) ?? "",
-          /Deletes the volume rows of db\.[^]*data-deleted/,
+          /This deletes the volume rows of db\.[^]*data-deleted/,
         );
         assert.equal(guard(change), undefined);
       }
@@ -83,7 +83,7 @@ describe("what an update deletes beyond the edits of its file", () => {
     it("is in Pulumi's warning, as a loss with --refresh", async () => {
       engineHas("test-volume-rows");
       const change = await plan(withDb, { deployed: deployedWith(before), skipsRefresh: true });
-      assert.match(dangerWarning(change) ?? "", /Deletes the volume rows of db\. .*with --refresh/);
+      assert.match(dangerWarning(change) ?? "", /This deletes the volume rows of db\. .*with --refresh/);
       assert.equal(change.diff.changes.length, 1);
     });
   });
@@ -132,7 +132,7 @@ describe("what an update deletes beyond the edits of its file", () => {
         );
       assert.match(
         (await retry(true)) ?? "",
-        /Remove the app \/shop\/tmp\n +Deletes its definition[^]*data-deleted/,
+        /Remove the app \/shop\/tmp\n +This deletes its definition[^]*data-deleted/,
       );
       assert.equal(await retry(false), undefined);
     });

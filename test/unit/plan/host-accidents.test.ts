@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
 import type { ClusterSpec } from "../../../core/config/spec";
+import { rowsOf } from "../../../core/plan/changes/rows/rows";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { type FormerVolume, lossesOnFormerHost } from "../../../core/plan/changes/losses/former-host";
 import { lossLines } from "../../../core/plan/changes/losses/text";
@@ -131,6 +132,14 @@ describe("a host with a new address", () => {
       ),
     ].sort();
   const onFirst = ["agent-id of agent-1", "files of db", "tasks of agent-1"];
+
+  it("is one row of a preview", () => {
+    const rows = rowsOf(changesBetween(first, planOf(specOn([41, 2, 3]), first, [1])).changes);
+    assert.deepEqual(
+      rows.map(({ action, settings }) => [action, settings]),
+      [["Give the host h1 a new address", [{ key: "target", from: "192.0.2.1", to: "192.0.2.41" }]]],
+    );
+  });
 
   it("keeps every volume, and loses only its own tasks and those without checkpoints", () => {
     const after = planOf(specOn([41, 2, 3]), first, [1]);

@@ -156,7 +156,7 @@ describe("the losses in a preview", () => {
     for (const text of formats(report([losing], { dangers: [] }))) {
       assert.match(
         text,
-        /^.*: 1 change; it deletes data\n[^]*its volume rows on h[^]*rows of db on h: it moves/,
+        /^.*: 1 change; it deletes data\n[^]*its volume `?rows`? on h[^]*rows of db on h: it moves/,
       );
       assert.doesNotMatch(text, /no effect/);
     }

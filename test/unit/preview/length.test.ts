@@ -53,7 +53,6 @@ describe("a preview at 80 columns is short and plain", () => {
       it(`if ${step.title}`, async () => {
         const report = await previewOf(chain, step);
         const text = textPreview(report);
-        if (process.env.SHOW) console.log(wrapped(text, 80));
         assert.deepEqual(report.problems, []);
         const rows = previewRows(report);
         const lines = wrapped(text, 80).trimEnd().split("\n");

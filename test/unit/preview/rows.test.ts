@@ -38,7 +38,7 @@ describe("the rows of an update", () => {
     assert.deepEqual(shown(fourEdits), [
       "3 changes; 1 ends tasks and may delete data",
       "! Remove agent-3 (agents[0].count 3 -> 2)",
-      "Deletes its persistent volumes, if there are any. Ends its tasks.",
+      "This deletes its persistent volumes, if there are any. Ends its tasks.",
       "* Update the app /shop/web (instances 2 -> 4, mem 64 -> 128)",
       "Marathon replaces its tasks.",
       "* Add the app /worker (instances: 1, cmd: sleep 600)",

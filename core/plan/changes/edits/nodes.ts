@@ -12,7 +12,7 @@ import type { ContainerPlan, HostMountPlan } from "../../types";
 import { howChanged } from "../changed-values";
 import type { Difference } from "../differences";
 import type { Owner } from "../owners";
-import type { Edit, Reason, Setting } from "../types";
+import type { Edit, Reason, ChangedKey } from "../types";
 import { causesOf, layoutKeys } from "./causes";
 import { partName } from "./part-names";
 import { entrySettings, settingsOf } from "./values";
@@ -52,7 +52,7 @@ export function countEdit({ name, role, before, after }: Owner): Edit {
 }
 
 /** The settings by which a reader recognises a group of agents. */
-export function groupSettings(name: string, agent: ContainerPlan): Setting[] {
+export function groupSettings(name: string, agent: ContainerPlan): ChangedKey[] {
   return ["attributes", "resources"].flatMap((flag) => {
     const value = flagOf(agent, flag);
     return value === undefined ? [] : settingsOf(`${name}.${flag}`, undefined, value);
@@ -94,7 +94,7 @@ function switchOf({ name, from, to }: Difference, owner: Owner): Pick<Reason, "k
 }
 
 /** Returns no settings for a difference that no key of the section sets. */
-function userSettings(key: string, { aspect, name, from, to }: Difference, owner: Owner): Setting[] {
+function userSettings(key: string, { aspect, name, from, to }: Difference, owner: Owner): ChangedKey[] {
   if (!key.startsWith(`${owner.name}.`) || key.endsWith(".count")) return [];
   const unshown = [{ key, how: howChanged(from, to) }];
   switch (aspect) {
@@ -112,7 +112,11 @@ function userSettings(key: string, { aspect, name, from, to }: Difference, owner
       return owner.role === "zookeeper" || flagHasFile(name, owner) ? [] : unshown;
     case "setting":
       return mountSettings(key, from, to);
-    default:
+    case "address":
+    case "label":
+    case "program":
+    case "variable":
+    case "version":
       return unshown;
   }
 }
@@ -137,7 +141,7 @@ function derivedFrom(key: string, { name }: Owner): string[] {
 }
 
 /** An image that we build has a name that the user has never seen. */
-export function imageSettings(key: string, from: string | undefined, to: string | undefined): Setting[] {
+export function imageSettings(key: string, from: string | undefined, to: string | undefined): ChangedKey[] {
   const [was, is] = [from, to].map((image) => image?.replace(/ \(sha256:\w+\)$| of [\d.]+$/, ""));
   const isOurs = [was, is].some((image) =>
     /mesos-matrix[/-]|^sha256:|^(?:build|archive|deb|installTree) | with |[{]| \//.test(image ?? ""),
@@ -146,7 +150,7 @@ export function imageSettings(key: string, from: string | undefined, to: string 
 }
 
 /** Only the name of its image shows ZooKeeper's version. */
-function zookeeperSettings(from = "", to = ""): Setting[] {
+function zookeeperSettings(from = "", to = ""): ChangedKey[] {
   const [was, is] = [from, to].map(
     (image) => /[: -](\d\.\d[\d.]*)/.exec(image.slice(image.lastIndexOf("/") + 1))?.[1],
   );
@@ -155,7 +159,7 @@ function zookeeperSettings(from = "", to = ""): Setting[] {
 }
 
 /** A mount's source is an absolute path in a plan, so only its last part is shown. */
-function mountSettings(key: string, from: string | undefined, to: string | undefined): Setting[] {
+function mountSettings(key: string, from: string | undefined, to: string | undefined): ChangedKey[] {
   const [was, is] = [from, to].map((text) => {
     const mounts = (parseJson(text ?? "[]") ?? []) as readonly HostMountPlan[];
     return mounts
@@ -166,7 +170,7 @@ function mountSettings(key: string, from: string | undefined, to: string | undef
 }
 
 /** Mesos-DNS and our load balancer get their settings in a JSON file, beside addresses that we fill in. */
-function configSettings({ name, role }: Owner, from = "", to = ""): Setting[] {
+function configSettings({ name, role }: Owner, from = "", to = ""): ChangedKey[] {
   const [was, is] = [from, to].map((text) => parseJson(text));
   if (!isMapping(was) || !isMapping(is)) return [];
   return Object.keys({ ...was, ...is }).flatMap((field) => {

@@ -3,12 +3,12 @@ import { isMapping, parseJson } from "../../../base/json";
 import { clip } from "../../../base/text";
 import { same } from "../../../base/same";
 import { howChanged } from "../changed-values";
-import type { Setting } from "../types";
+import type { ChangedKey } from "../types";
 
 const longest = 32;
 
 /** Describes a changed value. A structure is described by the innermost values that differ. */
-export function settingsOf(key: string, before: unknown, after: unknown): Setting[] {
+export function settingsOf(key: string, before: unknown, after: unknown): ChangedKey[] {
   const from = structured(before);
   const to = structured(after);
   if (isMapping(from) && isMapping(to))
@@ -28,7 +28,11 @@ export function settingsOf(key: string, before: unknown, after: unknown): Settin
 }
 
 /** Describes a change of `resources` or `attributes` by the entries that differ: `cpus:1 -> cpus:2`. */
-export function entrySettings(key: string, before: string | undefined, after: string | undefined): Setting[] {
+export function entrySettings(
+  key: string,
+  before: string | undefined,
+  after: string | undefined,
+): ChangedKey[] {
   if ([before, after].some((text) => typeof structured(text) === "object"))
     return settingsOf(key, before, after);
   const only = (text = "", other = ""): string | undefined =>

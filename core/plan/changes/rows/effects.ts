@@ -126,7 +126,7 @@ function dataSentences(losses: readonly Loss[], action: string): string[] {
     certainty === "if-any" ? ", if there are any" : (conditions.get(why) ?? "");
   const rank = ({ certainty }: Loss): number => ["certain", "if-any", "possible"].indexOf(certainty);
   const sorted = losses.toSorted((a, b) => rank(a) - rank(b) || byName(a.node ?? "", b.node ?? ""));
-  return [...groupBy(sorted, (loss) => verbOf(loss) + conditionOf(loss)).values()].map((own) => {
+  return [...groupBy(sorted, (loss) => verbOf(loss) + conditionOf(loss)).values()].map((own, i) => {
     const byHost = groupBy(
       own.filter(({ what }) => !(what in sharedData)),
       ({ host = "local" }) => host,
@@ -137,7 +137,9 @@ function dataSentences(losses: readonly Loss[], action: string): string[] {
       ),
     );
     const things = [...named, ...new Set(own.flatMap(({ what }) => sharedData[what] ?? []))];
-    return `${capitalized(verbOf(own[0]))} ${list(things, Infinity)}${conditionOf(own[0])}.`;
+    const verb = verbOf(own[0]);
+    const start = i === 0 && verb === "deletes" ? `This ${verb}` : capitalized(verb);
+    return `${start} ${list(things, Infinity)}${conditionOf(own[0])}.`;
   });
 }
 

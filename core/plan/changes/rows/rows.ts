@@ -3,7 +3,7 @@
 import { groupBy } from "../../../base/collections";
 import { capitalized, clip } from "../../../base/text";
 import type { Loss } from "../losses/types";
-import type { Change, Setting } from "../types";
+import type { Change, ChangedKey } from "../types";
 import { type Attributed, attributed, isDerived } from "./attribution";
 import { effectSentences } from "./effects";
 import { type Harm, harmsOf, isAlarming, rankOf } from "./harm";
@@ -13,7 +13,7 @@ export interface Row {
   /** What the edit does, beginning with a verb: `Remove agent-3`. */
   readonly action: string;
   /** The changed keys, as many as fit on two lines. */
-  readonly settings: readonly Setting[];
+  readonly settings: readonly ChangedKey[];
   /** How many more keys have changed. */
   readonly moreSettings: number;
   /** What happens, in whole sentences, the worst first. */

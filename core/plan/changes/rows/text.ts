@@ -1,4 +1,4 @@
-import type { Setting } from "../types";
+import type { ChangedKey } from "../types";
 import type { Row } from "./rows";
 
 /** How a format shows a key or a value, and the arrow between two values. */
@@ -23,7 +23,7 @@ export function settingsText({ settings, moreSettings }: Row, marks = plain): st
   return shown === "" ? "" : ` (${shown}${moreSettings === 0 ? "" : ` and ${moreSettings} more`})`;
 }
 
-function settingText({ key, from, to, how }: Setting, { quote, arrow }: Marks): string {
+function settingText({ key, from, to, how }: ChangedKey, { quote, arrow }: Marks): string {
   if (key === "") return quote(to ?? "");
   if (from !== undefined && to !== undefined) return `${quote(key)} ${quote(from)} ${arrow} ${quote(to)}`;
   if (to !== undefined) return how === "added" ? `${quote(key)} gains ${quote(to)}` : quote(`${key}: ${to}`);
