@@ -1,6 +1,7 @@
 import { hasArrived } from "../exchange/delivery";
 import { type Message, textAt } from "../exchange/message";
 import { statusIn, type TaskStatus } from "./fields";
+import { isActive } from "./history";
 
 /** A status update that a framework got on its latest subscription, and has not acknowledged. */
 export interface OpenUpdate extends TaskStatus {
@@ -23,6 +24,8 @@ export interface Duties {
   readonly acknowledged: ReadonlyMap<string, number>;
   /** The frameworks that were asked to end, by a call or through the operator's endpoints. */
   readonly tornDown: ReadonlySet<string>;
+  /** The ids of the tasks that a framework has asked Mesos to kill, and whose end it has not been told. */
+  readonly dying: ReadonlySet<string>;
 }
 
 /** The remedy for an update that is `misdirected`. */
@@ -45,12 +48,14 @@ export class Ledger {
   /** The uuid in each ACKNOWLEDGE call that has no response yet, by the call's id. */
   readonly #calls = new Map<number, string>();
   readonly #tornDown = new Set<string>();
+  readonly #dying = new Set<string>();
 
   add(message: Message): void {
     const { kind, type } = message;
     // A framework has done its part once it has sent an acknowledgement, and the agent repeats the update if that is lost.
     if (!hasArrived(message) && type !== "ACKNOWLEDGE") return;
     const status = statusIn(message);
+    if (kind === "call" && type === "KILL") this.#dying.add(textAt(message.body, "kill", "task_id", "value"));
     if (status !== undefined) this.#sent(status, message);
     else if (kind === "event" && type === "SUBSCRIBED") this.#subscribed(message.framework);
     else if (kind === "call" && type === "ACKNOWLEDGE") this.#acknowledged(message);
@@ -62,11 +67,17 @@ export class Ledger {
     const acknowledged = new Map<string, number>();
     for (const { framework } of this.#answered.values())
       acknowledged.set(framework, (acknowledged.get(framework) ?? 0) + 1);
-    return { open: [...this.#open.values()], acknowledged, tornDown: new Set(this.#tornDown) };
+    return {
+      open: [...this.#open.values()],
+      acknowledged,
+      tornDown: new Set(this.#tornDown),
+      dying: new Set(this.#dying),
+    };
   }
 
   #sent(status: TaskStatus, { framework, master, at }: Message): void {
     const { uuid } = status;
+    if (!isActive(status.state)) this.#dying.delete(status.task);
     const time = Date.parse(at);
     if (uuid === "" || time - (this.#answered.get(uuid)?.at ?? -Infinity) < crossingMilliseconds) return;
     const known = this.#open.get(uuid);

@@ -16,6 +16,7 @@ import { type History, noHistory, withObservation, withNoResponse } from "./hist
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
+import { awaitsKill } from "./strays";
 import { hasReacted, hasResubscribed } from "./subscription";
 import { acknowledgeMilliseconds, isOverdue, owedUpdates } from "./updates";
 import type { Witness } from "./witness";
@@ -200,7 +201,8 @@ async function settle(
       // An update or an offer that was sent shortly before the end gets its full time, after which it is either answered or overdue.
       const owed = [...owedUpdates(facts).map(({ since }) => since), ...owedOffers(facts)];
       const undecided =
-        testEnded?.aborted !== true && owed.some((since) => since < end && !isOverdue(since, facts));
+        testEnded?.aborted !== true &&
+        (owed.some((since) => since < end && !isOverdue(since, facts)) || awaitsKill(facts));
       // One late answer must not leave a claim unverified, so its evidence has to stay missing for a while.
       const doubted = judgeClaims(facts).filter(({ unverified }) => unverified);
       doubtedSince = new Map(doubted.map(({ id }) => [id, doubtedSince.get(id) ?? facts.after.at]));

@@ -39,6 +39,16 @@ export function straysClaim(facts: Facts): ClaimResult {
   );
 }
 
+/** Whether the claim is in doubt while a task that an agent still runs is being killed, which may take its grace period. */
+export function awaitsKill(facts: Facts): boolean {
+  const { testimony, after, waive } = facts;
+  if ("missing" in testimony || waive.includes("strays") || straysClaim(facts).unverified !== true)
+    return false;
+  return [...after.agentTasks.values()]
+    .flat()
+    .some(({ state, task_id }) => state === "TASK_RUNNING" && testimony.dying.has(task_id.value));
+}
+
 /** Returns a finding if the task has no owner, or may have none. */
 function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimResult | undefined {
   const { before, history, nodes } = facts;

@@ -4,8 +4,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { probeDriver } from "../../../automation/observation/claims/driver-probe";
 import { drillResult } from "../../../automation/observation/claims/result";
+import { awaitsKill } from "../../../automation/observation/claims/strays";
 import { subscriptionClaim } from "../../../automation/observation/claims/subscription";
-import { framework, scene, verdict } from "./scene";
+import { framework, scene, task, verdict } from "./scene";
 import { acknowledge, call, event, type Sent, subscribe, update } from "./wire";
 
 const again = framework({}, { reregistered_time: { nanoseconds: 2 } });
@@ -124,5 +125,20 @@ describe("the probe of a libmesos driver", () => {
   it("fails the claim for a driver that is stuck", () => {
     const facts = scene("scheduler-dies", [before, { second: 9, frameworks: [again] }]);
     assert.match(subscriptionClaim({ ...facts, stuck: ["f1"] }).message, /its driver is stuck in a callback/);
+  });
+});
+
+describe("a lost task that returns beside a later one of another name", () => {
+  const frameworks = [framework()];
+  const steps = [
+    { second: -1, frameworks, tasks: [task("one")] },
+    { second: 3, frameworks, unreachable: [task("one", "UNREACHABLE")] },
+    { second: 9, frameworks, tasks: [task("one"), task("two", "RUNNING", 2)] },
+  ];
+  const waits = (...wire: Sent[]): boolean => awaitsKill(scene("agent-partitioned", steps, { wire }));
+
+  it("keeps the drill waiting while the framework's KILL is under way", () => {
+    const kill = call(8, "KILL", { task_id: { value: "one" } });
+    assert.deepEqual([waits(), waits(kill), waits(kill, update(9, "one", "KILLED"))], [false, true, false]);
   });
 });
