@@ -152,7 +152,7 @@ export async function previewCluster(
     changes,
     dangers: unconfirmedDangers(spec, changes),
     doubts: report.doubts,
-    text: textPreview(report),
+    text: textPreview(report, { verbose: true }),
     markdown: markdownPreview(report),
   };
 }

@@ -134,7 +134,14 @@ describe("mesos-matrix preview", function () {
     assert.equal(code, 11, stdout + stderr);
     assert.match(stdout, /rack:a -> rack:/);
     // User input must appear only inside Markdown code spans.
-    assert.equal(stdout.replace(/(`+)[^`].*?\1(?!`)/g, "").includes("@someone"), false, stdout);
+    assert.equal(
+      stdout
+        .replace(/^```text\n[^]*?^```$/m, "")
+        .replace(/(`+)[^`].*?\1(?!`)/g, "")
+        .includes("@someone"),
+      false,
+      stdout,
+    );
 
     writeFileSync(file, "cluster: [");
     const broken = await cli(["preview", file, "--against", "HEAD", "--format", "markdown"], nowhere);

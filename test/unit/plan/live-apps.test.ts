@@ -39,6 +39,28 @@ describe("the losses of apps between two plans", () => {
   });
 });
 
+describe("the losses of an app that gets more instances", () => {
+  it("are possible only if it was changed in Marathon", () => {
+    const { before, after, changes, operations } = edit(withApps(cart), withApps({ ...cart, instances: 2 }));
+    const update = {
+      applied: before.apps,
+      attempted: [],
+      wanted: after.apps,
+      operations,
+      restores: true,
+      resends: true,
+    };
+    const lost = (...ids: string[]) =>
+      withLiveApps(changes, update, {
+        apps: new Map([["/shop/cart", cart]]),
+        drift: new Map(),
+        outdated: new Set(),
+        untouched: new Set(ids),
+      }).flatMap(({ losses }) => losses.map(({ what }) => what));
+    assert.deepEqual([lost(), lost("/shop/cart")], [["app-tasks", "app-scale"], []]);
+  });
+});
+
 describe("the losses of the apps that Marathon has", () => {
   interface Situation {
     readonly from: object;

@@ -83,6 +83,21 @@ describe("the rows of an update", () => {
     assert.deepEqual(second?.effects, ["Shares the effects of another row: Turn on TLS."]);
   });
 
+  it("say that a value has changed if they cannot show how", () => {
+    const of = (path: string, secret: string) => ({
+      agents: [{ flags: { executor_environment_variables: JSON.stringify({ KEY: secret }) } }],
+      containers: { db: { image: "postgres:16", volumes: [`rows:${path}`] } },
+    });
+    const lines = shown(of("/b", "hush-new"), of("/a", "hush-old"));
+    assert.deepEqual(
+      lines.filter((line) => line.startsWith("*")),
+      [
+        "* Update the agents (agents[0].flags.executor_environment_variables changed)",
+        "* Update the container db (volumes changed)",
+      ],
+    );
+  });
+
   it("are one for a new cluster", () => {
     const plan = planOf(shop);
     assert.deepEqual(rowLines(rowsOf(changesBetween(emptyPlan(plan), plan).changes)), [

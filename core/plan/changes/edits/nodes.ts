@@ -103,7 +103,8 @@ function userSettings(key: string, { aspect, name, from, to }: Difference, owner
     case "flag":
       if (name === "attributes" || name === "resources") return entrySettings(key, from, to);
       if (name === "containerizers") return settingsOf(`${owner.name}.containerizers`, from, to);
-      return [from, to].some((value) => value?.includes("/etc/mesos-matrix/"))
+      // Equal values differ in something hidden.
+      return from === to || [from, to].some((value) => value?.includes("/etc/mesos-matrix/"))
         ? unshown
         : settingsOf(key, from, to);
     case "file":

@@ -42,6 +42,7 @@ export function entrySettings(
       .join(";") || undefined;
   const from = only(before, after);
   const to = only(after, before);
+  if (from === undefined && to === undefined) return [{ key, how: "changed" }];
   return from === undefined && to !== undefined && before !== undefined
     ? [{ key, to: clip(to, longest), how: "added" }]
     : settingsOf(key, from, to);
