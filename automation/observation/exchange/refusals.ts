@@ -30,7 +30,9 @@ export function refusedRequests({ messages }: Exchange): Refusal[] {
 }
 
 /** libmesos has messages of its own for a failed authentication. */
-function isRefusal({ kind, type, body, status = 0 }: Message): boolean {
+function isRefusal({ kind, type, body, status = 0, peer = "" }: Message): boolean {
+  // Marathon asks again if a new leader is not ready, and that is no concern of the test's.
+  if (status === 503 && peer.startsWith("marathon")) return false;
   if (type === tlsHandshake) return textAt(body, "endedBy") === "server";
   return status >= 400 || (kind === "event" && /^(?:ERROR$|Authentication(?:Failed|Error))/.test(type));
 }

@@ -77,6 +77,13 @@ describe("the delivery of recorded messages", () => {
     assert.equal(refusedRequests(crashed).length, 1);
   });
 
+  it("lists a master's 503 as a refusal only if it was not for Marathon", () => {
+    const refused = (peer: string): number =>
+      refusedRequests(exchangeOf(0, [call(1, "SUBSCRIBE"), { ...response(1, "SUBSCRIBE", 503), peer }]))
+        .length;
+    assert.deepEqual([refused("agent-1"), refused("marathon-1")], [1, 0]);
+  });
+
   it("tells an HTTP scheduler's processes apart by the crash, and spares other frameworks", () => {
     const wire = [
       ...subscribe(1),
