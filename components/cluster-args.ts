@@ -1,3 +1,4 @@
+import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { registryOf } from "../core/images/registry/look-up";
 import { adoptsRemoteCommands } from "../core/inventory/declarations";
@@ -45,6 +46,11 @@ export interface ResourceArgs extends MesosClusterArgs {
   readonly masterTurns?: MasterTurns | undefined;
   /** The machines that were declared for `target: gcp`. */
   readonly machines?: GcpHosts | undefined;
+  /** Warns of what the update of a user's program does not repair. `ready` resolves after the readiness check. */
+  readonly warnOfDrift?: (
+    containers: Readonly<Record<string, docker.Container>>,
+    ready: pulumi.Output<unknown>,
+  ) => Promise<void>;
 }
 
 /**

@@ -199,6 +199,7 @@ export function declareCluster(
     child("readiness"),
   );
 
+  const warned = args.warnOfDrift?.(containers, ready.leader);
   const access = clientAccess(plan, infrastructure);
   const apps =
     marathons.length === 0
@@ -213,7 +214,8 @@ export function declareCluster(
     mesosDns: dns[0]?.node.url,
     loadBalancer: balancers[0]?.node.url,
     zookeeper: zookeeperUrl(plan),
-    leader: ready.leader,
+    // The component registers this output, so even an inline program lasts until the warnings are printed.
+    leader: warned === undefined ? ready.leader : pulumi.all([ready.leader, warned]).apply(([key]) => key),
     containers,
     network: infrastructure.network,
     ready,

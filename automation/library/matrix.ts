@@ -1,4 +1,5 @@
 import { addAbortListener } from "node:events";
+import { forThisShell } from "../../core/system/invocation";
 import { loadMatrixFile } from "../../core/config/load";
 import { ConfigError, type Problem } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
@@ -72,9 +73,9 @@ export function readMatrixFile(path: string): ReleasedMatrix {
 
 async function runInTerminal(matrix: MatrixSpec, work: RunnerOptions, verbose: boolean): Promise<RunReport> {
   const { stdout, stderr } = process;
-  const warn = (line: string): void => void stderr.write(wrapped(`${line}\n`, widthOf(stderr)));
+  const warn = (line: string): void => void stderr.write(wrapped(forThisShell(`${line}\n`), widthOf(stderr)));
   const restorePipes = ignoreBrokenPipes();
-  const interruption = new Interruption(warn);
+  const interruption = new Interruption(warn, forThisShell);
   try {
     using _signal = work.signal && addAbortListener(work.signal, interruption.interruptOnce);
     const report = await runWithProgress(
@@ -84,7 +85,7 @@ async function runInTerminal(matrix: MatrixSpec, work: RunnerOptions, verbose: b
       interruption,
     );
     warn("");
-    stdout.write(wrapped(summaryFor(stdout, report), widthOf(stdout)));
+    stdout.write(wrapped(forThisShell(summaryFor(stdout, report)), widthOf(stdout)));
     if (interruption.giveUp.aborted) (await leftoverLines(report)).forEach(warn);
     return report;
   } finally {

@@ -1,9 +1,10 @@
 // Calls `planChange` from a Pulumi program, which reads its own stack and only warns about dangers that the CLI would refuse.
 import * as pulumi from "@pulumi/pulumi";
+import { forThisShell } from "../../core/system/invocation";
+import { warningOfDrift } from "./warn-of-drift";
 import { refuseWith } from "../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../core/change/change";
 import { changeSummary, dangerWarning } from "../../core/change/danger-text";
-import { driftWarning } from "../../core/change/drift";
 import { killForgottenProcesses } from "../../core/change/forgotten-processes";
 import { restoreImages } from "../../core/change/restore-images";
 import { failingNodes } from "../../core/checks/failing-nodes";
@@ -73,8 +74,6 @@ export async function planInProgram(
     const change = await planFromStack(spec, owner, deployed);
     await reportChange(change, owner, component?.name);
     const update = await programUpdate(change, say);
-    const drift = await driftWarning(change, update.begin !== undefined);
-    if (drift !== undefined) await pulumi.log.warn(drift);
     if (!pulumi.runtime.isDryRun()) await prepareUpdate(change, update, deployed);
     return { change, update };
   });
@@ -89,7 +88,7 @@ export async function planInProgram(
     shortDiff,
     acceptsProvider: !ownProvider,
     inputs: clusterInputs(spec),
-    update,
+    ...warningOfDrift(change, update),
   };
 }
 
@@ -126,7 +125,7 @@ async function planFromStack(
   };
   const planned = await planChange(spec, {
     ...options,
-    onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
+    onReview: ({ warnings }) => warnings.forEach((note) => void warn(noteLine(note))),
   });
   return remains === undefined || deployed !== undefined
     ? planned
@@ -167,10 +166,10 @@ async function reportChange(
   const summary = changeSummary(change);
   if (summary !== undefined) await pulumi.log.info(summary);
   const warning = dangerWarning(change);
-  if (warning !== undefined) await pulumi.log.warn(warning);
+  if (warning !== undefined) await warn(warning);
   if (component !== undefined && change.before?.applied === undefined)
     await warnOfRenaming(change, component);
-  for (const note of crowdingNotes(plan)) await pulumi.log.warn(note);
+  for (const note of crowdingNotes(plan)) await warn(note);
 }
 
 /** The earlier cluster's resources are no longer declared, so no plan of this program would mention them. */
@@ -184,7 +183,7 @@ async function warnOfRenaming(change: ClusterChange, component: string): Promise
     const changes = all.filter((_, i) => areDeleted[i]);
     const dangers = unconfirmedDangers(spec, changes);
     const warning = dangerWarning({ ...change, diff: { ...change.diff, changes }, dangers });
-    if (warning !== undefined) await pulumi.log.warn(warning);
+    if (warning !== undefined) await warn(warning);
   });
 }
 
@@ -213,15 +212,19 @@ async function refreshApps(change: ClusterChange): Promise<void> {
   await pullOnHosts(change.after, work);
   const running = change.before?.applied;
   const problem = running && (await restartOutdatedApps(change, running, work));
-  if (problem !== undefined) await pulumi.log.warn(problem);
+  if (problem !== undefined) await warn(problem);
 }
 
 function wantsRefresh(): boolean {
   return (process.env[refreshVariable] ?? "") !== "";
 }
 
+function warn(text: string): Promise<void> {
+  return pulumi.log.warn(forThisShell(text));
+}
+
 function say(line: string): void {
-  void pulumi.log.info(line);
+  void pulumi.log.info(forThisShell(line));
 }
 
 let last: Promise<unknown> = Promise.resolve();

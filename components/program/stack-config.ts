@@ -8,6 +8,7 @@ import {
   stackKey,
   withFiles,
 } from "../../core/config/load";
+import { forThisShell } from "../../core/system/invocation";
 import { parseJson, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { encryptedPaths } from "../../core/config/stack/encrypted-values";
@@ -53,7 +54,7 @@ export function readStackSettings(): StackSettings {
     };
   } catch (error) {
     const expected = expectedFailure(error);
-    throw expected === undefined ? error : new pulumi.RunError(expected.message);
+    throw expected === undefined ? error : new pulumi.RunError(forThisShell(expected.message));
   }
 }
 

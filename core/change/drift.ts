@@ -1,26 +1,65 @@
-import { programCluster } from "../inventory/advised-cluster";
+// Describes what has happened to a program's containers behind Pulumi's back. Without a refresh, Pulumi reports them as unchanged.
 import { advise } from "../base/advice";
+import { plural } from "../base/text";
+import { findDownNodes } from "../checks/stopped-nodes";
 import { expectedFailure } from "../engine/failure";
 import { withHosts } from "../engine/hosts";
+import { programCluster } from "../inventory/advised-cluster";
+import { located } from "../inventory/host-addresses";
 import { type ClusterChange, readdressedIn } from "../plan/cluster-change";
 import { logicalName } from "../plan/logical-names";
+import type { NodeObservation } from "../readiness/observation";
 import { observeContainers } from "../readiness/observe";
-import { findDownNodes } from "../checks/stopped-nodes";
-import { readPublishedPorts } from "../inventory/deployed";
-import { located } from "../inventory/host-addresses";
-import { plural } from "../base/text";
 
 /**
- * Describes what has happened to a program's containers behind Pulumi's back. Without a refresh, Pulumi would report
- * them as unchanged.
+ * Names the nodes that are down, and that this update does not bring back.
  * @param startsNodes whether this update has steps of its own, which start the stopped nodes
+ * @param replaced the nodes that Pulumi has yet to create anew
  */
-export async function driftWarning(
-  { before, after }: ClusterChange,
+export async function downWarning(
+  change: ClusterChange,
   startsNodes: boolean,
+  replaced: readonly string[],
 ): Promise<string | undefined> {
-  if (before?.applied === undefined) return undefined;
-  const { cluster, readiness } = located(after.plan);
+  const { cluster } = change.after.plan;
+  const down = findDownNodes(await observeExisting(change)).filter(
+    ({ node, state }) => !replaced.includes(node.key) && (!startsNodes || state !== "stopped"),
+  );
+  if (down.length === 0) return undefined;
+  const keys = down.map(({ node }) => node.key).join(", ");
+  const them = plural(down.length, "it", "them");
+  const remedy = down.some(({ state }) => state === "missing")
+    ? `create ${them} again with: ${advise("up", programCluster(cluster), "--refresh")}`
+    : `start ${them} with: ${advise("start", cluster)}`;
+  return `${keys} of ${cluster} ${plural(down.length, "is", "are")} down\n${remedy}`;
+}
+
+/**
+ * Names the nodes that have got another port on this machine than the stack has.
+ * @param stored the published ports that the stack has, by node
+ */
+export async function movedPortsWarning(
+  change: ClusterChange,
+  stored: ReadonlyMap<string, readonly number[]>,
+): Promise<string | undefined> {
+  const { cluster, network } = change.after.plan;
+  // Containers on other machines use their host's network, and publish nothing.
+  if (network === undefined) return undefined;
+  const moved = (await observeExisting(change)).filter(({ node, container }) => {
+    const port = container?.published[node.port];
+    const ports = stored.get(node.key) ?? [];
+    return node.user === undefined && port !== undefined && ports.length > 0 && !ports.includes(port);
+  });
+  if (moved.length === 0) return undefined;
+  const keys = moved.map(({ node }) => node.key).join(", ");
+  const remedy = `update them with: ${advise("up", programCluster(cluster), "--refresh")}`;
+  return `${keys} of ${cluster} restarted, so the stack's outputs name old ports\n${remedy}`;
+}
+
+/** Inspects the containers that the stack had before this update, and still has after it. */
+async function observeExisting({ before, after }: ClusterChange): Promise<NodeObservation[]> {
+  if (before?.applied === undefined) return [];
+  const { readiness } = located(after.plan);
   const { applied } = before;
   const existing = new Set(applied.containers.map((container) => logicalName(applied, container)));
   // This update recreates the nodes on a host with a new address, which could not start there.
@@ -29,30 +68,11 @@ export async function driftWarning(
     (node) => existing.has(logicalName(after.plan, node)) && !readdressed.includes(node.host),
   );
   const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
-  const seen = await withHosts(hosts, (links) =>
-    observeContainers({ ...readiness, nodes, hosts }, links),
-  ).catch((error: unknown) => {
-    // This very update may be needed to reach the hosts again.
-    if (expectedFailure(error) === undefined) throw error;
-    return [];
-  });
-  const down = findDownNodes(seen).filter(({ state }) => !startsNodes || state !== "stopped");
-  if (down.length > 0) {
-    const keys = down.map(({ node }) => node.key).join(", ");
-    const them = plural(down.length, "it", "them");
-    const remedy = down.some(({ state }) => state === "missing")
-      ? `create ${them} again with: ${advise("up", programCluster(cluster), "--refresh")}`
-      : `start ${them} with: ${advise("start", cluster)}`;
-    return `${keys} of ${cluster} ${plural(down.length, "is", "are")} down\n${remedy}`;
-  }
-  const stored = await readPublishedPorts();
-  const moved = seen.filter(({ node, container }) => {
-    const port = container?.published[node.port];
-    return (
-      node.user === undefined && port !== undefined && stored.get(node.container)?.includes(port) === false
-    );
-  });
-  if (moved.length === 0) return undefined;
-  const keys = moved.map(({ node }) => node.key).join(", ");
-  return `${keys} of ${cluster} restarted, so the stack's outputs name old ports\nupdate them with: ${advise("up", programCluster(cluster), "--refresh")}`;
+  return withHosts(hosts, (links) => observeContainers({ ...readiness, nodes, hosts }, links)).catch(
+    (error: unknown) => {
+      // This very update may be needed to reach the hosts again.
+      if (expectedFailure(error) === undefined) throw error;
+      return [];
+    },
+  );
 }

@@ -172,16 +172,6 @@ export async function readStoredFor(urn: string, name: string): Promise<StoredFo
   return storedFor(await ownState(), urn, name);
 }
 
-/** Reads the ports that the running program's stack has stored for each container that publishes any. */
-export async function readPublishedPorts(): Promise<Map<string, number[]>> {
-  return new Map(
-    (await ownState()).flatMap(({ type, outputs }): [string, number[]][] => {
-      const ports = type.startsWith("docker:") ? ((outputs?.ports ?? []) as { external: number }[]) : [];
-      return ports.length === 0 ? [] : [[String(outputs?.name), ports.map(({ external }) => external)]];
-    }),
-  );
-}
-
 /** Reads how far the running program's earlier updates of a cluster got. */
 export async function readUpdates(name: string): Promise<Updates> {
   return updatesIn(await ownState(), name);

@@ -1,4 +1,5 @@
 import { getStack, type Resource, ResourceError, RunError } from "@pulumi/pulumi";
+import { forThisShell } from "../system/invocation";
 import { isPrecondition } from "../engine/failure";
 import { shortName } from "./stack-name";
 
@@ -22,7 +23,8 @@ export function catchRefusal<Outputs>(program: () => Promise<Outputs>): () => Pr
 }
 
 /** Creates an error that Pulumi reports as it is, without a stack trace, for a problem that the user can fix. */
-export function refusal(message: string, resource?: Resource): ResourceError {
+export function refusal(text: string, resource?: Resource): ResourceError {
+  const message = forThisShell(text);
   // Overwrite `stack` as well as hiding it, because the SDK prints `stack` for any error that is thrown after the
   // user's program has returned.
   const error = Object.assign(new ResourceError(message, resource, true), { stack: message });

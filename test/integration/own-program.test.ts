@@ -109,10 +109,21 @@ describe("a user's own program", function () {
 
   it("has a cluster whose leader `kill` restarts, but which only Pulumi upgrades", async () => {
     assert.match(await command(0, "kill", "leader"), /^master-1 was killed/);
-    await command(0, "wait");
+    assert.match(await command(0, "wait"), /^to remove: +\S*bin\/pulumi destroy --stack dev$/m);
     assert.match(await command(0, "logs", "leader"), /Elected as the leading[^]*Elected as the leading/);
     assert.ok(!stackNames().includes(name), "the cluster must not get a folder among the CLI's stacks");
     assert.match(await command(3, "upgrade", "--to", "1.8.1"), /and run .*pulumi up --stack /);
+  });
+
+  it("is told to refresh until it has, and not by the refresh itself @long", async () => {
+    write(cluster());
+    // The master was killed above, and has another port now.
+    const up = (...options: string[]): Promise<string> => project.must("up", "--yes", ...options);
+    assert.match(await up(), /master-1 of \S+ restarted.*\n.*pulumi up --refresh --stack dev/);
+    assert.doesNotMatch(await up("--refresh"), /restarted|up --refresh/);
+    await docker(["rm", "--force", `${name}-agent-1`]);
+    assert.match(await project.must("preview"), /agent-1 of \S+ is down\s+create it again with: .*--refresh/);
+    assert.doesNotMatch(await up("--refresh"), /is down|up --refresh/);
   });
 
   it("has nothing to change after `drill` and `start` @long", async () => {

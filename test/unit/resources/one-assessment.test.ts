@@ -21,7 +21,6 @@ import { appDrift } from "../../../core/apps/apply";
 import { allApps } from "../../../core/apps/guard";
 import { tryRequest } from "../../../core/apps/requests";
 import { dangerRefusal } from "../../../core/change/danger-text";
-import { driftWarning } from "../../../core/change/drift";
 import { appDefinitions } from "../../../core/config/services/app-definition";
 import { anonymousVolumes, firstEntry, hasWrittenFiles } from "../../../core/engine/container-files";
 import { containerStates } from "../../../core/engine/container-state";
@@ -141,7 +140,7 @@ function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (is
   standIn(ownStack, () => "org/project/dev");
   standIn(readIdentity, () => ({ identity: {}, proof: { identities: [] } }));
   for (const step of [readDeclarations, resourceArgs, programUpdate]) standIn(step, () => ({}));
-  for (const step of [requireHoldable, driftWarning, noteCluster]) standIn(step, () => undefined);
+  for (const step of [requireHoldable, noteCluster]) standIn(step, () => undefined);
   mock.method(pulumi.runtime, "isDryRun", () => true);
   mock.method(pulumi.log, "info", () => Promise.resolve());
   return (isCli) => {

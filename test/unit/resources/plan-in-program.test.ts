@@ -7,7 +7,7 @@ import { planInProgram, refreshVariable } from "../../../components/program/plan
 import { programUpdate } from "../../../components/program/update-steps";
 import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
-import { driftWarning } from "../../../core/change/drift";
+import { downWarning } from "../../../core/change/drift";
 import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
 import { restoreImages } from "../../../core/change/restore-images";
 import { failingNodes } from "../../../core/checks/failing-nodes";
@@ -75,7 +75,7 @@ async function inProgram(
     isRetry: false,
     begin: stack.hasSteps === true ? () => undefined : undefined,
   }));
-  standIn(driftWarning, () => (stack.isQuiet === true ? undefined : "something has drifted"));
+  standIn(downWarning, () => Promise.resolve(stack.isQuiet === true ? undefined : "something has drifted"));
   const noted = [noteCluster, noteChange].map((note) => standIn(note, () => undefined));
   const effects = [
     recordOwnPlace,
@@ -103,6 +103,7 @@ async function inProgram(
   });
   const passed = standIn(resourceArgs, () => ({}));
   const args = await planInProgram(specOf(settings), configured, own ?? undefined);
+  if (stack.isQuiet !== true) await args.warnOfDrift?.({}, pulumi.output("master-1"));
   await new Promise(setImmediate);
   return {
     args,

@@ -420,16 +420,6 @@ describe("what a program reads of its own stack", () => {
     assert.deepEqual([await deployed.isInState(app("c").urn), await deployed.isInState("x")], [true, false]);
   });
 
-  it("is the ports of the containers that publish any", async () => {
-    const published = (type: string, name: string): StateResource =>
-      c.resource(type, `c/${name}`, { outputs: { name, ports: [{ external: 32768 }] } });
-    inStack(
-      published("docker:index/container:Container", "web"),
-      published("other:index:Service", "foreign"),
-    );
-    assert.deepEqual([...(await deployed.readPublishedPorts())], [["web", [32768]]]);
-  });
-
   it("is a plan only from the command that stores it, once that has run", async () => {
     const parent = "mesos:cluster:StoredPlan$";
     inStack(

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { finishUpdate, settleAgents } from "../../../core/change/after-change";
 import { readyToChange } from "../../../core/change/before-change";
-import { driftWarning } from "../../../core/change/drift";
+import { downWarning } from "../../../core/change/drift";
 import { frameworksOfMarathon } from "../../../core/change/end-marathon";
 import { marathonFlag } from "../../../core/plan/node-settings";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
@@ -259,15 +259,19 @@ describe("on a cluster with a leading master,", () => {
   describe("a program's update warns", () => {
     it("of a missing node, also in a retry", async () => {
       assert.equal(
-        await driftWarning(changeWith(), true),
+        await downWarning(changeWith(), true, []),
         "zookeeper-1 of c is down\ncreate it again with: pulumi up --refresh",
       );
+    });
+
+    it("of no missing node that Pulumi creates anew", async () => {
+      assert.equal(await downWarning(changeWith(), false, ["zookeeper-1"]), undefined);
     });
 
     it("of stopped nodes", async () => {
       for (const name of ["c-zookeeper-1", "c-agent-1"]) machine.container(name, { status: "exited" });
       assert.equal(
-        await driftWarning(changeWith(), false),
+        await downWarning(changeWith(), false, []),
         "zookeeper-1, agent-1 of c are down\nstart them with: mesos-matrix start c",
       );
     });
