@@ -3,9 +3,10 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { badCommands } from "./advice";
 import type { ImageOptions } from "../../core/images/registry/look-up";
 import { apacheImage } from "../../core/images/sources/apache/apache";
-import { packageRoot } from "../../core/system/paths";
+import { packageRoot, stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
 import { record } from "./ledger";
 
@@ -55,7 +56,10 @@ export interface Running {
   sees(pattern: RegExp): Promise<void>;
 }
 
-/** Starts a program, by default in the repository root, and kills it after `seconds`. */
+/**
+ * Starts a program, by default in the repository root, and kills it after `seconds`. Its `ended` rejects if it has recommended a
+ * command that cannot work.
+ */
 export function start(
   argv: readonly string[],
   {
@@ -81,12 +85,21 @@ export function start(
     for (const watcher of watchers) watcher();
   });
   const timer = setTimeout(() => child.kill("SIGKILL"), seconds * 1000);
-  const ended = new Promise<Ended>((resolve, reject) => {
+  const exited = new Promise<Ended>((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code) => {
       clearTimeout(timer);
       resolve({ code, stdout, stderr });
     });
+  });
+  const ended = exited.then(async (end) => {
+    const state =
+      env.XDG_STATE_HOME === undefined ? stateDir() : path.join(env.XDG_STATE_HOME, "mesos-matrix");
+    // A killed program may have printed half a command.
+    const bad = end.code === null ? [] : await badCommands(`${stdout}\n${stderr}`, state);
+    if (bad.length > 0)
+      throw new Error(`${argv.join(" ")} recommends\n${bad.join("\n")}\n\n${stdout}${stderr}`);
+    return end;
   });
   const sees = (pattern: RegExp): Promise<void> =>
     new Promise((resolve, reject) => {
@@ -95,7 +108,7 @@ export function start(
       };
       watchers.add(look);
       look();
-      void ended.then(() => {
+      void exited.then(() => {
         reject(new Error(`the command exited without printing ${String(pattern)}:\n${stderr}`));
       });
     });

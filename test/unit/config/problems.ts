@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { badSuggestions } from "../advice/edits";
 import { parseCluster } from "../../../core/config/cluster-file";
 import { parseMatrix } from "../../../core/config/matrix";
 import { longSentences } from "../sentences";
@@ -13,24 +14,44 @@ const MARK = "«";
 export const KEY = "mesos-matrix:cluster";
 
 export function cluster(text: string, defaultName = "test"): ClusterSpec {
-  return parseCluster(text, "cluster.yaml", { defaultName });
+  return reading(text, (one) => parseCluster(one, "cluster.yaml", { defaultName }));
 }
 
 export function matrix(text: string): MatrixSpec {
-  return parseMatrix(text, "matrix.yaml");
+  return reading(text, (one) => parseMatrix(one, "matrix.yaml"));
 }
 
 export function stack(text: string, decrypted?: unknown): ClusterSpec {
-  return parseStackConfig(text, "Pulumi.dev.yaml", { key: KEY, decrypted, name: "dev" });
+  return reading(text, (one) =>
+    parseStackConfig(one, "Pulumi.dev.yaml", { key: KEY, decrypted, name: "dev" }),
+  );
 }
 
-/** Calls `read`, which must throw a ConfigError, and returns the problems listed in that error. */
+/** The file behind each error, so that `refusals` can edit it. */
+const files = new WeakMap<object, { text: string; read: (text: string) => unknown }>();
+
+function reading<T>(text: string, read: (text: string) => T): T {
+  try {
+    return read(text);
+  } catch (error) {
+    if (error instanceof ConfigError) files.set(error, { text, read });
+    throw error;
+  }
+}
+
+/**
+ * Calls `read`, which must throw a ConfigError, and returns the problems listed in that error. Every value that they suggest
+ * must be accepted.
+ */
 export function refusals(read: () => unknown): readonly Problem[] {
   try {
     read();
   } catch (error) {
-    if (error instanceof ConfigError) return error.problems;
-    throw error;
+    if (!(error instanceof ConfigError)) throw error;
+    const file = files.get(error);
+    const bad = file && error.problems.flatMap((problem) => badSuggestions(problem, file.text, file.read));
+    assert.ok(!bad?.length, bad?.join("\n\n"));
+    return error.problems;
   }
   return assert.fail("expected a ConfigError");
 }
@@ -45,7 +66,7 @@ export interface Expected {
 /** Asserts that `read` reports exactly one error for the text, at the position marked with `«`. */
 export function assertRefused(read: (text: string) => unknown, marked: string, expected: Expected): void {
   const before = marked.slice(0, marked.indexOf(MARK)).split("\n");
-  const problems = refusals(() => read(marked.replace(MARK, "")));
+  const problems = refusals(() => reading(marked.replace(MARK, ""), read));
   assert.equal(problems.length, 1, `expected exactly one problem:\n${new ConfigError(problems).message}`);
   const [problem] = problems;
   assert.ok(problem !== undefined);

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { CommanderError } from "commander";
 import { parse } from "yaml";
-import { program } from "../../../automation/cli/program";
+import { usageError } from "../../helpers/advice";
 import { parseCluster } from "../../../core/config/cluster-file";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ComposeProject } from "../../../core/config/compose/request";
@@ -155,18 +154,4 @@ function commandLines(code: string): string[][] {
       (args.match(new RegExp(word, "g")) ?? []).map((arg) => arg.replaceAll(/['"]/g, "")),
     )
     .filter(([command]) => command !== "COMMAND");
-}
-
-/** Parses a command line without running it, and returns Commander's error code if it is rejected. */
-async function usageError(args: string[]): Promise<string | undefined> {
-  const root = program(() => Promise.resolve());
-  const silent = { writeOut: () => undefined, writeErr: () => undefined };
-  for (const command of [root, ...root.commands]) command.configureOutput(silent);
-  try {
-    await root.parseAsync(args, { from: "user" });
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
-    return error.exitCode === 0 ? undefined : error.code;
-  }
 }

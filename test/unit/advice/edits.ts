@@ -1,0 +1,133 @@
+// Follows the edits that a config error suggests, as a user would. test/unit/config/problems.ts does so for every error
+// that a test provokes.
+import { isDeepStrictEqual } from "node:util";
+import { type Document, isMap, isScalar, parse, parseDocument } from "yaml";
+import { orUndefined } from "../../../core/base/errors";
+import { isMapping } from "../../../core/base/json";
+import { formatPath, type Path } from "../../../core/config/problems/fault";
+import { ConfigError, type Problem, problemText } from "../../../core/config/problems/problem";
+
+const opening =
+  /(?:^(?:write|add|did you mean|the nearest are)(?: it like| one of)?|such as|a build of it, write) /g;
+const key = /^(?:"[^"]+"|[\w.*[\]-]+): /;
+const simpleValue = /^(?:"(?:[^"\\]|\\.)*"|'[^']*'|[\w$./][\w{}:./@=-]*[\w}]|\w)/;
+/** What follows a value, but not the first word of a phrase. */
+const afterValue = /^(?:$|[?;,]|\. | \(| (?:or|for|below|in an|where|instead)\b)/;
+
+/** Returns the values and the `key: value` entries that a remedy spells out, as YAML. */
+export function suggestionsIn(remedy: string): string[] {
+  return [...remedy.matchAll(opening)].flatMap((start) =>
+    listAt(remedy.slice(start.index + start[0].length)),
+  );
+}
+
+function listAt(text: string): string[] {
+  const name = key.exec(text)?.[0] ?? "";
+  const value = bracketed(text.slice(name.length)) ?? simpleValue.exec(text.slice(name.length))?.[0] ?? "";
+  const rest = text.slice(name.length + value.length);
+  if (value === "" || !afterValue.test(rest) || /^(?:more|less|it|one|them|the|a|text)$/.test(value))
+    return [];
+  const [separator] = /^(?:, or |, | or )/.exec(rest) ?? [];
+  return [
+    ...(value.includes("...") ? [] : [name + value]),
+    ...(separator === undefined ? [] : listAt(rest.slice(separator.length))),
+  ];
+}
+
+function bracketed(text: string): string | undefined {
+  if (!/^[[{]/.test(text)) return undefined;
+  let depth = 0;
+  for (const { 0: bracket, index } of text.matchAll(/[[\]{}]/g)) {
+    depth += "[{".includes(bracket) ? 1 : -1;
+    if (depth === 0) return text.slice(0, index + 1);
+  }
+  return undefined;
+}
+
+/**
+ * Describes each suggestion of a problem that is refused too, or that the file has already.
+ * @param read checks a file's text, and throws a ConfigError
+ */
+export function badSuggestions(problem: Problem, text: string, read: (text: string) => unknown): string[] {
+  const document = parseDocument(text);
+  if (problem.path === "" || document.errors.length > 0) return [];
+  const inConfig = document.has("config") && !problem.path.startsWith("config");
+  const path = [...(inConfig ? ["config"] : []), ...pathOf(problem.path)];
+  return suggestionsIn(problem.cure).flatMap((suggestion) => {
+    const outcomes = editsFor(suggestion, problem, path).flatMap((edit) => {
+      const edited = document.clone();
+      const place = orUndefined(() => edit(edited));
+      if (place === undefined || isDeepStrictEqual(edited.toJS(), document.toJS())) return [];
+      const paths = [problem.path, formatPath(place.slice(inConfig ? 1 : 0))];
+      return [
+        problemsOf(String(edited), read).filter((next) => paths.some((one) => isBelow(next.path, one))),
+      ];
+    });
+    if (outcomes.some((left) => left.length === 0)) return [];
+    const next = outcomes[0]?.map(problemText).join("\n") ?? "no change";
+    return [`${problemText(problem)}\nbut ${suggestion} leads to\n${next}`];
+  });
+}
+
+/** Changes a document, and returns the place of the change, or undefined if it does not apply. */
+type Edit = (document: Document) => Path | undefined;
+
+/** A remedy does not say whether it means the value, a part of it, the key, or a key nearby. A user would see which. */
+function editsFor(suggestion: string, { message }: Problem, path: Path): Edit[] {
+  const value = orUndefined(() => parse(suggestion) as unknown);
+  const set =
+    (place: Path, to: unknown): Edit =>
+    (document) => {
+      document.setIn(place, document.createNode(to));
+      return place;
+    };
+  if (key.test(suggestion) && isMapping(value)) {
+    const [name = "", inner] = Object.entries(value)[0] ?? [];
+    if (path.includes(name)) return [set(path.slice(0, path.lastIndexOf(name) + 1), inner)];
+    const places = path.map((_, i) => [...path.slice(0, path.length - i), name]);
+    const instead: Edit = (document) =>
+      document.deleteIn(path) ? set([...path.slice(0, -1), name], inner)(document) : undefined;
+    return [...places.map((place) => set(place, inner)), instead];
+  }
+  const word = typeof value === "string" ? value : suggestion;
+  const replacePart: Edit = (document) => {
+    const old = document.getIn(path);
+    const parts = [...message.matchAll(/"([^"]+)"|[\w/]+/g)].map(([bare, quoted]) => quoted ?? bare);
+    const part = parts.find((one) => typeof old === "string" && one.length > 2 && old.includes(one));
+    return part === undefined
+      ? undefined
+      : set(
+          path,
+          String(old).replace(part, () => word),
+        )(document);
+  };
+  const rename: Edit = (document) => {
+    const parent = document.getIn(path.slice(0, -1), true);
+    const pair = isMap(parent) ? parent.items.find((one) => String(one.key) === path.at(-1)) : undefined;
+    if (!isScalar(pair?.key)) return undefined;
+    pair.key = document.createNode(word);
+    return [...path.slice(0, -1), word];
+  };
+  return [replacePart, set(path, value), rename];
+}
+
+/** Undoes `formatPath`. */
+function pathOf(text: string): Path {
+  return [...text.matchAll(/\[(\d+|"(?:[^"\\]|\\.)*")\]|[^.[]+/g)].map(([plain, json]) =>
+    json === undefined ? plain : (JSON.parse(json) as string | number),
+  );
+}
+
+function isBelow(path: string, parent: string): boolean {
+  return path === parent || path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
+}
+
+function problemsOf(text: string, read: (text: string) => unknown): readonly Problem[] {
+  try {
+    read(text);
+    return [];
+  } catch (error) {
+    if (error instanceof ConfigError) return error.problems;
+    throw error;
+  }
+}
