@@ -3,12 +3,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isMap, isScalar, parse, parseDocument } from "yaml";
 import { orUndefined } from "../../../core/base/errors";
-import { isMapping } from "../../../core/base/json";
+import { isMapping, parseJson } from "../../../core/base/json";
 import { formatPath, type Path } from "../../../core/config/problems/fault";
 import { ConfigError, type Problem, problemText } from "../../../core/config/problems/problem";
 
 const opening =
-  /(?:^(?:write|add|did you mean|the nearest are)(?: it like| one of)?|such as|a build of it, write) /g;
+  /(?:^(?:write|add|did you mean|the nearest are)(?: it like| one of)?|(?<=^write .*)such as|a build of it, write) /g;
 const key = /^(?:"[^"]+"|[\w.*[\]-]+): /;
 const simpleValue = /^(?:"(?:[^"\\]|\\.)*"|'[^']*'|[\w$./][\w{}:./@=-]*[\w}]|\w)/;
 /** What follows a value, but not the first word of a phrase. */
@@ -25,11 +25,11 @@ function listAt(text: string): string[] {
   const name = key.exec(text)?.[0] ?? "";
   const value = bracketed(text.slice(name.length)) ?? simpleValue.exec(text.slice(name.length))?.[0] ?? "";
   const rest = text.slice(name.length + value.length);
-  if (value === "" || !afterValue.test(rest) || /^(?:more|less|it|one|them|the|a|text)$/.test(value))
+  if (value === "" || !afterValue.test(rest) || /^(?:more|less|instead|[A-Z]+)$/.test(value))
     return [];
   const [separator] = /^(?:, or |, | or )/.exec(rest) ?? [];
   return [
-    ...(value.includes("...") ? [] : [name + value]),
+    ...(/\.\.\.|: [A-Z]+ /.test(value) ? [] : [name + value]),
     ...(separator === undefined ? [] : listAt(rest.slice(separator.length))),
   ];
 }
@@ -49,8 +49,10 @@ function bracketed(text: string): string | undefined {
  * @param read checks a file's text, and throws a ConfigError
  */
 export function badSuggestions(problem: Problem, text: string, read: (text: string) => unknown): string[] {
-  const document = parseDocument(text);
-  if (problem.path === "" || document.errors.length > 0) return [];
+  const document = parseDocument(text, { logLevel: "silent" });
+  // An edit through an alias belongs at its anchor, and a remedy with a caveat does not claim to be enough.
+  const isIndirect = /: \*\w/.test(text) || /It is a flag of|which other versions have/.test(problem.cure);
+  if (problem.path === "" || document.errors.length > 0 || isIndirect) return [];
   const inConfig = document.has("config") && !problem.path.startsWith("config");
   const path = [...(inConfig ? ["config"] : []), ...pathOf(problem.path)];
   return suggestionsIn(problem.cure).flatMap((suggestion) => {
@@ -87,7 +89,9 @@ function editsFor(suggestion: string, { message }: Problem, path: Path): Edit[] 
     const places = path.map((_, i) => [...path.slice(0, path.length - i), name]);
     const instead: Edit = (document) =>
       document.deleteIn(path) ? set([...path.slice(0, -1), name], inner)(document) : undefined;
-    return [...places.map((place) => set(place, inner)), instead];
+    const inJson: Edit = (document) =>
+      set(path, JSON.stringify({ ...(JSON.parse(String(document.getIn(path))) as object), ...value }))(document);
+    return [...places.map((place) => set(place, inner)), instead, inJson];
   }
   const word = typeof value === "string" ? value : suggestion;
   const replacePart: Edit = (document) => {
@@ -114,7 +118,7 @@ function editsFor(suggestion: string, { message }: Problem, path: Path): Edit[] 
 /** Undoes `formatPath`. */
 function pathOf(text: string): Path {
   return [...text.matchAll(/\[(\d+|"(?:[^"\\]|\\.)*")\]|[^.[]+/g)].map(([plain, json]) =>
-    json === undefined ? plain : (JSON.parse(json) as string | number),
+    json === undefined ? plain : ((parseJson(json) ?? json) as string | number),
   );
 }
 

@@ -80,7 +80,7 @@ for (const page of pages) {
           assert.equal(await usageError(args), undefined, args.join(" "));
         for (const args of inlineCode(text).flatMap(commandLines)) {
           // Tolerate missing arguments, because the docs may mention a command without them.
-          const error = await usageError(args);
+          const error = (await usageError(args))?.code;
           assert.ok(
             error === undefined || error.startsWith("commander.missing"),
             `${args.join(" ")}: ${error}`,
