@@ -46,13 +46,16 @@ const word = field(withRule(z.string(), processTextRule), {
   example: "node",
 });
 
+export const imagePerVersionRemedy =
+  "for an image per version, move the build to a container under cluster.containers, where {version} works, and name that in test.service";
+
 const testBuild = withRule(
   z.strictObject({
     build: required(buildSchema, { about: "A folder with a Dockerfile, or the settings of a build." }),
   }),
   (image) =>
     JSON.stringify(image).includes("{version}")
-      ? { message: "all cells share the test's image, so it has no {version}", cure: "remove {version}" }
+      ? { message: "all cells share the test's image, so it has no {version}", cure: imagePerVersionRemedy }
       : undefined,
 );
 

@@ -34,6 +34,7 @@ import { STILL_ENCRYPTED } from "./stack/encrypted-values";
 import { decrypt } from "./stack/passphrase";
 import { nearest } from "./problems/nearest";
 import { ConfigError, fileError } from "./problems/problem";
+import { withoutFile } from "./problems/without-file";
 import { parseSettings, type Settings } from "./settings";
 import type { ClusterSpec, MatrixSpec } from "./spec";
 import { readSource } from "./yaml/source";
@@ -355,9 +356,7 @@ export function defaultCluster(
     return parseCluster(text, "command line", options);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    // Omit the line number, because the YAML was generated from command-line options and the user never sees it.
-    const place = { file: "command line", line: 0, column: 0 };
-    throw new ConfigError(error.problems.map((problem) => ({ ...problem, place })));
+    throw new ConfigError(error.problems.map(withoutFile));
   }
 }
 

@@ -1,3 +1,4 @@
+import { versionRemedy } from "./containers/container-schema";
 import { advise } from "../base/advice";
 import { mergeSimilar } from "./problems/repeated-faults";
 import { type Axis, cellView, readAxes } from "./axes/axes";
@@ -9,8 +10,8 @@ import { buildMounts } from "./fields/mounts";
 import { unlistedNodes } from "./fields/unlisted-versions";
 import type { FlagCheckOptions } from "./flags/flag-check";
 import { parseDuration } from "./fields/duration";
-import { type Fault, viewAt } from "./problems/fault";
-import { matrixFileSchema, matrixFrame, type TestInput } from "./file-schema";
+import { type Fault, viewAt, startsWith } from "./problems/fault";
+import { matrixFileSchema, matrixFrame, type TestInput, imagePerVersionRemedy } from "./file-schema";
 import { equivalentValues, ineffectiveAxes, replacedFaults } from "./axes/axes-without-effect";
 import { withLocatedFiles } from "./files-beside";
 import { clusterFileOf, type NamedCluster, secretsIn, withNamedCluster } from "./named-cluster";
@@ -78,7 +79,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const name = frame.output?.name ?? nearestName(stemOf(file));
   const faults = [
     ...source.faults,
-    ...frame.faults,
+    ...frame.faults.map(inTestImage),
     ...axisFaults,
     ...cellFaults,
     ...runOnFaults(viewAt(source, ["runOn"])),
@@ -217,4 +218,10 @@ function gradleWarnings([program = "", ...args]: readonly string[]): string[] {
   return [
     `test.command: Gradle may replay cached tests despite cleanTest, and parallel cells delete each other's results\n  copy command, build and junit from a new file: ${advise("init", "new-matrix.yaml")}`,
   ];
+}
+
+/** The test's build has the rules of a container's build, but cannot use `{version}` either. */
+function inTestImage(fault: Fault): Fault {
+  const isCircular = fault.cure === versionRemedy && startsWith(fault.path, ["test", "image"]);
+  return isCircular ? { ...fault, cure: imagePerVersionRemedy } : fault;
 }

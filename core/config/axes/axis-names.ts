@@ -137,7 +137,7 @@ function unknownAxis(name: string): Finding {
     message: `${show(name)} is not an axis: an axis is a field of the cluster`,
     cure:
       near === undefined
-        ? "write mesos, zookeeper, marathon, timings, or a path such as agents[0].version or masters.image"
+        ? "rename or remove it; the axes are mesos, zookeeper, marathon, timings, and paths such as agents[0].version or masters.image"
         : `did you mean ${near}?`,
   };
 }

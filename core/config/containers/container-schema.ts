@@ -287,6 +287,8 @@ function imageRule(image: string): Finding | undefined {
   return noVariableRule(image) ?? placeholderRule(image) ?? referenceRule(filled(image, "1.0.0"));
 }
 
+export const versionRemedy = "write {version} in an image or a build";
+
 /** An image or a path is needed before there is a cluster, so it cannot use the cluster's variables either. */
 function noVariableRule(written: string): Finding | undefined {
   const [name] = variablesIn(written).map((one) => /^\w*/.exec(one)?.[0] ?? "");
@@ -295,7 +297,7 @@ function noVariableRule(written: string): Finding | undefined {
     message: `${show(`\${${name}}`)} is not filled in here`,
     cure:
       name === "MESOS_MATRIX_MESOS_VERSION"
-        ? "write {version} in an image or a build"
+        ? versionRemedy
         : "write its value, or $$ for a dollar sign; only a Compose file takes values from the shell",
   };
 }

@@ -3,7 +3,7 @@ import { type Rule, show } from "../problems/fault";
 const SYNTAX = /^(?=\d)(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 const DAY = 24 * 60 * 60;
 const MONTH = 30 * DAY;
-const HOW = "write it like 30s, 2m, 1m30s or 1h";
+const HOW = "write it like 90s, 2m, 1m30s or 1h";
 
 /** Converts `30s`, `2m`, `1m30s` or `1h` to seconds. Returns undefined for any other format. */
 export function parseDuration(text: string): number | undefined {

@@ -75,16 +75,25 @@ export const agentGroupsRule: Rule<readonly unknown[]> = (groups) => {
   };
 };
 
-export const imageNameRule: Rule<string> = (name) => {
-  if (IMAGES.includes(name)) return undefined;
-  if (/[/:]/.test(name) || name === "custom") {
+export const imageNameRule: Rule<string> = (name) => imageSourceFinding(name, IMAGES, "my/mesos");
+
+/** Checks the name of an image source. `custom` is never suggested alone, because it needs a repository. */
+export function imageSourceFinding(
+  name: string,
+  names: readonly string[],
+  example: string,
+): Finding | undefined {
+  if (names.includes(name)) return undefined;
+  const custom = `image: { custom: { repository: ${example}, tag: "{version}" } }`;
+  if (/[/:]/.test(name) || nearest(name, [...names, "custom"]) === "custom") {
     return {
       message: `${show(name)} is not an image source: an image of your own needs its repository`,
-      cure: 'write image: { custom: { repository: my/mesos, tag: "{version}" } }',
+      cure: `write ${custom}`,
     };
   }
-  return notOneOf(name, [...IMAGES, "custom"], "an image source");
-};
+  const { message, cure } = notOneOf(name, names, "an image source");
+  return { message, cure: cure.startsWith("write") ? `${cure}, or ${custom}` : cure };
+}
 
 export const timingsRule: Rule<string> = (timings) =>
   timings === "default" || timings === "fast"

@@ -70,7 +70,8 @@ const flagValue = field(
   ]),
   {
     wanted: "a value as Mesos reads it, or { file: PATH }, or { secret: { file: PATH } }",
-    example: "10secs",
+    // No value suits every flag.
+    example: "VALUE",
     type: "string | number | boolean | LocalFile | SecretSource",
   },
 );

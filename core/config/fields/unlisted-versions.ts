@@ -1,3 +1,4 @@
+import { nearestVersionsOf } from "../../mesos/images/availability";
 import { isVersion, findVersion, tagKind, nearestVersions } from "../../mesos/versions";
 import { sourceName } from "../images/image-source";
 import { type Fault, formatPath, type Path, show, type View } from "../problems/fault";
@@ -54,6 +55,8 @@ export function unlistedVersionFaults(view: View): Fault[] {
     const source =
       image === undefined ? "there is no default image of it" : `image: ${imageName(image)} lacks it`;
     const example = isClusterd ? "clusterd" : '{ custom: { repository: my/mesos, tag: "{version}" } }';
+    const nearest =
+      sourceName(image) === "clusterd" ? nearestVersionsOf("clusterd", version) : nearestVersions(version);
     const overridden = valueAt(view.value, [...node.path, "image"]) !== undefined;
     const remedy =
       overridden && versionPath[0] === "mesos"
@@ -64,7 +67,7 @@ export function unlistedVersionFaults(view: View): Fault[] {
         path: view.toDocument(versionPath),
         at: "value",
         message: `${show(version)} is not a known Mesos version, and ${source}`,
-        cure: `the nearest are ${oneOf(nearestVersions(version))}. To bring a build of it, write ${remedy} in a config file (docs/candidates.md)`,
+        cure: `the nearest are ${oneOf(nearest)}. To bring a build of it, write ${remedy} (docs/candidates.md)`,
       },
     ];
   });

@@ -1,6 +1,6 @@
-import { mesosDnsReleases } from "../../mesos/services/mesos-dns";
+import { mesosDnsReleases, mesosDnsBuilt } from "../../mesos/services/mesos-dns";
 import { type Rule, show } from "../problems/fault";
-import { notOneOf } from "../fields/field-rules";
+import { imageSourceFinding, notOneOf } from "../fields/field-rules";
 
 const MAX_MARATHONS = 9;
 
@@ -37,17 +37,25 @@ export const marathonCountRule: Rule<number> = (count) => {
       };
 };
 
-export const zookeeperImageRule: Rule<string> = (name) => imageName(name, ZOOKEEPER_IMAGES, "my/zookeeper");
+export const zookeeperImageRule: Rule<string> = (name) =>
+  imageSourceFinding(name, ZOOKEEPER_IMAGES, "my/zookeeper");
 
-export const marathonImageRule: Rule<string> = (name) => imageName(name, MARATHON_IMAGES, "my/marathon");
+export const marathonImageRule: Rule<string> = (name) =>
+  imageSourceFinding(name, MARATHON_IMAGES, "my/marathon");
 
 export const mesosDnsVersionRule: Rule<string> = (version) => {
   if (/^\d{1,2}\.\d{1,2}\.\d{1,2}(?:-rc\d{1,2})?$/.test(version)) return undefined;
-  const tags = mesosDnsReleases.map((release) => release.version);
-  return notOneOf(version.replace(/^v/, ""), tags, "a version of Mesos-DNS");
+  const meant = version.replace(/^v/, "");
+  // Most releases have no image, so a list of them would lead to the next error.
+  const isRelease = mesosDnsReleases.some((release) => release.version === meant);
+  return {
+    message: `${show(version)} is not a version of Mesos-DNS`,
+    cure: isRelease ? `did you mean ${meant}?` : `write it like "${mesosDnsBuilt}"`,
+  };
 };
 
-export const mesosDnsImageRule: Rule<string> = (name) => imageName(name, MESOS_DNS_IMAGES, "my/mesos-dns");
+export const mesosDnsImageRule: Rule<string> = (name) =>
+  imageSourceFinding(name, MESOS_DNS_IMAGES, "my/mesos-dns");
 
 /** Checks the domain that Mesos-DNS serves. */
 export const domainRule: Rule<string> = (domain) => {
@@ -68,7 +76,7 @@ export const loadBalancerVersionRule: Rule<string> = (version) =>
       };
 
 export const loadBalancerImageRule: Rule<string> = (name) =>
-  imageName(name, LOAD_BALANCER_IMAGES, "my/marathon-lb");
+  imageSourceFinding(name, LOAD_BALANCER_IMAGES, "my/marathon-lb");
 
 export const loadBalancerModeRule: Rule<string> = (mode) =>
   mode === "events" || mode === "poll"
@@ -83,14 +91,3 @@ export const groupNameRule: Rule<string> = (group) =>
         message: `${show(group)} is not a value of the label HAPROXY_GROUP: letters, digits, _ . and -`,
         cure: "write external, or the group that your apps name",
       };
-
-function imageName(name: string, names: readonly string[], example: string): ReturnType<Rule<string>> {
-  if (names.includes(name)) return undefined;
-  if (/[/:]/.test(name) || name === "custom") {
-    return {
-      message: `${show(name)} is not an image source: an image of your own needs its repository`,
-      cure: `write image: { custom: { repository: ${example}, tag: "{version}" } }`,
-    };
-  }
-  return notOneOf(name, [...names, "custom"], "an image source");
-}

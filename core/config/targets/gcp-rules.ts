@@ -169,7 +169,10 @@ interface Places {
 /** Checks that a gcp target's zones are consistent with its region. */
 export function placesFinding({ region, zones = [] }: Places): Finding | undefined {
   if (region === undefined) {
-    return { message: "target gcp names no region", cure: "write one such as region: europe-west1" };
+    return {
+      message: "target gcp names no region",
+      cure: "write it like target: { kind: gcp, region: europe-west1 }",
+    };
   }
   const outside = zones.find((zone) => !zone.startsWith(`${region}-`));
   if (outside !== undefined)

@@ -108,6 +108,6 @@ export function locationFinding(target: Target): Finding | undefined {
   if (hostsFrom !== undefined || (hosts !== undefined && hosts.length > 0)) return undefined;
   return {
     message: "target ssh names no hosts",
-    cure: "write hosts: [192.0.2.10], or hostsFrom: and the name of the stack that created them",
+    cure: "write target: { kind: ssh, hosts: [192.0.2.10] }, or hostsFrom: and the name of the stack that created them",
   };
 }

@@ -1,6 +1,5 @@
 // Follows the edits that a config error suggests, as a user would. test/unit/config/problems.ts does so for every error
 // that a test provokes.
-import { isDeepStrictEqual } from "node:util";
 import { type Document, isMap, isScalar, parse, parseDocument } from "yaml";
 import { orUndefined } from "../../../core/base/errors";
 import { isMapping, parseJson } from "../../../core/base/json";
@@ -12,7 +11,7 @@ const opening =
 const key = /^(?:"[^"]+"|[\w.*[\]-]+): /;
 const simpleValue = /^(?:"(?:[^"\\]|\\.)*"|'[^']*'|[\w$./][\w{}:./@=-]*[\w}]|\w)/;
 /** What follows a value, but not the first word of a phrase. */
-const afterValue = /^(?:$|[?;,]|\. | \(| (?:or|for|below|in an|where|instead)\b)/;
+const afterValue = /^(?:$|[?;,]|\. | \(| (?:or|for(?! it)|below|in an|instead)\b)/;
 
 /** Returns the values and the `key: value` entries that a remedy spells out, as YAML. */
 export function suggestionsIn(remedy: string): string[] {
@@ -25,11 +24,10 @@ function listAt(text: string): string[] {
   const name = key.exec(text)?.[0] ?? "";
   const value = bracketed(text.slice(name.length)) ?? simpleValue.exec(text.slice(name.length))?.[0] ?? "";
   const rest = text.slice(name.length + value.length);
-  if (value === "" || !afterValue.test(rest) || /^(?:more|less|instead|[A-Z]+)$/.test(value))
-    return [];
+  if (value === "" || !afterValue.test(rest) || /^(?:more|less|instead|[A-Z]+)$/.test(value)) return [];
   const [separator] = /^(?:, or |, | or )/.exec(rest) ?? [];
   return [
-    ...(/\.\.\.|: [A-Z]+ /.test(value) ? [] : [name + value]),
+    ...(/\.\.\.|: [A-Z]+ |^\{ \w+,/.test(value) ? [] : [name + value]),
     ...(separator === undefined ? [] : listAt(rest.slice(separator.length))),
   ];
 }
@@ -55,19 +53,21 @@ export function badSuggestions(problem: Problem, text: string, read: (text: stri
   if (problem.path === "" || document.errors.length > 0 || isIndirect) return [];
   const inConfig = document.has("config") && !problem.path.startsWith("config");
   const path = [...(inConfig ? ["config"] : []), ...pathOf(problem.path)];
+  const shown = (place: Path): string => formatPath(place.slice(inConfig ? 1 : 0));
   return suggestionsIn(problem.cure).flatMap((suggestion) => {
     const outcomes = editsFor(suggestion, problem, path).flatMap((edit) => {
       const edited = document.clone();
       const place = orUndefined(() => edit(edited));
-      if (place === undefined || isDeepStrictEqual(edited.toJS(), document.toJS())) return [];
-      const paths = [problem.path, formatPath(place.slice(inConfig ? 1 : 0))];
-      return [
-        problemsOf(String(edited), read).filter((next) => paths.some((one) => isBelow(next.path, one))),
-      ];
+      if (place === undefined) return [];
+      // A new key may have the old key's wrong value. A compatibility rule is about the other settings too.
+      const isLeft = ({ path: at, rule, message }: Problem): boolean =>
+        (at === problem.path && message === problem.message) ||
+        (rule === undefined && (edit.name === "rename" ? at === shown(place) : isBelow(at, shown(place))));
+      return [problemsOf(String(edited), read).filter(isLeft)];
     });
-    if (outcomes.some((left) => left.length === 0)) return [];
-    const next = outcomes[0]?.map(problemText).join("\n") ?? "no change";
-    return [`${problemText(problem)}\nbut ${suggestion} leads to\n${next}`];
+    const [first] = outcomes;
+    if (first === undefined || outcomes.some((left) => left.length === 0)) return [];
+    return [`${problemText(problem)}\nbut ${suggestion} leads to\n${first.map(problemText).join("\n")}`];
   });
 }
 
@@ -90,29 +90,42 @@ function editsFor(suggestion: string, { message }: Problem, path: Path): Edit[] 
     const instead: Edit = (document) =>
       document.deleteIn(path) ? set([...path.slice(0, -1), name], inner)(document) : undefined;
     const inJson: Edit = (document) =>
-      set(path, JSON.stringify({ ...(JSON.parse(String(document.getIn(path))) as object), ...value }))(document);
+      set(
+        path,
+        JSON.stringify({ ...(JSON.parse(String(document.getIn(path))) as object), ...value }),
+      )(document);
     return [...places.map((place) => set(place, inner)), instead, inJson];
   }
   const word = typeof value === "string" ? value : suggestion;
-  const replacePart: Edit = (document) => {
-    const old = document.getIn(path);
-    const parts = [...message.matchAll(/"([^"]+)"|[\w/]+/g)].map(([bare, quoted]) => quoted ?? bare);
-    const part = parts.find((one) => typeof old === "string" && one.length > 2 && old.includes(one));
-    return part === undefined
-      ? undefined
-      : set(
+  const parts = [...message.matchAll(/"([^"]+)"/g)].map(([, quoted = ""]) => quoted);
+  const replacements = [...new Set([...parts, ...(message.match(/\w[\w./-]+\w/g) ?? [])])].map(
+    (part): Edit =>
+      (document) => {
+        const old = document.getIn(path);
+        if (typeof old !== "string" || !old.includes(part)) return undefined;
+        return set(
           path,
-          String(old).replace(part, () => word),
+          old.replace(part, () => word),
         )(document);
-  };
-  const rename: Edit = (document) => {
-    const parent = document.getIn(path.slice(0, -1), true);
-    const pair = isMap(parent) ? parent.items.find((one) => String(one.key) === path.at(-1)) : undefined;
-    if (!isScalar(pair?.key)) return undefined;
-    pair.key = document.createNode(word);
-    return [...path.slice(0, -1), word];
-  };
-  return [replacePart, set(path, value), rename];
+      },
+  );
+  const renamings = [path, [...path, parts[0] ?? ""]].map((place) => {
+    const rename: Edit = (document) => {
+      const parent = document.getIn(place.slice(0, -1), true);
+      const pair = isMap(parent) ? parent.items.find((one) => String(one.key) === place.at(-1)) : undefined;
+      if (!isScalar(pair?.key)) return undefined;
+      pair.key = document.createNode(word);
+      return [...place.slice(0, -1), word];
+    };
+    return rename;
+  });
+  const isWhole = isMapping(value) && Object.keys(value).length > 1;
+  return [
+    ...replacements,
+    set(path, value),
+    ...renamings,
+    ...(isWhole ? [set(path.slice(0, -1), value)] : []),
+  ];
 }
 
 /** Undoes `formatPath`. */

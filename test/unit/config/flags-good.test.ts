@@ -112,7 +112,7 @@ describe("Mesos flag parsing in a config file", () => {
     const axis = 'axes: { masters.flags.zk_session_timeout: [2secs, «3] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(mesos("1.11.0"), axis), {
       message: /"3" is not a duration/,
-      cure: /zk_session_timeout: 3secs/,
+      cure: /^write 3secs$/,
     });
   });
 

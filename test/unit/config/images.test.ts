@@ -157,7 +157,7 @@ describe("custom image config", () => {
     [
       "with two sources",
       "mesos: { version: 1.9.0, image: «{ archive: a.tar, installTree: b } }",
-      { message: /2 sources/, cure: /write one of/ },
+      { message: /2 sources/, cure: /exactly one of the keys/ },
     ],
     [
       "with an unknown placeholder",

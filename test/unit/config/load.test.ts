@@ -87,10 +87,7 @@ describe("config file loading", () => {
 
   it('gives "command line" as the location of an error in a command-line option', () => {
     const problems = refusals(() => defaultCluster({ version: "1.8.99" }));
-    assert.match(
-      new ConfigError(problems).message,
-      /^command line: cluster\.mesos\.version: "1\.8\.99" is not a known/,
-    );
+    assert.match(new ConfigError(problems).message, /^command line: --mesos: "1\.8\.99" is not a known/);
   });
 
   it("builds a simple cluster from command-line options without a file", () => {

@@ -91,7 +91,7 @@ describe("Cluster settings parsing", () => {
     [{ readyTimeout: 60_000 }, 'write "60s" if you meant milliseconds'],
     [{ loadBalancer: true, marathon: "1.8.222" }, "must be an object"],
     [{ target: { kind: "gcp" } }, 'region: "europe-west1"'],
-    [{ target: { kind: "ssh" } }, 'write hosts: ["192.0.2.10"], or hostsFrom and the name'],
+    [{ target: { kind: "ssh" } }, 'hosts: ["192.0.2.10"] }, or hostsFrom and the name'],
     [{ registry: { address: "a.example", username: "ann" } }, 'add password: { secret: { env: "NAME" } }'],
     [{ containers: { db: {} } }, 'add image: "NAME", or build: "FOLDER"'],
     [{ masters: { env: { A: [] } } }, 'must be a string, or { secret: { env: "NAME" } }'],
