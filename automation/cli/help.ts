@@ -40,7 +40,7 @@ const groups: Readonly<
   },
   [lookUp]: {
     versions: ["list the versions of Mesos, and where each comes from", "versions --since 1.8.0 --rc"],
-    explain: ["explain a flag, version, image, endpoint or rule", "explain zk_session_timeout"],
+    explain: ["explain a term, flag, version, image, endpoint or rule", "explain zk_session_timeout"],
     schema: ["print the JSON Schema of a file, for editors", "schema matrix"],
     completion: ["let your shell complete commands", 'eval "$(mesos-matrix completion bash)"'],
   },

@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
+import { advise } from "../../core/base/advice";
 import { DockerError } from "../../core/engine/docker";
 import { failureMessage, isPrecondition } from "../../core/engine/failure";
 import { PreconditionError } from "../../core/base/errors";
@@ -38,7 +39,7 @@ export async function withFaults<T>(
   } finally {
     await undoAll(faults, site).catch((error: unknown) => {
       throw new PreconditionError(
-        `a fault in ${cluster} could not be undone: ${failureMessage(error)}\nrun mesos-matrix gc to try again`,
+        `a fault in ${cluster} could not be undone: ${failureMessage(error)}\nrun ${advise("gc")} to try again`,
         { cause: error },
       );
     });

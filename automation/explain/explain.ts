@@ -1,3 +1,4 @@
+import { termSubject } from "./term-topic";
 import { nearestOf } from "../../core/config/problems/nearest";
 import { COMMON_MISTAKES } from "../../core/config/flags/known-flags";
 import { callSubject, capabilitySubject, fieldSubject } from "./api-topics";
@@ -30,6 +31,7 @@ const subjects: readonly TopicProvider[] = [
     loadBalancerSubject,
     keySubject,
     fieldSubject,
+    termSubject,
   ],
 ];
 
@@ -46,7 +48,8 @@ export function topicsOf(word: string): Topic[] {
     found.unshift(...unlistedTopics(chosen.length === 0 ? word : rest, found.length > 0));
   // If several topics match, drop the protobuf fields. Many flags and config keys have the same name as a
   // field, and the user rarely means the field.
-  return found.length > 1 ? found.filter((topic) => topic.kind !== "field") : found;
+  const others = found.filter((topic) => topic.kind !== "term");
+  return others.length > 1 ? found.filter((topic) => topic.kind !== "field") : found;
 }
 
 /** Suggestions for an unknown search term, closest first. */

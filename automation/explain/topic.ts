@@ -8,6 +8,7 @@ export interface TopicLine {
 
 /** The kinds of things that `explain` knows about. */
 export type TopicKind =
+  | "term"
   | "flag"
   | "variable"
   | "rule"

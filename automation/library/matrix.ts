@@ -41,8 +41,9 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
   checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
   const reporter = options.reporter ?? "silent";
   const work: RunnerOptions = {
-    confirm: "runMatrix(matrix, { retries: 1 })",
+    confirm: "runMatrix(matrix, { retry: 1 })",
     ...options,
+    retries: options.retry ?? options.retries ?? 0,
     runOn:
       options.runOn === undefined
         ? undefined

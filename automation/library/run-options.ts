@@ -21,6 +21,11 @@ import type { MatrixSettings } from "./matrix-settings.generated";
 /** The options of {@link runMatrix}. */
 export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {
   /**
+   * How many times a cell that did not pass is retried, as with `--retry`. `retries` is another name for it.
+   * @default 0
+   */
+  readonly retry?: number;
+  /**
    * How long an unused cluster is kept if `reuse` is set: seconds, or a time such as `"5m"`.
    * @default 30 minutes
    */
@@ -88,6 +93,7 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
       wanted: "a Map from the cells' names to seconds",
       accepts: (value) => isMapping(value) && callback.accepts(value.get),
     },
+    retry: wholeNumber,
     retries: wholeNumber,
     keep: choice(["never", "on-failure", "always"]),
     reuse: flag,

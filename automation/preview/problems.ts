@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import { composeSays } from "../../core/config/compose/run";
 import { ConfigError, type Problem } from "../../core/config/problems/problem";
 
@@ -11,7 +12,7 @@ export function withoutHiddenValues({ problems }: ConfigError): ConfigError {
 
 function withoutValue(problem: Problem): Problem {
   if (problem.message.startsWith(composeSays))
-    return { ...problem, message: composeSays, cure: "mesos-matrix check says why" };
+    return { ...problem, message: composeSays, cure: `${advise("check", problem.place.file)} says why` };
   if (!hiddenPath.test(problem.path)) return problem;
   const keys = problem.path.split(/[.[\]"]+/);
   const quotes = [...problem.message.matchAll(/"((?:[^"\\]|\\.)+)"/g)].filter(

@@ -7,6 +7,7 @@ import type { CellDifference, CellResult } from "./run-report";
 import { abortedDriverCause, badCases, noOfferCause, unknownCause } from "./summary";
 
 type Finding = CellDifference["findings"][number];
+type Answer = NonNullable<CellResult["answers"]>[number];
 type Compared = Omit<CellDifference, "against">;
 type Explained = Partial<
   Pick<
@@ -34,10 +35,29 @@ export function explanation(cell: CellResult): string {
 /** Formats a cell's causes and leads, the best supported first. */
 export function answerLines(cell: CellResult): string[] {
   const compared = cell.difference?.outcome === "found" ? differenceLines(cell) : [];
+  return inOrderOfSupport(cell, compared, causeLines(cell));
+}
+
+/** Returns what `answerLines` prints as data. */
+export function answersOf(cell: CellResult): Answer[] {
+  const { cause, difference } = cell;
+  const compared = (difference === undefined ? [] : tiedFindings(difference)).map(
+    ({ confirmed, text, case: name }): Answer => ({
+      kind: confirmed === true ? "cause" : "lead",
+      text,
+      ...(name !== undefined && { case: name }),
+    }),
+  );
+  const known =
+    cause === null || cause.id === unknownCause ? [] : [{ kind: causeLabel(cell), text: cause.text }];
+  return inOrderOfSupport(cell, compared, known);
+}
+
+function inOrderOfSupport<T>({ cause }: CellResult, compared: readonly T[], known: readonly T[]): T[] {
   // Without offers or a driver, a framework sees nothing of what the other cell saw, so the differences follow from that.
-  return cell.cause?.id === noOfferCause || cell.cause?.id === abortedDriverCause
-    ? [...causeLines(cell), ...compared]
-    : [...compared, ...causeLines(cell)];
+  return cause?.id === noOfferCause || cause?.id === abortedDriverCause
+    ? [...known, ...compared]
+    : [...compared, ...known];
 }
 
 /** Returns the reason of a cell's last attempt. A flaky cell keeps the earlier ones, because they explain its verdict. */

@@ -130,6 +130,14 @@ const cause = z.strictObject({
   text: sentence.describe("The explanation, in one sentence."),
 });
 
+const answer = z.strictObject({
+  kind: z
+    .enum(["cause", "lead", "likely cause", "hint"])
+    .describe("How well the evidence supports it (docs/glossary.md)."),
+  text: sentence.describe("The explanation."),
+  case: caseName.optional().describe("The failed test case that it explains, if that is known."),
+});
+
 const contact = z.enum(["framework", "none", "unknown"]).optional();
 
 const testCase = z.strictObject({
@@ -362,7 +370,17 @@ const cell = z.strictObject({
   verdict: z.enum(verdicts).describe("How the cell ended."),
   reason: sentence.describe("Why the cell got its verdict. Usually empty if it passed."),
   exitCode: z.int().describe("The exit code that this cell alone would give."),
-  cause: cause.nullable().describe("Why the cell did not pass, as far as its evidence shows."),
+  cause: cause
+    .nullable()
+    .describe(
+      "The known problem that the cell's evidence matches. The summary calls it a likely cause, a lead or a hint.",
+    ),
+  answers: z
+    .array(answer)
+    .optional()
+    .describe(
+      "Why the cell did not pass, in the words and the order of the summary. Absent if nothing explains it.",
+    ),
   kept: z.boolean().describe("Whether the cluster was left running on purpose."),
   cluster: z
     .string()

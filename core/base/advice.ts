@@ -16,6 +16,8 @@ export type Verb = (typeof verbs)[number];
 export interface OwnCluster {
   readonly name: string;
   readonly kind: "lasting" | "temporary";
+  /** The stack's backend, if the user's shell selects another one. */
+  readonly backend?: string | undefined;
 }
 
 /** A cluster of a user's Pulumi program, whose stack only Pulumi changes. */
@@ -53,6 +55,7 @@ export function advise(...advice: Advice): string {
   if (typeof subject === "object" && subject.kind === "program")
     return onStack(subject, [verb === "down" ? "destroy" : verb, ...rest]);
   const args = subject === undefined ? [] : [typeof subject === "string" ? subject : subject.name, ...rest];
+  if (typeof subject === "object" && subject.backend !== undefined) args.push("--backend", subject.backend);
   return [...(verb === "pulumi" ? [] : ["mesos-matrix"]), verb, ...args].map(shellWord).join(" ");
 }
 

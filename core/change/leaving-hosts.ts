@@ -66,13 +66,15 @@ export async function reachLeavingHosts(before: Deployed, after: ClusterPlan): P
   const silent = await silentAmong(leaving);
   const blocking = silent.filter(({ host }) => !isMade(host));
   if (blocking.length === 0) return leaving.filter((one) => silent.every(({ host }) => host !== one));
-  const lines = blocking.flatMap(({ host, why }) => [
+  // A host without nodes cannot be recognised at a new address.
+  const remedies = (host: SshHostPlan): string[] =>
+    before.plan?.containers.some((node) => node.host === host.key) === true
+      ? silentHostRemedies(after.cluster, host)
+      : [forgetHostRemedy(after.cluster, host)];
+  const lines = blocking.flatMap(({ host, why, lacksKey }) => [
     why,
     `nothing changed, because ${after.cluster} may still run on ${hostName(host)}`,
-    // A host without nodes cannot be recognised at a new address.
-    ...(before.plan?.containers.some((node) => node.host === host.key) === true
-      ? silentHostRemedies(after.cluster, host)
-      : [forgetHostRemedy(after.cluster, host)]),
+    ...(lacksKey ? [] : remedies(host)),
   ]);
   throw new PreconditionError(lines.join("\n"));
 }
@@ -81,7 +83,7 @@ export async function reachLeavingHosts(before: Deployed, after: ClusterPlan): P
 export async function withWayPastDeadHosts(error: unknown, before: Deployed | undefined): Promise<unknown> {
   if (!(error instanceof HostError) || before?.plan === undefined) return error;
   const { cluster } = before.plan;
-  const silent = await silentAmong(hostsInStack(before));
+  const silent = (await silentAmong(hostsInStack(before))).filter(({ lacksKey }) => !lacksKey);
   if (silent.length === 0) return error;
   return new HostError(
     [error.message, ...new Set(silent.flatMap(({ host }) => silentHostRemedies(cluster, host)))].join("\n"),

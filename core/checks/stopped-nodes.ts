@@ -82,14 +82,14 @@ export async function withoutLeader({ cluster, readiness }: ClusterPlan): Promis
 
 /** Names the hosts that do not answer, and the nodes on them. */
 export function deadHostLines({ plan, unreachable = [] }: VisibleDeployment): string[] {
-  return unreachable.flatMap(({ host, why }) => {
+  return unreachable.flatMap(({ host, why, lacksKey }) => {
     const keys = plan.readiness.nodes
       .filter((node) => hostIdOf(plan, node) === hostId(host))
       .map(({ key }) => key);
     return [
       why,
       ...(keys.length === 0 ? [] : [`  it has ${keys.join(", ")}`]),
-      ...silentHostRemedies(plan.cluster, host).map((line) => `  ${line}`),
+      ...(lacksKey ? [] : silentHostRemedies(plan.cluster, host)).map((line) => `  ${line}`),
     ];
   });
 }

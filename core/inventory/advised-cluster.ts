@@ -1,7 +1,13 @@
 import * as path from "node:path";
 import { typedPulumi } from "../system/invocation";
 import type { AdvisedCluster, ProgramCluster } from "../base/advice";
-import { backendAt, defaultBackend, isSameBackend, isPrivate } from "../pulumi/backend-choice";
+import {
+  backendAt,
+  defaultBackend,
+  isSameBackend,
+  isPrivate,
+  requestedBackend,
+} from "../pulumi/backend-choice";
 import { isService } from "../pulumi/stack-name";
 import { readRecord } from "./cluster-record";
 import { programPlace, programPlan } from "./program-record";
@@ -16,7 +22,10 @@ export function advisedCluster(name: string): AdvisedCluster {
       : programCluster(name);
   // A later `up` can take over the cluster of `up --keep -- CMD`.
   const isOfTest = record.ownership.owner !== undefined && record.given === undefined;
-  return { name, kind: isOfTest || readWarm(name) !== undefined ? "temporary" : "lasting" };
+  if (isOfTest || readWarm(name) !== undefined) return { name, kind: "temporary" };
+  const own = record.backend === undefined ? undefined : backendAt(record.backend);
+  const isSelected = own === undefined || isSameBackend(own, requestedBackend() ?? own);
+  return { name, kind: "lasting", backend: isSelected ? undefined : own };
 }
 
 /** Describes a cluster that is known to belong to a Pulumi program. */

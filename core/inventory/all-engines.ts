@@ -1,6 +1,6 @@
 import type { SshHostPlan } from "../plan/types";
 import { DockerError, NoEngineError } from "../engine/docker";
-import { HostError, SshLink } from "../engine/ssh/link";
+import { HostError, SshLink, lacksKey } from "../engine/ssh/link";
 import { where } from "../engine/ssh/login";
 import { recordedHosts } from "./host-record";
 
@@ -10,10 +10,18 @@ export interface HostEngine {
   readonly host: SshHostPlan | undefined;
 }
 
+export interface UnreachableHost {
+  readonly host: SshHostPlan;
+  /** The problem and its remedy. */
+  readonly why: string;
+  /** Set if the host has answered, and the login failed on a key. */
+  readonly lacksKey?: true;
+}
+
 /** The results from the Docker engines that responded, and the errors from those that did not. */
 export interface AllEnginesResult<T> {
   readonly found: readonly T[];
-  readonly unreachable: readonly { readonly host: SshHostPlan; readonly why: string }[];
+  readonly unreachable: readonly UnreachableHost[];
 }
 
 /**
@@ -33,7 +41,7 @@ export async function onHosts<T>(
   ask: (engine: HostEngine) => Promise<T>,
   here: boolean,
 ): Promise<AllEnginesResult<T>> {
-  const unreachable: { host: SshHostPlan; why: string }[] = [];
+  const unreachable: UnreachableHost[] = [];
   const [own, ...others] = await Promise.all([
     here ? ask({ engine: undefined, host: undefined }).then((one) => [one]) : [],
     ...hosts.map(async (host) => {
@@ -42,7 +50,7 @@ export async function onHosts<T>(
         link = await SshLink.open(host);
       } catch (error) {
         if (!(error instanceof HostError)) throw error;
-        unreachable.push({ host, why: error.message });
+        unreachable.push({ host, why: error.message, ...(lacksKey(error) && { lacksKey: true }) });
         return [];
       }
       try {

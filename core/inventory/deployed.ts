@@ -75,7 +75,7 @@ export async function readWithStack(
   const cluster = requireKnown(await findCluster(name, { toCreate: true, ...options, inPrograms: false }));
   await requireRestorable(cluster);
   const isOwn = cluster.kind === "found" && !cluster.isOfProgram;
-  if (isOwn) requireChangeable(cluster);
+  if (isOwn) requireChangeable(cluster, { toCreate: true });
   const local = { kind: "local", key: localHost } as const;
   const taken = cluster.others.map(({ host }) => host ?? local);
   if (!isOwn && cluster.kind === "found") taken.push(...(cluster.stored.plan?.hosts ?? []));

@@ -186,7 +186,7 @@ export async function usable(cluster: FoundCluster | AbsentCluster | UnknownClus
 }
 
 /** @throws PreconditionError if an update or a removal would not reach the cluster's stack */
-export function requireChangeable(cluster: FoundCluster): void {
+export function requireChangeable(cluster: FoundCluster, { toCreate = false } = {}): void {
   const { name, otherBackend, unseen, stored } = cluster;
   if (isOnAnotherMachine(cluster))
     throw new PreconditionError(
@@ -201,7 +201,7 @@ export function requireChangeable(cluster: FoundCluster): void {
       [
         `this machine's cluster ${name} is in ${backendText(otherBackend)}, but ${backendText(defaultBackend())} is selected`,
         `to change that cluster, pass --backend ${shellWord(withoutPassword(otherBackend))}`,
-        "for a second cluster, choose another name, or another XDG_STATE_HOME",
+        ...(toCreate ? ["for a second cluster, choose another name, or another XDG_STATE_HOME"] : []),
       ].join("\n"),
     );
   if (unseen !== undefined) throw new PreconditionError(unseenText(name, unseen));

@@ -126,6 +126,8 @@ async function chooseStack(name: string, options: FindOptions): Promise<StackOfC
   const own = await read(recorded);
   if (own.kind === "unknown") return own;
   if (!hasCluster(own)) return asked;
+  // The user never chose a backend for a test's cluster by its name, so the one that this shell selects says nothing.
+  if (!hasCluster(asked) && !toCreate && own.record?.ownership.owner !== undefined) return own;
   return { ...(hasCluster(asked) ? asked : own), otherBackend: recorded };
 }
 

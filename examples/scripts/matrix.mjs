@@ -8,7 +8,7 @@ const report = await runMatrix(
     axes: { mesos: ["1.4.3", "1.11.0"] },
     test: { command: ["node", `${import.meta.dirname}/../node-framework/main.js`] },
   },
-  { reporter: "terminal", retries: 1 },
+  { reporter: "terminal", retry: 1 },
 );
 
 writeFileSync("summary.md", formatReport(report, "markdown"));

@@ -57,17 +57,17 @@ export function addInfoCommands(root: Command, act: Act): void {
   root
     .command("explain")
     .description(
-      "explain a flag, field, rule, version, image or endpoint: what it is, which versions have it, and the source",
+      "explain a term, flag, field, rule, version, image or endpoint: what it is, which versions have it, and the source",
     )
     // Accept search terms that look like options, such as `--work_dir`.
     .allowUnknownOption()
     .argument(
-      "<word>",
-      "such as zk_session_timeout, TASK_GONE, agent-ignored, 1.8.0-rc3, 1.7.3..1.9.0, mesosphere, /state",
+      "<word...>",
+      "such as cell, zk_session_timeout, TASK_GONE, agent-ignored, 1.8.0-rc3, 1.7.3..1.9.0, mesosphere, /state",
     )
     .addOption(json)
-    .action((word: string, options: Json) =>
-      act(async () => (await import("./explain.js")).explainCommand(word, options)),
+    .action((words: string[], options: Json) =>
+      act(async () => (await import("./explain.js")).explainCommand(words.join(" "), options)),
     );
   root
     .command("versions")

@@ -28,6 +28,6 @@ function unknown(word: string): string {
   const cure =
     near.length > 0
       ? `did you mean ${near.join(", ")}?`
-      : "explain knows versions, flags, endpoints, calls, fields and metrics of Mesos, and the keys and rules of our files";
+      : "explain knows versions, flags, endpoints, calls, fields and metrics of Mesos, the keys and rules of our files, and our own terms";
   return `${show(word)} is not a known topic\n${cure}`;
 }

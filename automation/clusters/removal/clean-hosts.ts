@@ -3,7 +3,7 @@ import { withLinks } from "../../../core/engine/hosts";
 import { HostError } from "../../../core/engine/ssh/link";
 import { chainOf } from "../../../core/plan/hosts/firewall";
 import { withStdin } from "../../../core/base/shell";
-import { onHosts } from "../../../core/inventory/all-engines";
+import { onHosts, type UnreachableHost } from "../../../core/inventory/all-engines";
 import { removeLeftovers } from "../../../core/inventory/engine-labels";
 import type { Proof } from "../../../core/plan/identity";
 import type { SshHostPlan } from "../../../core/plan/types";
@@ -32,8 +32,11 @@ export async function removeEverywhere(
   };
 }
 
-export function unreachableText({ host: { key }, why }: { host: SshHostPlan; why: string }): string {
-  return `everything on host ${key}: ${why}\n  run this again when the host is back, or pass --forget-host ${key} if it is gone for good`;
+export function unreachableText({ host: { key }, why, lacksKey }: UnreachableHost): string {
+  const remedy = lacksKey
+    ? "then run this again"
+    : `run this again when the host is back, or pass --forget-host ${key} if it is gone for good`;
+  return `everything on host ${key}: ${why}\n  ${remedy}`;
 }
 
 /**

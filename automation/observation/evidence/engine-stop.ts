@@ -1,3 +1,4 @@
+import { advise } from "../../../core/base/advice";
 import { DockerTimeoutError, NoEngineError } from "../../../core/engine/docker";
 import { inspectContainers, inspectNetworks } from "../../../core/engine/docker-queries";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
@@ -32,7 +33,7 @@ export async function findEngineStop(plan: ClusterPlan): Promise<EngineStop | un
 
 /** Describes a cluster that could not be removed because its engine stopped. */
 export function leftOnStoppedEngine(cluster: string): string {
-  return `all of ${cluster}\n  when Docker is back, run: mesos-matrix down ${cluster}`;
+  return `all of ${cluster}\n  when Docker is back, run: ${advise("down", { name: cluster, kind: "temporary" })}`;
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   ownFailure,
   testStart,
   tiedFindings,
+  answersOf,
 } from "../../report/explanation";
 import type { CellDifference, CellResult, RunReport } from "../../report/report-types.generated";
 import { unknownCause } from "../../report/summary";
@@ -66,8 +67,15 @@ export function withDifferences(report: RunReport, confirm?: string): RunReport 
   const cells = report.cells
     .map(explained)
     .map(qualified)
+    .map(withAnswers)
     .map((cell) => (confirm !== undefined && hasLead(cell) ? { ...cell, confirm } : cell));
   return { ...report, cells };
+}
+
+/** Replaces the answers that a shard gave, because a merged run may have compared other cells. */
+function withAnswers({ answers: _, ...cell }: CellResult): CellResult {
+  const answers = answersOf(cell);
+  return answers.length === 0 ? cell : { ...cell, answers };
 }
 
 /** Drops a known cause that blames the version, unless the comparison, which has more evidence, agrees with it. */

@@ -7,8 +7,8 @@ import { pathOption, type Reachable, sshDestination, sshOptions, where } from ".
 import { detour, type SshSettings } from "./settings";
 import { needsNoPassphrase, output } from "./tools";
 
-/** Why a login failed: the host did not answer, it did not let this user in, or neither. */
-export type FailureKind = "away" | "denied" | "other";
+/** Why a login failed: the host did not answer, it did not let this user in, its key is new to us, or none of these. */
+export type FailureKind = "away" | "denied" | "untrusted" | "other";
 
 /** A failed login. */
 export interface FailedLogin extends Reachable {
@@ -37,6 +37,7 @@ const causes: readonly {
   },
   {
     pattern: /No .* host key is known|Host key verification failed/,
+    kind: "untrusted",
     explain: async (host) =>
       `its host key is not known; it shows ${await offered(host)}\n  ` +
       `verify it on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then set it as hostKey: or add it to known_hosts`,

@@ -37,6 +37,11 @@ export function isDenial(error: unknown): error is LoginError {
   return error instanceof LoginError && error.kind === "denied";
 }
 
+/** Whether the host has answered, and only a key is missing on one side. Nothing then suggests that it is gone. */
+export function lacksKey(error: unknown): boolean {
+  return error instanceof LoginError && (error.kind === "denied" || error.kind === "untrusted");
+}
+
 const loginSeconds = 40;
 
 const logins = new SharedLogins<SshLink>();

@@ -1,3 +1,4 @@
+import { lacksKey } from "../../engine/ssh/link";
 import { advise } from "../../base/advice";
 import { PreconditionError } from "../../base/errors";
 import { lastingAddress, onMachine, selectedMachine } from "../../engine/remote/selection";
@@ -24,7 +25,10 @@ export async function onMachineOf<T>(cluster: string, work: () => Promise<T>): P
   await using connection = await reconnect(machine).catch((error: unknown) => {
     if (!(error instanceof HostError)) throw error;
     const giveUp = `if that machine is gone for good: ${advise("down", { name: cluster, kind: "lasting" }, "--forget-host", localHost)}`;
-    throw new UnreachableMachineError(`${cluster} is on ${error.message}\n${giveUp}`, { cause: error });
+    throw new UnreachableMachineError(
+      `${cluster} is on ${error.message}${lacksKey(error) ? "" : `\n${giveUp}`}`,
+      { cause: error },
+    );
   });
   return await onMachine(connection.machine, work);
 }

@@ -195,6 +195,12 @@ describe("the advice about a cluster", () => {
     assert.match(recreateRemedy("c"), /^run mesos-matrix up again/);
   });
 
+  it("names the cluster's backend if this shell selects another one", () => {
+    record();
+    using _other = withEnv({ PULUMI_BACKEND_URL: "s3://other" });
+    assert.equal(removal(), "mesos-matrix down c --backend file:///stacks");
+  });
+
   it("does not name up for the cluster of a cell, which has no file of its own", () => {
     record("a process");
     assert.equal(recreateRemedy("c"), "run its test again; to remove this cluster: mesos-matrix down c");

@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { verdicts } from "../../../automation/report/run-report";
+import { claimIds, drillNames } from "../../../core/config/drills/drill-spec";
+import { read } from "../../helpers/docs/pages";
 import { nearTopics, topicsOf } from "../../../automation/explain/explain";
 import { type Topic, topicText } from "../../../automation/explain/topic";
 import { allRules } from "../../../core/config/compatibility/rules";
@@ -21,6 +24,33 @@ const one = (word: string, kind: string): Topic => {
 const textOf = (word: string, kind: string): string => topicText(one(word, kind));
 
 describe("mesos-matrix explain", () => {
+  it("explains every term of the glossary, without its markup", () => {
+    const glossary = read("docs/glossary.md");
+    const terms = [...glossary.matchAll(/\*\*(.+?):\*\*|\b_([a-z' ]+)_\b/g)].map(
+      ([, own, inner]) => own ?? inner!,
+    );
+    assert.ok(terms.length > 45);
+    for (const term of terms) {
+      const { title, facts } = one(term, "term");
+      assert.match(title, /\.$/);
+      assert.doesNotMatch(title, /\]\(|\b_|\n/);
+      assert.notEqual(read(facts[0]!.text.replace(/#.*/, "")), "");
+    }
+    assert.match(textOf("cell", "term"), /^term cell: one combination of a matrix's axes/);
+    for (const [word, name] of [
+      ["cells", "cell"],
+      ["axes", "axis"],
+      ["warm", "warm cluster"],
+      ["likely-cause", "likely cause"],
+    ])
+      assert.equal(one(word!, "term").name, name);
+  });
+
+  it("explains every verdict, drill and claim, and every kind of answer", () => {
+    for (const word of [...verdicts, ...drillNames, ...claimIds, "cause", "lead", "likely cause", "hint"])
+      assert.equal(one(word, "term").name, word);
+  });
+
   it("explains each compatibility rule, including how to override it", () => {
     for (const { id, title, fact, source } of allRules()) {
       const topic = one(id, "rule");

@@ -111,6 +111,15 @@ describe("the hosts that leave a cluster", () => {
     );
   });
 
+  it("do not suggest forgetting a host that answers with an unknown key", async () => {
+    standIn(askHosts, (hosts: SshHostPlan[]) => ({
+      unreachable: hosts.map((host) => ({ host, why: "its host key is not known", lacksKey: true })),
+    }));
+    const error = new HostError("its host key is not known");
+    assert.equal(await withWayPastDeadHosts(error, deployed), error);
+    await assert.rejects(reachLeavingHosts(deployed, swapped), /may still run on 192\.0\.2\.3$/);
+  });
+
   it("add the way on to an error about hosts, if one of them is silent", async () => {
     const [ofHost, other] = [new HostError("cannot log in"), new Error("a bug")];
     silent(3);

@@ -326,12 +326,23 @@ describe("the explanation of a failure in a run's reports", function () {
     const cause = { id: "missing-endpoint", text: "the test asks for /state.json, which is gone" };
     const asks = (version: string, status: number): Script => new Script(version).get("/state.json", status);
     const [failed, passed] = [{ ...fails()[0], cause }, passes()[0]];
-    const tables = [
+    const reports = [
       run("a", [failed, asks("1.11.0", 404).end()]),
       run("b", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).end()]),
       run("c", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).get("/state").end()]),
-    ].map((report) => /(\w+): the test asks/.exec(verdictTable(report))?.[1]);
+    ];
+    const tables = reports.map((report) => /(\w+): the test asks/.exec(verdictTable(report))?.[1]);
     assert.deepEqual(tables, ["lead", "hint", undefined]);
+    // A script gets the same words in the same order.
+    for (const report of reports)
+      assert.deepEqual(
+        report.cells.flatMap(({ answers = [] }) => answers.map(({ kind, text }) => `${kind}: ${text}`)),
+        verdictTable(report).match(/(?<=^ +)(?:cause|lead|likely cause|hint): .*/gm) ?? [],
+      );
+    assert.deepEqual(
+      reports[1]?.cells[1]?.answers?.map(({ kind }) => kind),
+      ["lead", "hint"],
+    );
   });
 
   it("shows in the page where each test case begins", () => {

@@ -209,6 +209,17 @@ describe("the search for a cluster's stack", () => {
 
   describe("with a record", () => {
     const other = "s3://other";
+
+    it("finds a cell's cluster whichever backend the shell selects, unless it is to be created there", async () => {
+      using _ = withEnv({ PULUMI_BACKEND_URL: other });
+      const record = c.recordOf(ours, { backend: c.team });
+      const ofCell = { ...record, ownership: { ...record.ownership, owner: "a process" } };
+      machines.record(ofCell);
+      machines.addStack("c", c.stateOf(ours), c.team);
+      assert.equal(await search(), `in ${c.team}`);
+      assert.equal(await search({ toCreate: true }), `in ${c.team}, not ${c.team}`);
+    });
+
     const cases: [what: string, recorded: StackState, requested: StackState, expected: string][] = [
       ["has the recorded cluster too", c.stateOf(ours), c.stateOf(ours), `in ${other}`],
       ["has another cluster", c.stateOf(ours), c.stateOf(theirs), `in ${other}, not ${c.team}`],

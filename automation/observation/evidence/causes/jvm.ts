@@ -1,4 +1,5 @@
 import { javaVersions } from "../../../../core/mesos/images/java";
+import { advise } from "../../../../core/base/advice";
 import { oneLine } from "../../../report/text";
 import type { Evidence, TaskOutput } from "../evidence";
 import { completeExchange, firstMatch, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
@@ -42,7 +43,7 @@ export const jvmCauses: readonly Cause[] = [
       const missing = firstMatch(lines, /The (libmesos of mesos-matrix has no \w+(?: log)?)/)?.[1];
       return missing === undefined
         ? undefined
-        : `the ${missing}\n  mesos-matrix explain apache lists its limits`;
+        : `the ${missing}\n  ${advise("explain", "apache")} lists its limits`;
     },
   },
   {

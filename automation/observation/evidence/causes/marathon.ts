@@ -1,3 +1,4 @@
+import { advise } from "../../../../core/base/advice";
 import { isMarathonFailover } from "../../../../core/mesos/services/marathon-exit-codes";
 import type { EngineEvent, Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
@@ -21,7 +22,7 @@ export const marathonRestarted: Cause = {
       ({ text }) => unreachable.test(text) && text.split(/[^\d.]+/).some((word) => addresses.includes(word)),
     );
     if (exit === undefined || !complains) return undefined;
-    return `the test could not reach Marathon: ${exit.node} exited with code ${exit.exitCode ?? "?"}, as it does when it loses the leading master or ZooKeeper\n  retry for a minute, or run mesos-matrix wait first`;
+    return `the test could not reach Marathon: ${exit.node} exited with code ${exit.exitCode ?? "?"}, as it does when it loses the leading master or ZooKeeper\n  retry for a minute, or run ${advise("wait", "NAME")} first`;
   },
 };
 

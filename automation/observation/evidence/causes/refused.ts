@@ -1,3 +1,4 @@
+import { advise } from "../../../../core/base/advice";
 import { nearest } from "../../../../core/config/problems/nearest";
 import { everyCall, knowsCall } from "../../../../core/mesos/api/calls";
 import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
@@ -23,7 +24,7 @@ export const unknownCall: Cause = {
       if (known !== undefined && !knowsCall("scheduler", version, type))
         return `the test sends the call ${type}, which Mesos ${version} does not know: it was added in ${known.range[0]}`;
       const what = type === "UNKNOWN" ? "a call that has no type, or one" : `the call ${oneLine(type, 60)},`;
-      return `the test sends ${what} which Mesos ${version} does not know\n  mesos-matrix explain CALL shows which releases support a call`;
+      return `the test sends ${what} which Mesos ${version} does not know\n  ${advise("explain", "CALL")} shows which releases support a call`;
     }
     return undefined;
   },
@@ -56,7 +57,7 @@ export const unnamedPath: Cause = {
     if (printedRequests(evidence).length > 0) return undefined;
     const [recorded] = refusals(evidence, 404);
     return recorded === undefined
-      ? "the test got a 404 but did not print the path\n  make it print the URL, then see which versions serve it: mesos-matrix explain /PATH"
+      ? `the test got a 404 but did not print the path\n  make it print the URL, then see which versions serve it: ${advise("explain", "/PATH")}`
       : `${recorded.agent ?? recorded.master} answered ${oneLine(recorded.type, 120)} with 404`;
   },
 };
