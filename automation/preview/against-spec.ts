@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import { withLocatedFiles } from "../../core/config/files-beside";
 import { type Review, reviewCluster } from "../../core/config/compatibility/review";
 import type { ClusterSpec, RuleNote } from "../../core/config/spec";
@@ -61,7 +62,7 @@ export function againstSpec(
     before === undefined || is === undefined || is === was
       ? []
       : [
-          `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`${isStack ? "pulumi destroy" : "down"}\` first`,
+          `\`up\` refuses a running cluster whose addresses are outside target.subnet ${is}: run \`${advise("down", { name: before.name, kind: isStack ? "program" : "lasting" })}\` first`,
         ];
   const next = editedPlan(old, after, inputs);
   const hosts = [

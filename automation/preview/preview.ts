@@ -1,4 +1,5 @@
 import { dirname, relative, resolve } from "node:path";
+import { advise } from "../../core/base/advice";
 import { MissingFileError } from "../../core/config/compose/run";
 import {
   type AnyFile,
@@ -93,7 +94,7 @@ async function previewExisting(request: PreviewRequest): Promise<PreviewReport> 
     if (written.kind !== "Cluster" || base !== deployed)
       return annotated(await previewEarlier(written, base, request), file);
     const report = await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request);
-    const notRun = `the program was not run, so this shows only the config; create its stack: pulumi stack init ${stack}`;
+    const notRun = `the program was not run, so this shows only the config; create its stack: ${advise("pulumi", "stack", "init", stack ?? "STACK")}`;
     return annotated(
       project === undefined ? report : { ...report, doubts: [notRun, ...report.doubts] },
       file,
@@ -190,7 +191,7 @@ async function previewOwnProgram(
   if (found === undefined) {
     if (hasCluster) return undefined;
     throw new PreconditionError(
-      `this project has no stack ${stack}\ncheck the name and the backend, or create it: pulumi stack init ${stack}`,
+      `this project has no stack ${stack}\ncheck the name and the backend, or create it: ${advise("pulumi", "stack", "init", stack)}`,
     );
   }
   const report = { ...emptyReport(subject, deployedLabel), ...found };

@@ -1,3 +1,4 @@
+import { advise } from "../../core/base/advice";
 import { dangersOf, unconfirmedDangers } from "../../core/plan/changes/dangers";
 import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
 import type { Impact } from "../../core/plan/changes/losses/types";
@@ -129,7 +130,9 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
       },
     })),
     touched: [],
-    consequences: [{ about: "data", text: "not judged; `pulumi preview --diff` has the details" }],
+    consequences: [
+      { about: "data", text: `not judged; \`${advise("pulumi", "preview", "--diff")}\` has the details` },
+    ],
     dangers: [],
     losses: others.every(({ operation }) => operation.operation === "create")
       ? []

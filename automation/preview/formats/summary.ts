@@ -1,4 +1,5 @@
 // What the terminal and the comment say around the rows. Each text may contain user input.
+import { advise } from "../../../core/base/advice";
 import { clip, count } from "../../../core/base/text";
 import { noteLine } from "../../../core/config/compatibility/review";
 import { stackOfFile } from "../../../core/config/load";
@@ -77,14 +78,14 @@ export function cautionsOf({ cluster }: PreviewReport): string[] {
 export function baseNotes(report: PreviewReport): string[] {
   const { subject, movedFrom, behind, deleted, matrix, stacksGone = [], notCompared = [] } = report;
   const [was, is] = [movedFrom ?? subject, subject].map(stackOfFile);
-  const removal = is === undefined ? "mesos-matrix down" : "pulumi destroy";
+  const removal = advise("down", { name: "NAME", kind: is === undefined ? "lasting" : "program" });
   return [
     ...(behind === undefined ? [] : [behindNote(behind)]),
     ...(movedFrom === undefined ? [] : [`moved from ${movedFrom}`]),
     ...(was === undefined || is === undefined || was === is
       ? []
       : [
-          `this assumes \`pulumi stack rename\`; if ${is} is a new stack instead, the cluster of ${was} keeps running`,
+          `this assumes \`${advise("pulumi", "stack", "rename")}\`; if ${is} is a new stack instead, the cluster of ${was} keeps running`,
         ]),
     ...(deleted === undefined || matrix !== undefined
       ? []
@@ -106,7 +107,7 @@ export function dangerRemedies({ cluster, isStack }: PreviewReport): string[] {
   const open = (cluster?.dangers ?? []).filter(({ confirmed }) => !confirmed).map(({ id }) => id);
   if (open.length === 0) return [];
   return isStack === true
-    ? ["`pulumi up` warns of these dangers, but does not refuse them."]
+    ? [`\`${advise("pulumi", "up")}\` warns of these dangers, but does not refuse them.`]
     : [`To apply it, pass \`--yes\` or write \`confirm: [${open.join(", ")}]\``];
 }
 

@@ -20,7 +20,7 @@ export const whyUnseen = {
 
 const outdated = "the container is recreated if none of the masters or servers in its variables stays";
 const grown = "an agent that has grown under the additive policy needs a new id without it";
-const restored = "mesos-matrix up undoes the changes that were made to the app in Marathon";
+const restored = "the update undoes the changes that were made to the app in Marathon";
 
 /**
  * Adds the losses that an edit can cause, and that only a preview of the deployed cluster can rule out. Takes back those
