@@ -1,3 +1,4 @@
+import { forThisShell } from "../../core/system/invocation";
 import type { Caller } from "../operations/caller";
 import { abortSignal, callback } from "../../core/system/argument-checks";
 
@@ -20,7 +21,7 @@ export const progressKinds = { signal: abortSignal, onProgress: callback };
 /** Connects an operation to a script's options. */
 export function scriptCaller({ signal, onProgress }: ProgressOptions): Caller {
   const never = new AbortController().signal;
-  const say = (text: string): void => onProgress?.(text);
+  const say = (text: string): void => onProgress?.(forThisShell(text));
   let activity = "";
   const working = (text: string): void => {
     if (text !== activity) say(text);

@@ -375,12 +375,6 @@ const cell = z.strictObject({
     .describe(
       "The known problem that the cell's evidence matches. The summary calls it a likely cause, a lead or a hint.",
     ),
-  answers: z
-    .array(answer)
-    .optional()
-    .describe(
-      "Why the cell did not pass, in the words and the order of the summary. Absent if nothing explains it.",
-    ),
   kept: z.boolean().describe("Whether the cluster was left running on purpose."),
   cluster: z
     .string()
@@ -456,6 +450,12 @@ const cell = z.strictObject({
   changes: difference
     .optional()
     .describe("For a passing cell that is not a release, how its messages differ from those on a release."),
+  answers: z
+    .array(answer)
+    .optional()
+    .describe(
+      "Why the cell did not pass, in the words and the order of the summary. Absent if nothing explains it.",
+    ),
   confirm: verbatim
     .optional()
     .describe("For a cell that failed once, the command that would confirm a lead."),

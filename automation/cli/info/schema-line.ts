@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { advise } from "../../../core/base/advice";
 import { packageRoot } from "../../../core/system/paths";
 
 /**
@@ -17,7 +18,7 @@ export function schemaLine(kind: "cluster" | "matrix", target: string): string {
     .map((root) => path.join(root, "schema", `${kind}.json`))
     .find((file) => existsSync(file));
   return schema === undefined
-    ? `# For completion in an editor, give it the JSON Schema that \`mesos-matrix schema ${kind}\` prints.`
+    ? `# For completion in an editor, give it the JSON Schema that \`${advise("schema", kind)}\` prints.`
     : `# yaml-language-server: $schema=${path.relative(folder, schema).split(path.sep).join("/")}`;
 }
 

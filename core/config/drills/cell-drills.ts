@@ -67,17 +67,23 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
       cure: "move one of them to a matrix file of its own",
     });
   }
-  const obstacles = cells.flatMap(({ drill, cluster, refused }) => {
+  const obstacles = cells.flatMap(({ drill, cluster, refused, coordinates }) => {
     if (drill === undefined || refused.length > 0) return [];
     const facts = factsOfSpec(cluster);
     const ofTest = { hasImage: test?.image !== undefined, records: test?.record !== false };
     return [
-      drillObstacle(drill, facts),
+      drillObstacle(drill, facts, exclusionRemedy(coordinates)),
       timeObstacle(drill, facts, timeout),
       ...(test === undefined ? [] : schedulerObstacles(drill, cluster, ofTest)),
     ].flatMap((finding) => faultAt(drill.name, finding));
   });
   return [...faults, ...mergeSimilar(obstacles)];
+}
+
+/** If an axis sets the number of masters, the cluster's own setting has no effect. */
+function exclusionRemedy({ "masters.count": count, drill }: CellSpec["coordinates"]): string | undefined {
+  if (count === undefined) return undefined;
+  return `add exclude: [{ masters.count: ${count}${drill === undefined ? "" : `, drill: ${drill}`} }]`;
 }
 
 /** Warns of a drill at a message beside an app that seems to be a scheduler. The test may still bring its own. */
@@ -163,7 +169,10 @@ function holdObstacles(
 function lossObstacles({ when, for: lasts }: DrillSpec, holds: boolean): Finding[] {
   if (!holds)
     return [
-      { message: "message-lost has no message to lose", cure: "write when: { call: ACCEPT } or when: every" },
+      {
+        message: "message-lost has no message to lose",
+        cure: "write drill: { name: message-lost, when: every }, or when: { call: ACCEPT } in it for one message",
+      },
     ];
   if (isAtMessage(when) && when.kind === "event" && when.delivery === "after")
     return [{ message: "an event cannot be lost after its delivery", cure: "write delivery: before" }];

@@ -27,12 +27,16 @@ export function factsOfSpec({ masters, agents, flags, timings }: ClusterSpec): D
 }
 
 /** Explains why a drill (an injected fault) cannot be run on this cluster, and which setting to change. */
-export function drillObstacle(drill: DrillSpec, facts: DrillFacts): Finding | undefined {
+export function drillObstacle(
+  drill: DrillSpec,
+  facts: DrillFacts,
+  mastersRemedy = "write masters: { count: 3 }",
+): Finding | undefined {
   const { name } = drill;
   if ((name === "leader-dies" || name === "leader-freezes") && facts.masters < 3) {
     return {
       message: `${name} needs masters that can take over, but the cluster has only ${facts.masters}`,
-      cure: "write masters: { count: 3 }",
+      cure: mastersRemedy,
     };
   }
   if (name !== "agent-restarts") return undefined;

@@ -119,7 +119,8 @@ describe("the commands in our sources", () => {
       const known = args.flatMap((one) => one ?? []);
       // A computed verb repeats what the user has typed. `up --refresh` becomes Pulumi's.
       if (["pulumi", "name"].includes(known[0] ?? "") || known.join(" ") === "up name --refresh") continue;
-      const error = await usageError(known);
+      // Only a few words name a schema.
+      const error = await usageError(known[0] === "schema" ? known.with(1, "matrix") : known);
       const mayBeInList = args.includes(undefined) && error?.code.startsWith("commander.missing") === true;
       if (error !== undefined && !mayBeInList) bad.push(`${file}: ${known.join(" ")}: ${error.message}`);
       // The parser cannot know this, because --stack may replace the file.

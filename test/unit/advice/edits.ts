@@ -86,7 +86,13 @@ function editsFor(suggestion: string, { message }: Problem, path: Path): Edit[] 
   if (key.test(suggestion) && isMapping(value)) {
     const [name = "", inner] = Object.entries(value)[0] ?? [];
     if (path.includes(name)) return [set(path.slice(0, path.lastIndexOf(name) + 1), inner)];
-    const places = path.map((_, i) => [...path.slice(0, path.length - i), name]);
+    const parents = [
+      ...path.map((_, i) => path.slice(0, path.length - i)),
+      [...path, "when"],
+      ["cluster"],
+      [],
+    ];
+    const places = parents.map((parent) => [...parent, name]);
     const instead: Edit = (document) =>
       document.deleteIn(path) ? set([...path.slice(0, -1), name], inner)(document) : undefined;
     const inJson: Edit = (document) =>

@@ -64,7 +64,7 @@ describe("drill config in a matrix file", () => {
         "{ masters.count: [1, 3], timings: [default, fast], drill: [agent-lost, «leader-freezes] }",
       ),
       /^leader-freezes needs masters that can take over/,
-      /masters: \{ count: 3 \}/,
+      /^add exclude: \[\{ masters\.count: 1, drill: leader-freezes \}\]$/,
     ],
     [
       "the agent-restarts drill with an image that cannot keep tasks alive",

@@ -14,7 +14,7 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
   ["runMatrix", [{ ...matrix, axes: { mesoss: ["1.11.0"] } }], "runMatrix: axes.mesoss: "],
   ["runMatrix", [{ ...matrix, test: { command: "npm test" } }], "runMatrix: test.command: "],
   ["runMatrix", [matrix, null], "runMatrix: options: null was given"],
-  ["runMatrix", [matrix, { retry: 1 }], "runMatrix: options.retry: there is no such option"],
+  ["runMatrix", [matrix, { retrys: 1 }], "runMatrix: options.retrys: there is no such option"],
   ["runMatrix", [matrix, { concurrency: 0 }], "runMatrix: options.concurrency: 0 was given"],
   ["runMatrix", [matrix, { select: { shard: { index: 0, count: 2 } } }], "runMatrix: options.select.shard: "],
   ["runMatrix", [matrix, { select: { only: ["mesos=2"] } }], "runMatrix: options.select.only: "],

@@ -41,7 +41,7 @@ const wrongKeys: Mistakes = [
   ["mesoss", 'mm.runMatrix({ axes: { mesoss: ["1.11.0"] }, test })'],
   ["comand", 'mm.runMatrix({ axes, test: { comand: ["true"] } })'],
   ["test", "mm.runMatrix({ axes })"],
-  ["retry", 'mm.runMatrix("matrix.yaml", { retry: 1 })'],
+  ["retrys", 'mm.runMatrix("matrix.yaml", { retrys: 1 })'],
   ["agent", 'mm.startCluster({ mesos: "1.11.0", agent: [] })'],
   ["reuse", 'mm.startCluster({ mesos: "1.11.0", reuse: true })'],
   ["mesos", "mm.startCluster({ masters: { count: 3 } })"],

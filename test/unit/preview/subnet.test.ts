@@ -8,7 +8,10 @@ describe("preview of a subnet change", () => {
       clusterSpec({ target: { kind: "local", ...(subnet === undefined ? {} : { subnet }) } }),
     );
     const { changes, remarks } = againstSpec(before, after!);
-    return { changes: changes.length > 0, warns: remarks.some((text) => text.includes("run `down` first")) };
+    return {
+      changes: changes.length > 0,
+      warns: remarks.some((text) => /run `mesos-matrix down \S+` first/.test(text)),
+    };
   };
 
   it("replaces nothing if the cluster can keep its addresses", () => {

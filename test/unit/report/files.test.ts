@@ -156,6 +156,7 @@ describe("report file reading and writing", () => {
     assert.equal(schema.additionalProperties, false);
     const { items } = schema.properties.cells;
     const optional = [
+      "answers",
       "drill",
       "failedTasks",
       "refusals",
