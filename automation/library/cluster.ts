@@ -1,5 +1,6 @@
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
+import { rethrowForThisShell } from "../../core/system/invocation";
 import { isClusterSpec } from "../../core/config/settings";
 import { registryOf } from "../../core/images/registry/look-up";
 import { located } from "../../core/inventory/host-addresses";
@@ -92,7 +93,7 @@ export function startCluster(
   cluster: ClusterSource,
   options: StartClusterOptions = {},
 ): Promise<StartedCluster> {
-  return start("startCluster", cluster, options);
+  return start("startCluster", cluster, options).catch(rethrowForThisShell);
 }
 
 /**
@@ -116,7 +117,7 @@ export async function withCluster<Result>(
   options: WithClusterOptions = {},
 ): Promise<Result> {
   checkArgument("withCluster", "fn", fn, callback);
-  const started = await start("withCluster", cluster, options);
+  const started = await start("withCluster", cluster, options).catch(rethrowForThisShell);
   try {
     return await fn(started);
   } catch (error) {

@@ -1,3 +1,4 @@
+import { rethrowForThisShell } from "../../core/system/invocation";
 import { type ClusterAccess, withAccess } from "../clusters/access/access";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { visiblePlan } from "../../core/inventory/deployed";
@@ -49,7 +50,7 @@ export async function connectCluster(
       const plan = await visiblePlan(name);
       return withAccess(plan, { ...manualTest(plan, caller), onLost: caller.warn }, use);
     }),
-  );
+  ).catch(rethrowForThisShell);
   const { endpoints, env } = value;
   return { leaderUrl: urlOf(endpoints.leader), endpoints, env, close, [Symbol.asyncDispose]: close };
 }

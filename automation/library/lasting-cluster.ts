@@ -1,6 +1,7 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
+import { rethrowForThisShell, forThisShell } from "../../core/system/invocation";
 import { parseCluster, stemOf } from "../../core/config/cluster-file";
 import { nameRule } from "../../core/config/fields/name";
 import { loadClusterFile, readConfigText, stackOfFile } from "../../core/config/load";
@@ -178,10 +179,10 @@ export async function upCluster(cluster: ClusterSource, options: UpOptions = {})
     spec,
     { given, keep: options.keep, refreshImages: options.refreshImages },
     caller,
-  );
+  ).catch(rethrowForThisShell);
   const { change } = planned;
   if (change.dangers.length > 0) throw new DangerError(spec.name, change.dangers);
-  const { up, prepared } = await applyUp(planned, caller);
+  const { up, prepared } = await applyUp(planned, caller).catch(rethrowForThisShell);
   if (up.kind === "ready") {
     const endpoints = await readyEndpoints(prepared, up.leader);
     return {
@@ -193,8 +194,8 @@ export async function upCluster(cluster: ClusterSource, options: UpOptions = {})
   }
   caller.signal.throwIfAborted();
   throw up.kind === "precondition" || up.kind === "locked"
-    ? new PreconditionError(up.message)
-    : new ClusterError(up.kind, up.message);
+    ? new PreconditionError(forThisShell(up.message))
+    : new ClusterError(up.kind, forThisShell(up.message));
 }
 
 /**
@@ -215,7 +216,7 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
     name,
     { forgetHosts, removeAttached, signal, onProgress: working },
     (job) => delegateRemoval(name, job, { signal, giveUp, working }),
-  );
+  ).catch(rethrowForThisShell);
   if (note !== undefined) warn(note);
   if (left.length === 0) return existed;
   signal.throwIfAborted();

@@ -1,5 +1,5 @@
 import { addAbortListener } from "node:events";
-import { forThisShell } from "../../core/system/invocation";
+import { forThisShell, rethrowForThisShell } from "../../core/system/invocation";
 import { loadMatrixFile } from "../../core/config/load";
 import { ConfigError, type Problem } from "../../core/config/problems/problem";
 import type { MatrixSpec } from "../../core/config/spec";
@@ -59,7 +59,9 @@ export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions 
       ? runMatrixSpec(spec, work)
       : runInTerminal(spec, work, reporter === "verbose"));
   } catch (error) {
-    throw error instanceof ConfigError ? new ConfigError(error.problems.map(inScriptTerms)) : error;
+    return rethrowForThisShell(
+      error instanceof ConfigError ? new ConfigError(error.problems.map(inScriptTerms)) : error,
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { rethrowForThisShell } from "../../core/system/invocation";
 import { ConfigError } from "../../core/config/problems/problem";
 import { PreconditionError } from "../../core/base/errors";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
@@ -139,9 +140,7 @@ export function startedCluster(
       return Promise.reject(
         new PreconditionError(`${name} has been stopped\ncall startCluster for a new cluster`),
       );
-    const result = work().catch((error: unknown) => {
-      throw withScriptRemedy(error);
-    });
+    const result = work().catch((error: unknown) => rethrowForThisShell(withScriptRemedy(error)));
     const settled: Promise<unknown> = result.catch(() => undefined).then(() => pending.delete(settled));
     pending.add(settled);
     return result;

@@ -54,7 +54,7 @@ export function advise(...advice: Advice): string {
   const [verb, subject, ...rest] = advice;
   if (typeof subject === "object" && subject.kind === "program")
     return onStack(subject, [verb === "down" ? "destroy" : verb, ...rest]);
-  const args = subject === undefined ? [] : [typeof subject === "string" ? subject : subject.name, ...rest];
+  const args = advice.slice(1).map((one) => (typeof one === "string" ? one : one.name));
   if (typeof subject === "object" && subject.backend !== undefined) args.push("--backend", subject.backend);
   return [...(verb === "pulumi" ? [] : ["mesos-matrix"]), verb, ...args].map(shellWord).join(" ");
 }

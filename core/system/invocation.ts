@@ -17,6 +17,13 @@ export function forThisShell(message: string): string {
   return message.includes("mesos-matrix ") ? asTyped(message, { cli: typedCli(), backend }) : message;
 }
 
+/** Throws an error on to a user's script, which will print its message or its stack. */
+export function rethrowForThisShell(error: unknown): never {
+  if (error instanceof Error && forThisShell(error.message) !== error.message)
+    Object.assign(error, { stack: forThisShell(error.stack ?? ""), message: forThisShell(error.message) });
+  throw error;
+}
+
 /** The shell text that starts the clone's `bin/pulumi`. The npm package has none. */
 export function typedPulumi(): string | undefined {
   return existsSync(path.join(packageRoot, "bin", "pulumi")) ? typedLauncher("pulumi") : undefined;

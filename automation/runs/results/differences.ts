@@ -73,7 +73,8 @@ export function withDifferences(report: RunReport, confirm?: string): RunReport 
 }
 
 /** Replaces the answers that a shard gave, because a merged run may have compared other cells. */
-function withAnswers({ answers: _, ...cell }: CellResult): CellResult {
+function withAnswers(stored: CellResult): CellResult {
+  const { answers: _, ...cell } = stored;
   const answers = answersOf(cell);
   return answers.length === 0 ? cell : { ...cell, answers };
 }

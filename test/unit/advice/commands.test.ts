@@ -13,7 +13,7 @@ import { changeRecord, recordCluster } from "../../../core/inventory/cluster-rec
 import { recordProgramPlace } from "../../../core/inventory/program-record";
 import { planCluster } from "../../../core/plan/cluster";
 import type { PreparedCluster } from "../../../core/plan/cluster-change";
-import { forThisShell } from "../../../core/system/invocation";
+import { forThisShell, rethrowForThisShell } from "../../../core/system/invocation";
 import { packageRoot, stateDir } from "../../../core/system/paths";
 import { badCommands, usageError } from "../../helpers/advice";
 import { Scratch } from "../../helpers/harness";
@@ -32,7 +32,9 @@ function eachNode(visit: (node: ts.Node, file: string) => boolean): void {
   for (const file of files) {
     const text = readFileSync(path.join(packageRoot, file), "utf8");
     if (!/mesos-matrix|pulumi |advise\(/.test(text)) continue;
-    const descend = (node: ts.Node): void => void (visit(node, file) && ts.forEachChild(node, descend));
+    const descend = (node: ts.Node): void => {
+      if (visit(node, file)) ts.forEachChild(node, descend);
+    };
     descend(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
   }
 }
@@ -224,6 +226,14 @@ describe("a printed command", () => {
     assert.equal(typed("mesos-matrix start c"), "mesos-matrix --backend 's3://b?a&b' start c");
     for (const text of ["mesos-matrix explain cell", "mesos-matrix run m.yaml --backend s3://b"])
       assert.equal(typed(text), text);
+  });
+
+  it("is adapted in the message and the stack of an error that a script gets", () => {
+    using _shell = withEnv({ MESOS_MATRIX_TYPED: "bin/mesos-matrix" });
+    assert.throws(() => rethrowForThisShell(new Error("see mesos-matrix ls")), {
+      message: "see bin/mesos-matrix ls",
+      stack: /^Error: see bin\/mesos-matrix ls\n/,
+    });
   });
 
   it("names the launcher's path in a script or a program, unless it is on the PATH", () => {
