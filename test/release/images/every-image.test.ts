@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
@@ -20,6 +23,8 @@ import {
 } from "../../../core/images/sources/helper-images";
 import { installTreeImage } from "../../../core/images/sources/install-tree/install-tree";
 import { javaVersions } from "../../../core/mesos/images/java";
+import { thisMachine } from "../../../core/images/proxy/machine";
+import { openjdkImage } from "../../../core/images/sources/openjdk";
 import { withJava } from "../../../core/images/sources/java";
 import { loadBalancerImage } from "../../../core/images/sources/load-balancer";
 import { mesosDnsImage } from "../../../core/images/sources/mesos-dns";
@@ -188,14 +193,38 @@ describe("the local image builder", function () {
   });
 
   for (const version of javaVersions)
-    it(`adds Java ${version}, which also replaces an image's own for every user`, async () => {
+    it(`adds Java ${version}, which replaces an image's own even for a task with its own PATH`, async () => {
       const script =
-        "ps >/dev/null && su -s /bin/sh -c 'java -version' - nobody 2>&1 && $JAVA_HOME/bin/java -version";
+        "ps >/dev/null && env -i PATH=/usr/bin:/bin java -version && $JAVA_HOME/bin/java -version";
       for (const base of [await apache(), await packagedZookeeper(options)]) {
         const image = await withJava({ ...base, env: {} }, options, version);
-        assert.match(await shell(image, script), new RegExp(`openjdk version "(?:1\\.)?${version}\\.`));
+        const majors = (await shell(image, script)).match(/(?<=^openjdk version "(?:1\.)?)(?!1\.)\d+/gm);
+        assert.deepEqual(majors?.map(Number), [version, version]);
       }
     });
+
+  it("names the remedy, and no password, if the mirror of conda-forge refuses", async () => {
+    const mirror = createServer((_, response) => response.writeHead(403).end());
+    await once(mirror.listen(0, "127.0.0.1"), "listening");
+    const { port } = mirror.address() as AddressInfo;
+    const env = {
+      ...process.env,
+      CONDA_CHANNEL_ALIAS: `http://ann:kq7-mirror-word@127.0.0.1:${port}/t/kq7-token`,
+    };
+    try {
+      // No image of this version is cached.
+      await assert.rejects(
+        openjdkImage(9, "linux/amd64", options, { ...thisMachine(), env }),
+        ({ message }: Error) => {
+          assert.match(message, /^Java 9 cannot be built: conda-forge: [^]*403[^]*channel_alias/);
+          assert.doesNotMatch(message, /kq7/);
+          return true;
+        },
+      );
+    } finally {
+      mirror.close();
+    }
+  });
 
   it("builds a working image from an install tree that has its libraries in /lib", async () => {
     using scratch = new Scratch();
