@@ -98,10 +98,9 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .step > summary { list-style: none; scroll-margin: 30vh 0; outline-offset: -3px; } .step > summary::-webkit-details-marker { display: none; }
 .step > summary:hover, .step[open] > summary { background: var(--soft); }
 .step time { align-self: end; padding-right: .6rem; text-align: right; color: var(--quiet); font-size: .75rem; font-variant-numeric: tabular-nums; white-space: nowrap; }
-.lane { --wire: var(--quiet); position: relative; display: flex; gap: .5rem; align-items: baseline; justify-content: space-between; min-height: 1.85rem; padding: .15rem .8rem 0; border-inline: 2px solid var(--line); color: var(--quiet); }
+.lane { --wire: var(--quiet); position: relative; display: flex; gap: .5rem; align-items: baseline; justify-content: space-between; min-height: 1.85rem; padding: .15rem .8rem .4rem; border-inline: 2px solid var(--line); color: var(--quiet); }
 .lane.sent { --wire: var(--link); } .lane.good { --wire: var(--good); } .lane.bad { --wire: var(--bad); } .lane.routine { --wire: var(--create); }
-.label { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; } .label b { color: var(--text); font-weight: 600; margin-right: .2rem; }
-:is(.step[open], .first, .marked) .label { white-space: normal; }
+.label { overflow: hidden; } .label b { color: var(--text); font-weight: 600; margin-right: .2rem; }
 .good .label b, .bad .label b { color: var(--wire); } .routine .label b { color: inherit; font-weight: 400; }
 .lane.event, .lane.response { flex-direction: row-reverse; }
 .lane:has(.label)::before { content: ""; position: absolute; inset: auto 0 .3rem; border-top: 1px solid var(--wire); } .lane.response:has(.label)::before { border-top-style: dashed; }
@@ -125,7 +124,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 @media (max-width: 40rem) { .paired { --clock: .9rem; margin-inline: -.7rem; font-size: .75rem; } .paired time { visibility: hidden; }
   .paired .end { flex-wrap: wrap; gap: 0; margin: 0; } .paired .end > span { order: -1; width: 100%; }
   .lane { flex-wrap: wrap; align-content: end; gap: 0 .5rem; padding: .15rem .3rem .5rem; } .label b { display: inline-block; max-width: 100%; margin: 0; }
-  .label { white-space: normal; display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; } :is(.first, .marked) .label { display: block; } }
+  .label { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; } :is(.first, .marked) .label { display: block; } }
 @media (max-width: 48rem) { body { padding: 1rem; } .verdict { font-size: 1.6rem; }
   .tiles { grid-template-columns: repeat(auto-fill, minmax(10rem, 1fr)); }
   .grid td { min-width: 5.5rem; } .grid th, .grid thead td, .grid td a, .grid td.none { padding: .35rem .5rem; font-size: .9rem; }
