@@ -62,6 +62,8 @@ export function badSuggestions(problem: Problem, text: string, read: (text: stri
       // A new key may have the old key's wrong value. A compatibility rule is about the other settings too.
       const isLeft = ({ path: at, rule, message }: Problem): boolean =>
         (at === problem.path && message === problem.message) ||
+        // The rule of an enclosing mapping may refuse the value.
+        (rule === undefined && isBelow(shown(place), at) && message.includes(suggestion)) ||
         (rule === undefined && (edit.name === "rename" ? at === shown(place) : isBelow(at, shown(place))));
       return [problemsOf(String(edited), read).filter(isLeft)];
     });
