@@ -182,10 +182,10 @@ function fieldChanges(
   );
 }
 
+/** The number of instances comes first, so that a row always has room for it. */
 function changedFields(old: JsonObject, now: JsonObject): string[] {
-  return Object.keys({ ...old, ...now })
-    .filter((name) => !same(old[name], now[name]))
-    .sort();
+  const names = new Set(["instances", ...Object.keys({ ...old, ...now }).sort()]);
+  return [...names].filter((name) => !same(old[name], now[name]));
 }
 
 function scaling(id: string, { before, after }: Comparison): Consequence[] {

@@ -27,7 +27,10 @@ export function renamingInStack(old: ClusterPlan, name: string): Change {
       {
         what: `${old.cluster} -> ${name}`,
         key: "name",
-        edit: { ...renameEdit(old.cluster, name), note: `To keep it, set name: ${old.cluster}` },
+        edit: {
+          ...renameEdit(old.cluster, name),
+          note: `This replaces the whole cluster; to keep it, set name: ${old.cluster}`,
+        },
       },
     ],
     consequences: [{ about: "order", text }],

@@ -98,6 +98,11 @@ describe("the rows of an update", () => {
     );
   });
 
+  it("end with an ellipsis if they leave effects to the details", () => {
+    const before = { ...shop, containers: { scheduler: { image: "scheduler:1" } } };
+    assert.equal(rowsAfter({ "zookeeper.path": "/other" }, before)[0]?.effects.at(-1), "…");
+  });
+
   it("are one for a new cluster", () => {
     const plan = planOf(shop);
     assert.deepEqual(rowLines(rowsOf(changesBetween(emptyPlan(plan), plan).changes)), [
@@ -123,6 +128,15 @@ describe("the rows about apps", () => {
   it("say how many tasks a new number of instances ends", () => {
     const effects = (instances: number) => rowsAfter({ "apps.0.instances": instances })[0]?.effects;
     assert.deepEqual([3, 1, 0].map(effects), [[], ["Ends 1 of its tasks."], ["Ends its tasks."]]);
+  });
+
+  it("say so too if other settings change, however many", () => {
+    const others = { "apps.0.cpus": 0.2, "apps.0.disk": 10, "apps.0.env": { FIRST: "1", GREETING: "2" } };
+    const cmd = "serve --with-a-long-option --and-another-one";
+    const [, row, effects] = shown({ ...others, "apps.0.cmd": cmd, "apps.0.instances": 1 });
+    assert.match(row ?? "", /^! Update the app \/shop\/web \(instances 2 -> 1, /);
+    assert.equal(effects, "Ends 1 of its tasks. Marathon replaces its tasks.");
+    assert.equal(shown({ ...others, "apps.0.instances": 0 })[2], "Ends its tasks.");
   });
 
   it("know an app by its id, also inside a group", () => {
@@ -162,6 +176,11 @@ describe("the rows about groups of agents that shift", () => {
     const [, row, effects, ...rest] = shown(groups("web", "db"), groups("db"));
     assert.deepEqual([row, rest], ["! Insert a group of agents (agents[0].attributes: kind:web)", []]);
     assert.match(effects ?? "", /^Ends the tasks of agent-1\. .*position, so agent-1 .* Add it at the end/);
+  });
+
+  it("do not hide a version that changes as well", () => {
+    const older = groups("b", "a").agents.map((one) => ({ ...one, version: "1.9.0" }));
+    assert.match(shown({ agents: older }, groups("a", "b")).join("\n"), /version 1\.11\.0 -> 1\.9\.0/);
   });
 
   it("tell a removed or moved group from one that is added at the end", () => {

@@ -170,7 +170,7 @@ describe("planning in a Pulumi program", () => {
       const displaced = [
         { plan: { ...deployed.plan, cluster: "old" }, isDeleted: Promise.resolve(isDeleted) },
       ];
-      assert.equal((await inProgram({}, { displaced })).log.includes("To keep it, set name: old"), isDeleted);
+      assert.equal((await inProgram({}, { displaced })).log.includes("to keep it, set name: old"), isDeleted);
       restoreFunctions();
       assert.doesNotMatch((await inProgram(twoAgents, { deployed, displaced })).log, /set name: old/);
     });

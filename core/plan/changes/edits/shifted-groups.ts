@@ -16,16 +16,18 @@ export function withShiftedGroups(changes: readonly Described[], owners: readonl
   const shift = shiftIn(groups);
   return changes.map((change) => {
     if (shift?.groups.includes(change.subject) !== true) return change;
+    const group = groups.find(({ name }) => name === change.subject);
+    const isNew = group?.before.length === 0;
     const reasons = change.reasons.map((reason) =>
-      isPositional(reason.key, change.subject) ? { ...reason, edit: shift.edit } : reason,
+      isNew || isPositional(reason.key, change.subject) ? { ...reason, edit: shift.edit } : reason,
     );
     return { ...change, reasons };
   });
 }
 
-/** Variables and mounts keep their own row, because they may have been edited as well. */
+/** Versions, variables and mounts keep their own row, because they may have been edited as well. */
 function isPositional(key: string, group: string): boolean {
-  return ["count", "attributes", "resources", "version"].some((name) => key === `${group}.${name}`);
+  return ["count", "attributes", "resources"].some((name) => key === `${group}.${name}`);
 }
 
 function shiftIn(groups: readonly Owner[]): { groups: string[]; edit: Edit } | undefined {

@@ -120,8 +120,12 @@ function lossesOf(old: AppPlan, entries: readonly AppPlan[]): Loss[] {
     if (successor === undefined) return lossesOfRemovedApp(id, definition);
     const [tasks, scale] = heldFor(id);
     const isReplaced = !same({ ...definition, instances: 0 }, { ...successor, instances: 0 });
+    const verdicts = [
+      scaledDown(definition, successor) ?? [],
+      isReplaced && successor.instances !== 0 ? replaced : [],
+    ].flat();
     return [
-      { ...tasks, ...(isReplaced ? replaced : (scaledDown(definition, successor) ?? rescaled)) },
+      ...(verdicts.length > 0 ? verdicts : [rescaled]).map((verdict) => ({ ...tasks, ...verdict })),
       { ...scale, ...rescaled },
     ];
   });

@@ -40,7 +40,7 @@ export function rowsOf(changes: readonly Change[]): Row[] {
 /** A row's first part fits on two lines of 80 columns if its action and its settings have this many characters. */
 const room = 130;
 
-/** Lesser effects are left to the details if a row's sentences would then take more than three such lines. */
+/** An ellipsis stands for the lesser effects that would make a row's sentences longer than three such lines. */
 const effectRoom = 200;
 
 function rowOf({ action, reasons, losses, dangers, briefs, partners }: Attributed, prefix: string): Row {
@@ -70,7 +70,8 @@ function rowOf({ action, reasons, losses, dangers, briefs, partners }: Attribute
     partner && grave.length + fitting.length === 0
       ? [`Shares the effects of another row: ${partner.action}.`]
       : [];
-  const effects = [...grave, ...fitting, ...shared, ...new Set(notes)];
+  const more = fitting.length < lesser.length ? ["…"] : [];
+  const effects = [...grave, ...fitting, ...shared, ...new Set(notes), ...more];
   return {
     action: prefix + action,
     settings,
