@@ -79,11 +79,10 @@ export class CommandWatch {
       commandFault(failure.exitCode) ??
       commandFault(undefined, (await this.client.stderrOf?.(failure))?.split("\n").slice(-5));
     if (fault === undefined || before !== undefined) return fault;
-    // This failure is older than the wait, and the user may have repaired the agents since. It counts only if Marathon
-    // drops its launch delay, which grows to minutes, so that a repaired app starts in time.
-    if (!this.mayRetry) return undefined;
-    const answer = await tryRequest(this.client, "DELETE", `/v2/queue${id}/delay`);
-    return answer instanceof Error || answer.status >= 300 ? undefined : fault;
+    // This failure is older than the wait, and the user may have repaired the agents since, so it does not count.
+    // Marathon's launch delay grows to minutes; without it, the app starts or fails again in time.
+    if (this.mayRetry) await tryRequest(this.client, "DELETE", `/v2/queue${id}/delay`);
+    return undefined;
   }
 }
 

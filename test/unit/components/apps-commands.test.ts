@@ -63,18 +63,21 @@ describe("a command that cannot run", () => {
     assert.equal(certainAt([0, "a", "good"], [11, "b", "good"]), undefined);
   });
 
-  it("counts an app's failure from before the wait only if Marathon then tries again", async () => {
-    const after = async (client: AppClient, mayRetry: boolean): Promise<string | undefined> => {
-      const watch = new CommandWatch(client, mayRetry);
-      await watch.judge([failed("old")], 0);
-      return (await watch.judge([failed("old")], 60_000))[0]?.cannotRun;
-    };
+  it("does not count an app's failure from before the wait, but lets Marathon try again at once", async () => {
     const asked: string[] = [];
-    assert.equal(await after(marathon(204, "", asked), false), undefined);
-    assert.equal(await after(marathon(404), true), undefined);
-    assert.equal(
-      await after(marathon(204, "", asked), true),
-      "/w keeps exiting, because a program in its command is missing: pyhton3 w.py",
+    await new CommandWatch(marathon(204, "", asked), false).judge([failed("old")], 0);
+    assert.deepEqual(asked, []);
+    const watch = new CommandWatch(marathon(204, "", asked), true);
+    const at = async (second: number, taskId: string): Promise<string | undefined> =>
+      (await watch.judge([failed(taskId)], second * 1000))[0]?.cannotRun;
+    assert.deepEqual(
+      [await at(0, "old"), await at(60, "old"), await at(61, "a"), await at(71, "b")],
+      [
+        undefined,
+        undefined,
+        undefined,
+        "/w keeps exiting, because a program in its command is missing: pyhton3 w.py",
+      ],
     );
     assert.deepEqual(asked, ["DELETE /v2/queue/w/delay"]);
   });
@@ -82,6 +85,7 @@ describe("a command that cannot run", () => {
   it("is not blamed on offers, and its output comes once, before the remedy", async () => {
     const client = marathon(204, "sh: 1: pyhton3: not found\n".repeat(3));
     const watch = new CommandWatch(client, true);
+    await watch.judge([failed("old")], 0);
     await watch.judge([failed("a")], 0);
     const states = await watch.judge([failed("b")], 10_000);
     assert.doesNotMatch(`${failed("a").text} ${failed("a").remedy ?? ""}`, /offer|ask for less/);
