@@ -30,7 +30,7 @@ export function unreadableByPulumi(text: string, file: string): Problem[] {
   return [
     ...otherSpaces(text, plain, pieces),
     ...controlCharacters(text),
-    ...pieces.flatMap((piece) => obstaclesIn(piece, plain)),
+    ...withoutSkippedSpace(pieces, plain).flatMap((piece) => obstaclesIn(piece, plain)),
     ...configObstacles(document),
   ]
     .sort((a, b) => a.offset - b.offset)
@@ -91,6 +91,24 @@ function controlCharacters(text: string): Obstacle[] {
   }));
 }
 
+/**
+ * go-yaml skips a leading tab in two places: between comments, and while it looks for the next line of a plain text, if
+ * the tab is further right than that text's key.
+ */
+function withoutSkippedSpace(pieces: readonly Piece[], text: string): Piece[] {
+  const sorted = pieces.toSorted((a, b) => a.offset - b.offset);
+  const lineUpTo = (offset: number): string => text.slice(text.lastIndexOf("\n", offset) + 1, offset);
+  let previous: Piece | undefined;
+  return sorted.filter((piece, i) => {
+    if (piece.type !== "space" && piece.type !== "newline") previous = piece;
+    const indent = lineUpTo(piece.offset);
+    if (piece.type !== "space" || previous === undefined || indent.trim() !== "") return true;
+    if (previous.type === "comment") return sorted[i + 1]?.type !== "comment";
+    const keyColumn = lineUpTo(previous.offset).search(/[^ -]|$/);
+    return previous.type !== "scalar" || indent.length + piece.source.indexOf("\t") <= keyColumn;
+  });
+}
+
 function obstaclesIn({ type, offset, source, isInFlow }: Piece, text: string): Obstacle[] {
   const at = (index: number, what: string, remedy: string): Obstacle[] =>
     index < 0 ? [] : [{ offset: offset + index, what, remedy }];
@@ -142,8 +160,9 @@ function configObstacles(document: ReturnType<typeof parseDocument>): Obstacle[]
       });
     if (isScalar(value)) continue;
     visit(value as Parameters<typeof visit>[0], {
-      Scalar: (_, { value: number, range }) => {
-        if (typeof number === "number" && !Number.isFinite(number))
+      // Digits that overflow, such as the commit 123e4567, are a text to Pulumi.
+      Scalar: (_, { value: number, range, source = "" }) => {
+        if (typeof number === "number" && /\.(?:inf|nan)$/i.test(source))
           found.push({ offset: range?.[0] ?? 0, what: "this number", remedy: "put it in quotes" });
       },
     });
