@@ -5,7 +5,7 @@ import type { ClusterSpec, RuleNote } from "../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
 import { withImpact } from "../../core/plan/changes/losses/impacts";
 import { withUnknownPlaces, withUnseenLosses } from "../../core/plan/changes/losses/unseen";
-import { settingsOf } from "../../core/plan/changes/edits/values";
+import { changedKeysOf } from "../../core/plan/changes/edits/values";
 import { renameEdit, renamingInStack } from "../../core/plan/changes/removal";
 import { same } from "../../core/base/same";
 import type { Change } from "../../core/plan/changes/types";
@@ -149,7 +149,7 @@ function sshRuleChange(before: ClusterSpec | undefined, { target }: ClusterSpec)
     {
       what: "other addresses may log in",
       key: "target.sshFrom",
-      edit: { settings: settingsOf("target.sshFrom", before.target.sshFrom, target.sshFrom) },
+      edit: { settings: changedKeysOf("target.sshFrom", before.target.sshFrom, target.sshFrom) },
     },
   ];
   return [withImpact({ subject: "Google's firewall", reasons, touched: [], consequences: [], dangers: [] })];
@@ -165,7 +165,7 @@ function spreadChange(before: ClusterSpec | undefined, after: ClusterSpec): Chan
       key: "target.spread",
       edit: {
         action: "Spread the masters and ZooKeeper over the hosts",
-        settings: settingsOf("target.spread", false, true),
+        settings: changedKeysOf("target.spread", false, true),
       },
     },
   ];

@@ -7,6 +7,7 @@ import { keepingWithoutNames } from "../../core/plan/kept/withheld-features";
 import { planned } from "../../automation/cli/info/plan";
 import { composeMesosRefusal } from "../../core/plan/kept/compose-mesos";
 import { loadMatrixFile } from "../../core/config/load";
+import { fourLetterWords } from "../../core/plan/containers/zookeeper";
 import { ConfigError } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { buildNotes } from "../../core/plan/notes";
@@ -219,8 +220,9 @@ describe("the Mesos in a Compose file", function () {
   it("changes no container of a matrix file of 459712c7 that lists services", () => {
     const folder = path.join(root, "test/fixtures/stored/459712c7/services");
     const { cluster } = loadMatrixFile(path.join(folder, "matrix.yaml")).cells[0] ?? assert.fail();
-    const released: unknown = JSON.parse(readFileSync(path.join(folder, "containers.json"), "utf8"));
-    // That release had no log rotation.
+    // That release had fewer four-letter words, and no log rotation.
+    const stored = readFileSync(path.join(folder, "containers.json"), "utf8");
+    const released: unknown = JSON.parse(stored.replace("srvr,ruok,mntr", fourLetterWords.join(",")));
     const containers = planned(cluster).containers.map((one) => ({ ...one, logging: undefined }));
     assert.deepEqual(JSON.parse(JSON.stringify(containers)), released);
   });

@@ -8,7 +8,7 @@ import { hideInJson } from "../hidden/in-json";
 import { COMMAND } from "../logical-names";
 import type { AppPlan, ClusterPlan } from "../types";
 import { changedValues } from "./changed-values";
-import { differingParts, settingsOf } from "./edits/values";
+import { differingParts, changedKeysOf } from "./edits/values";
 import type { Consequence, Described, Edit, Operation, Reason, ResourceOperation, ChangedKey } from "./types";
 
 /** Predicts the Pulumi operation for an app that is in both plans. */
@@ -163,7 +163,7 @@ function outline(definition: JsonObject, filter: SecretFilter): ChangedKey[] {
     cmd: valueAt(shown, ["cmd"]),
   };
   return Object.entries(values).flatMap(([key, value]) =>
-    value === undefined ? [] : settingsOf(key, undefined, value),
+    value === undefined ? [] : changedKeysOf(key, undefined, value),
   );
 }
 
@@ -177,7 +177,7 @@ function fieldChanges(
     changedValues([old[field], now[field]], filter, field).map(({ path, shown, how }) => {
       if (shown === undefined) return { field, what: `${path} ${how}`, settings: [{ key: path, how }] };
       const { from, to } = differingParts(asJson(shown[0]), asJson(shown[1]), longestValue);
-      return { field, what: `${path} ${from} -> ${to}`, settings: settingsOf(clip(path, 60), ...shown) };
+      return { field, what: `${path} ${from} -> ${to}`, settings: changedKeysOf(clip(path, 60), ...shown) };
     }),
   );
 }

@@ -12,7 +12,7 @@ import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
 import { moveReasons } from "./effects/moves";
 import { labelKeys, layoutKeys } from "./edits/causes";
-import { settingsOf } from "./edits/values";
+import { changedKeysOf } from "./edits/values";
 import { withShiftedGroups } from "./edits/shifted-groups";
 import { operationsBetween, renewedHosts } from "./operations";
 import { effectOnService, rerunJobs } from "./effects/services";
@@ -262,7 +262,7 @@ function networkChange(
   const [was, is] = [before.network?.subnet ?? "none", after.network?.subnet ?? "none"];
   const edit =
     network.operation === "replace"
-      ? { action: "Change the subnet", settings: settingsOf("target.subnet", was, is) }
+      ? { action: "Change the subnet", settings: changedKeysOf("target.subnet", was, is) }
       : { follows: ["target"] };
   const reasons: Reason[] = [
     ...(was === is ? [] : [{ what: `subnet ${was} -> ${is}`, key: "the cluster's network", edit }]),
@@ -297,7 +297,7 @@ function readinessChange(
   const key = before.readiness.task === after.readiness.task ? "mesos-matrix itself" : "readyTask";
   const edit =
     key === "readyTask"
-      ? { settings: settingsOf(key, before.readiness.task ?? false, after.readiness.task ?? false) }
+      ? { settings: changedKeysOf(key, before.readiness.task ?? false, after.readiness.task ?? false) }
       : { follows: ["target"] };
   const reasons =
     was === is
@@ -306,7 +306,7 @@ function readinessChange(
           {
             what: `deadline ${was} s -> ${is} s`,
             key: "readyTimeout",
-            edit: { settings: settingsOf("readyTimeout", `${was} s`, `${is} s`) },
+            edit: { settings: changedKeysOf("readyTimeout", `${was} s`, `${is} s`) },
           },
         ];
   return [{ subject: "readiness", reasons, touched: [], consequences: [], dangers: [] }];

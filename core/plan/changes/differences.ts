@@ -51,7 +51,7 @@ export function differences(before: ContainerPlan, after: ContainerPlan): Differ
     ...each("file", filesOf(before.uploads), filesOf(after.uploads)),
     ...one("address", "", before.address, after.address),
     ...each("label", labelsOf(before), labelsOf(after)),
-    ...each("setting", settingsOf(before), settingsOf(after)),
+    ...each("setting", changedKeysOf(before), changedKeysOf(after)),
   ];
 }
 
@@ -132,7 +132,7 @@ function labelsOf({ labels }: ContainerPlan): Texts {
   return Object.fromEntries(Object.entries(labels).filter(([name]) => name !== LABEL.image));
 }
 
-function settingsOf(container: ContainerPlan): Texts {
+function changedKeysOf(container: ContainerPlan): Texts {
   return Object.fromEntries(
     Object.entries(container)
       .filter(([name, value]) => !coveredElsewhere.has(name) && value !== undefined)

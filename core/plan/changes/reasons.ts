@@ -14,7 +14,7 @@ import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
 import { labelKeys } from "./edits/causes";
 import { countEdit, versionEdit, withEdit } from "./edits/nodes";
-import { differingParts, settingsOf } from "./edits/values";
+import { differingParts, changedKeysOf } from "./edits/values";
 import type { Owner } from "./owners";
 import type { Reason } from "./types";
 import { userReasons } from "./user-reasons";
@@ -160,7 +160,10 @@ function labelReason({ name, from, to }: Difference, { before }: Owner): Reason 
   const cluster = before[0]?.labels[LABEL.cluster] ?? "";
   const reason = { what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own };
   if (name === LABEL.run)
-    return { ...reason, edit: { action: "Relabel the cluster", settings: settingsOf(reason.key, from, to) } };
+    return {
+      ...reason,
+      edit: { action: "Relabel the cluster", settings: changedKeysOf(reason.key, from, to) },
+    };
   if (name !== LABEL.expires) return reason;
   const note = `To keep the data, use this instead: ${advise("extend", cluster, "--ttl", "48h")}`;
   return { ...reason, edit: { action: `${to === undefined ? "Remove" : "Change"} the cluster's ttl`, note } };
@@ -177,7 +180,7 @@ function flagReason({ name, from, to }: Difference, all: readonly Difference[], 
         key: "zookeeper.path",
         edit: {
           action: "Change the path in ZooKeeper",
-          settings: settingsOf("zookeeper.path", was, is),
+          settings: changedKeysOf("zookeeper.path", was, is),
           note: "The cluster must be removed and created again.",
         },
       },
@@ -195,7 +198,7 @@ function flagReason({ name, from, to }: Difference, all: readonly Difference[], 
   if (name === "cluster") return [{ what, key: "name" }];
   if (isFast(name, from) || isFast(name, to)) {
     const [old, now] = isFast(name, to) ? ["default", "fast"] : ["fast", "default"];
-    const edit = { action: `Switch to ${now} timings`, settings: settingsOf("timings", old, now) };
+    const edit = { action: `Switch to ${now} timings`, settings: changedKeysOf("timings", old, now) };
     return [{ what: `timings ${old} -> ${now}`, key: "timings", edit }];
   }
   return [{ what, key: `${owner.name}.flags.${name}` }];

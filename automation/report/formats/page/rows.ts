@@ -4,7 +4,7 @@ import { sortIntoActions } from "../../../observation/exchange/difference/action
 import { matchActions, type Matched, type Side } from "../../../observation/exchange/difference/match";
 
 /** A message next to its counterpart in the other record. At least one of them is present. */
-export interface Row {
+export interface AlignedRow {
   readonly failed?: Message;
   readonly passed?: Message;
 }
@@ -13,11 +13,11 @@ export interface Row {
  * Lays two records side by side. Every message is in exactly one row. The failed record keeps its order, and a
  * message of the passing one that has no counterpart follows its predecessor.
  */
-export function alignExchanges(failed: Exchange, passed: Exchange): Row[] {
+export function alignExchanges(failed: Exchange, passed: Exchange): AlignedRow[] {
   const records = matchActions(sortIntoActions(failed), sortIntoActions(passed));
   const places = new Map(keysOf(records, "here").map((key, index) => [key, index]));
   const partners = new Map<number, Message>();
-  const followers = new Map<number, Row[]>();
+  const followers = new Map<number, AlignedRow[]>();
   let previous = -1;
   for (const [index, key] of keysOf(records, "there").entries()) {
     const [message, place] = [passed.messages[index], places.get(key)];

@@ -1,15 +1,15 @@
 import type { PlacedFault } from "../../fault-moment";
-import type { Row } from "./rows";
+import type { AlignedRow } from "./rows";
 import type { TimedCase } from "../../../observation/exchange/difference/cases";
 import type { RecordComparison } from "../../../observation/exchange/difference/result";
 import { type Exchange, type Gap, listAt, type Message, textAt } from "../../../observation/exchange/message";
 
-export type RowSide = keyof Row;
+export type RowSide = keyof AlignedRow;
 
 /** One line of the sequence: a message of one cell or both, a gap in a record, the start of a test case, or a fault. */
-export interface SequenceStep extends Row {
+export interface SequenceStep extends AlignedRow {
   /** The empty `202 Accepted` responses to these calls, which get no line of their own. */
-  readonly accepted?: Row;
+  readonly accepted?: AlignedRow;
   readonly gap?: { readonly side: RowSide; readonly text: string };
   readonly testCase?: TimedCase;
   readonly mark?: FindingMark;
@@ -49,7 +49,7 @@ const shortestFold = 3;
 
 /** Turns aligned records into the lines of a sequence. */
 export function sequenceSteps(
-  rows: readonly Row[],
+  rows: readonly AlignedRow[],
   records: Partial<Record<RowSide, Exchange>>,
   findings: RecordComparison["findings"],
   cases: readonly TimedCase[] = [],
@@ -164,7 +164,7 @@ function foldedExcept(
   return stretches;
 }
 
-export function sidesOf({ failed, passed }: Row): (readonly [RowSide, Message])[] {
+export function sidesOf({ failed, passed }: AlignedRow): (readonly [RowSide, Message])[] {
   return [...(failed ? [["failed", failed] as const] : []), ...(passed ? [["passed", passed] as const] : [])];
 }
 

@@ -15,7 +15,7 @@ import type { Owner } from "../owners";
 import type { Edit, Reason, ChangedKey } from "../types";
 import { causesOf, layoutKeys } from "./causes";
 import { partName } from "./part-names";
-import { entrySettings, settingsOf } from "./values";
+import { entrySettings, changedKeysOf } from "./values";
 
 export function versionEdit({ name, role, versions: { before = "?", after = "?" } }: Owner): Edit {
   const isKnown = isVersion(before) && isVersion(after);
@@ -37,7 +37,7 @@ export function countEdit({ name, role, before, after }: Owner): Edit {
     containers.map(({ key }) => key.replace(/@.*/, ""));
   const nodes = keysOf(grows ? after : before).filter((key) => !keysOf(grows ? before : after).includes(key));
   const verb = grows ? "Add" : "Remove";
-  const settings = settingsOf(`${name}.count`, before.length, after.length);
+  const settings = changedKeysOf(`${name}.count`, before.length, after.length);
   const [first] = after;
   if (role === "agent") {
     const ofGroup = before.length === 0 && first !== undefined ? groupSettings(name, first) : [];
@@ -55,7 +55,7 @@ export function countEdit({ name, role, before, after }: Owner): Edit {
 export function groupSettings(name: string, agent: ContainerPlan): ChangedKey[] {
   return ["attributes", "resources"].flatMap((flag) => {
     const value = flagOf(agent, flag);
-    return value === undefined ? [] : settingsOf(`${name}.${flag}`, undefined, value);
+    return value === undefined ? [] : changedKeysOf(`${name}.${flag}`, undefined, value);
   });
 }
 
@@ -90,7 +90,7 @@ function switchOf({ name, from, to }: Difference, owner: Owner): Pick<Reason, "k
     name === certificateFile ? "tls" : name === flagFilePath("credentials") ? "authentication" : undefined;
   if (key === undefined) return undefined;
   const action = `Turn ${isOn ? "on" : "off"} ${key === "tls" ? "TLS" : key}`;
-  return { key, edit: { action, settings: settingsOf(key, !isOn, isOn) } };
+  return { key, edit: { action, settings: changedKeysOf(key, !isOn, isOn) } };
 }
 
 /** Returns no settings for a difference that no key of the section sets. */
@@ -102,11 +102,11 @@ function userSettings(key: string, { aspect, name, from, to }: Difference, owner
       return owner.role === "zookeeper" ? zookeeperSettings(from, to) : imageSettings(key, from, to);
     case "flag":
       if (name === "attributes" || name === "resources") return entrySettings(key, from, to);
-      if (name === "containerizers") return settingsOf(`${owner.name}.containerizers`, from, to);
+      if (name === "containerizers") return changedKeysOf(`${owner.name}.containerizers`, from, to);
       // Equal values differ in something hidden.
       return from === to || [from, to].some((value) => value?.includes("/etc/mesos-matrix/"))
         ? unshown
-        : settingsOf(key, from, to);
+        : changedKeysOf(key, from, to);
     case "file":
       if (owner.role === "mesos-dns" || owner.role === "load-balancer")
         return configSettings(owner, from, to);
@@ -147,7 +147,7 @@ export function imageSettings(key: string, from: string | undefined, to: string 
   const isOurs = [was, is].some((image) =>
     /mesos-matrix[/-]|^sha256:|^(?:build|archive|deb|installTree) | with |[{]| \//.test(image ?? ""),
   );
-  return isOurs ? [{ key, how: "changed" }] : settingsOf(key, was, is);
+  return isOurs ? [{ key, how: "changed" }] : changedKeysOf(key, was, is);
 }
 
 /** Only the name of its image shows ZooKeeper's version. */
@@ -156,7 +156,7 @@ function zookeeperSettings(from = "", to = ""): ChangedKey[] {
     (image) => /[: -](\d\.\d[\d.]*)/.exec(image.slice(image.lastIndexOf("/") + 1))?.[1],
   );
   const isKnown = was !== undefined && is !== undefined && was !== is;
-  return isKnown ? settingsOf("zookeeper.version", was, is) : [{ key: "zookeeper.image", how: "changed" }];
+  return isKnown ? changedKeysOf("zookeeper.version", was, is) : [{ key: "zookeeper.image", how: "changed" }];
 }
 
 /** A mount's source is an absolute path in a plan, so only its last part is shown. */
@@ -181,6 +181,6 @@ function configSettings({ name, role }: Owner, from = "", to = ""): ChangedKey[]
     )
       return [];
     const key = role === "mesos-dns" && field !== "domain" ? `${name}.config.${field}` : `${name}.${field}`;
-    return /credential/i.test(field) ? [{ key, how: "changed" }] : settingsOf(key, was[field], is[field]);
+    return /credential/i.test(field) ? [{ key, how: "changed" }] : changedKeysOf(key, was[field], is[field]);
   });
 }

@@ -8,15 +8,15 @@ import type { ChangedKey } from "../types";
 const longest = 32;
 
 /** Describes a changed value. A structure is described by the innermost values that differ. */
-export function settingsOf(key: string, before: unknown, after: unknown): ChangedKey[] {
+export function changedKeysOf(key: string, before: unknown, after: unknown): ChangedKey[] {
   const from = structured(before);
   const to = structured(after);
   if (isMapping(from) && isMapping(to))
     return Object.keys({ ...from, ...to }).flatMap((name) =>
-      same(from[name], to[name]) ? [] : settingsOf(`${key}.${name}`, from[name], to[name]),
+      same(from[name], to[name]) ? [] : changedKeysOf(`${key}.${name}`, from[name], to[name]),
     );
   if (Array.isArray(from) && Array.isArray(to) && from.length === to.length && from.some(isMapping))
-    return from.flatMap((one, i) => (same(one, to[i]) ? [] : settingsOf(`${key}[${i}]`, one, to[i])));
+    return from.flatMap((one, i) => (same(one, to[i]) ? [] : changedKeysOf(`${key}[${i}]`, one, to[i])));
   const was = plain(from);
   const is = plain(to);
   if (was === is || (from !== undefined && was === undefined) || (to !== undefined && is === undefined))
@@ -34,7 +34,7 @@ export function entrySettings(
   after: string | undefined,
 ): ChangedKey[] {
   if ([before, after].some((text) => typeof structured(text) === "object"))
-    return settingsOf(key, before, after);
+    return changedKeysOf(key, before, after);
   const only = (text = "", other = ""): string | undefined =>
     text
       .split(";")
@@ -45,7 +45,7 @@ export function entrySettings(
   if (from === undefined && to === undefined) return [{ key, how: "changed" }];
   return from === undefined && to !== undefined && before !== undefined
     ? [{ key, to: clip(to, longest), how: "added" }]
-    : settingsOf(key, from, to);
+    : changedKeysOf(key, from, to);
 }
 
 /** Leaves out the words with which two long texts both begin and end, except for one on each side. */
