@@ -238,7 +238,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     )
     .argument("<name>", "name of the cluster")
     .argument("<node>", "leader for the leading master, or a node such as agent-1")
-    .option("--when-task-runs", "first wait until a task runs; during a test, one that it started")
+    .option("--when-task-runs", "first wait until a task runs; during a test, preferably one that it started")
     .addOption(json)
     .action((name: string, node: string, options: KillCommandOptions) =>
       actOn(name, async (i) => (await import("./kill.js")).killCommand(checkedName(name), node, options, i)),
