@@ -11,10 +11,16 @@ import { CommandInterruption } from "./interruption";
 import type { Act } from "./options";
 import { ignoreBrokenPipes, rest, configureLogger, warn } from "./messages";
 import { program } from "./program";
+import { misusedVersion } from "./usage";
 
 async function main(args: readonly string[]): Promise<number> {
   let code = 0;
   ignoreBrokenPipes();
+  const misuse = misusedVersion(args);
+  if (misuse !== undefined) {
+    warn(misuse);
+    return exitCodes.config;
+  }
   const interruption = new CommandInterruption();
   Object.assign(process.env, missingVariables());
   // Commander calls this function to run the parsed command. It records the command's exit code.

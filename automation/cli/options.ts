@@ -7,6 +7,8 @@ import type { Interruption } from "../terminal/interruption";
 import { durationRule, parseDuration, ttlRule } from "../../core/config/fields/duration";
 import type { Rule } from "../../core/config/problems/fault";
 import { parseShard, type Shard } from "../runs/shard";
+import { localCandidates } from "./candidates";
+import { fileForName } from "./usage";
 
 /** Runs a command's implementation, which returns the exit code. */
 export type Act = (work: (interruption: Interruption) => Promise<number>) => Promise<void>;
@@ -101,6 +103,10 @@ function withAbsoluteFolder(url: string): string {
 export function checkedName(name: string): string {
   const fault = nameRule(name);
   if (fault === undefined) return name;
+  if (/\.ya?ml$/.test(name)) {
+    const { message, remedy } = fileForName(name, localCandidates.clusters(), localCandidates.fileOf);
+    throw optionError("", message, remedy);
+  }
   throw optionError("", fault.message, fault.cure);
 }
 

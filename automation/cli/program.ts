@@ -8,6 +8,8 @@ import { addHelp, withOurCommand } from "./help";
 import { addInfoCommands } from "./info/commands";
 import { addMatrixCommands } from "./matrix/commands";
 import { type Act, backend } from "./options";
+import { localCandidates } from "./candidates";
+import { usageRemedy } from "./usage";
 
 /**
  * Defines the CLI's commands and options. Parsing has no side effects, because each command only hands a callback
@@ -31,19 +33,20 @@ export function program(act: Act): Command {
       showGlobalOptions: true,
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/^\[options\] ?/, "")}`,
     })
-    .configureOutput({
-      outputError: (text, write) =>
-        write(
-          withOurCommand(text).replace(/missing required argument 'name'/, (said) =>
-            forThisShell(`${said}; to see the names: ${advise("ls")}`),
-          ),
-        ),
-    })
+    .configureOutput({ outputError: (text, write) => write(withOurCommand(text)) })
     .exitOverride()
     .showHelpAfterError("(run with --help for all options)");
   addMatrixCommands(root, act);
   addInfoCommands(root, act);
   addClusterCommands(root, act);
   addHelp(root);
+  for (const command of root.commands)
+    command.configureOutput({ outputError: (text, write) => write(withAdvice(text, command)) });
   return root;
+}
+
+function withAdvice(error: string, command: Command): string {
+  const remedy = usageRemedy(error, command, process.argv.slice(2), localCandidates);
+  const said = error.replace(/missing required argument 'name'/, `$&; to see the names: ${advise("ls")}`);
+  return remedy === undefined ? error : forThisShell(`${said}${remedy}\n`);
 }

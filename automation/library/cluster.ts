@@ -7,6 +7,7 @@ import { located } from "../../core/inventory/host-addresses";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import {
+  argumentProblem,
   callback,
   checkArgument,
   flag,
@@ -15,6 +16,7 @@ import {
   seconds,
   text,
 } from "../../core/system/argument-checks";
+import { ConfigError } from "../../core/config/problems/problem";
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
@@ -116,6 +118,15 @@ export async function withCluster<Result>(
   fn: (cluster: StartedCluster) => Promise<Result> | Result,
   options: WithClusterOptions = {},
 ): Promise<Result> {
+  if (callback.accepts(cluster))
+    throw new ConfigError([
+      argumentProblem(
+        "withCluster",
+        ["cluster"],
+        "a function was given first",
+        "write withCluster(settings, fn)",
+      ),
+    ]);
   checkArgument("withCluster", "fn", fn, callback);
   const started = await start("withCluster", cluster, options).catch(rethrowForThisShell);
   try {

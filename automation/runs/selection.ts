@@ -3,7 +3,7 @@ import { nearest } from "../../core/config/problems/nearest";
 import { ConfigError, optionError } from "../../core/config/problems/problem";
 import type { ClusterSpec, CellSpec, MatrixSpec } from "../../core/config/spec";
 import { show } from "../../core/config/problems/fault";
-import { oneOf } from "../../core/base/text";
+import { oneOf, printable } from "../../core/base/text";
 import type { RunReport } from "../report/report-types.generated";
 import { mayRunAgain } from "./results/verdicts";
 import type { RunCell } from "./planned-cells";
@@ -154,7 +154,7 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
     return optionError(
       "--only",
       `${show(text)} names no axis`,
-      `write ${near ?? axes[0] ?? "axis"}=VALUE; the axes are ${oneOf(axes)}`,
+      `write ${near === undefined ? `${axes[0] ?? "axis"}=${printable(pair)}` : `${near}=VALUE`}; the axes are ${oneOf(axes)}`,
     );
   }
   return optionError("--only", `${show(name)} is not an axis of this matrix`, cure);

@@ -23,6 +23,13 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   const usage = `write new ${kind}("ci", { ${kind === "GcpHosts" ? 'region: "europe-west1"' : 'mesos: "1.11.0"'} })`;
   if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);
   if (!isMapping(args)) throw problem([], "the second argument must be an object with the settings", usage);
+  const option = resourceOptions.find((key) => args[key] !== undefined);
+  if (kind === "Cluster" && option !== undefined && !isClusterSpec(args))
+    throw problem(
+      [option],
+      "this is one of Pulumi's resource options, not a setting",
+      `move it to the third argument: new Cluster(${JSON.stringify(name)}, settings, { ${option}: ... })`,
+    );
 
   const visit = (value: unknown, path: Path, above: readonly unknown[]): boolean => {
     if (value instanceof Promise || pulumi.Output.isInstance(value)) {
@@ -48,6 +55,26 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   };
   return { hasInputs: visit(args, [], []) };
 }
+
+const resourceOptions: readonly (keyof pulumi.ComponentResourceOptions)[] = [
+  ...([
+    "aliases",
+    "customTimeouts",
+    "deletedWith",
+    "dependsOn",
+    "ignoreChanges",
+    "parent",
+    "protect",
+  ] as const),
+  ...([
+    "provider",
+    "providers",
+    "replaceOnChanges",
+    "retainOnDelete",
+    "transformations",
+    "transforms",
+  ] as const),
+];
 
 const dataTypes = ["String", "Number", "Boolean", "Array", "Object", "Null", "Undefined"];
 

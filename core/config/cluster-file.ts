@@ -42,7 +42,7 @@ export function parseCluster(
     parseCluster(other, file, { defaultName, overrides, compose }),
   );
   const own = withCoercedValues(typed, clusterFileSchema);
-  const other = wrongKind(own, "Cluster");
+  const other = wrongKind(own, "Cluster", file);
   if (other !== undefined) throw new ConfigError(own.problems([other]));
 
   const { source, cluster } = withComposeFile(own, viewAt(own, ["cluster"]), compose);

@@ -1,3 +1,4 @@
+import { withVersionKey, wrappedSettings } from "./problems/misplaced-settings";
 import { defaultZookeeperPath } from "./fields/zookeeper-path";
 import type { z } from "zod";
 import { defaultSource } from "../mesos/images/availability";
@@ -51,10 +52,12 @@ export type SecretAt = (path: Path) => string | undefined;
 
 /** Validates a raw cluster config. `home` is the schema of the document that contains the config. */
 export function checkCluster(written: View, home: z.ZodType, options: FlagCheckOptions = {}): ClusterCheck {
+  const wrapped = wrappedSettings(written);
+  if (wrapped !== undefined) return { input: undefined, faults: [wrapped], missing: [] };
   const view = withCoercedValues(withoutTagPrefixes(written), clusterSchema);
   const { output, faults: schemaFaults } = checkSchema(clusterSchema, view, home);
   const faults = [
-    ...schemaFaults,
+    ...schemaFaults.map((fault) => withVersionKey(fault, view)),
     ...unlistedVersionFaults(view),
     ...checkFlags(view, options),
     ...checkMarathonFlags(view),

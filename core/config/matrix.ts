@@ -58,7 +58,7 @@ export interface MatrixOptions extends FlagCheckOptions, WithCompose {
 /** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function parseMatrix(text: string, file: string, options: MatrixOptions = {}): MatrixSpec {
   const typed = readSource(text, file, (other) => parseMatrix(other, file, options));
-  const other = wrongKind(withCoercedValues(typed, matrixFileSchema), "Matrix");
+  const other = wrongKind(withCoercedValues(typed, matrixFileSchema), "Matrix", file);
   if (other !== undefined) throw new ConfigError(typed.problems([other]));
 
   const { compose = composeOnDisk(file), readCluster } = options;

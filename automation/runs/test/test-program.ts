@@ -4,11 +4,13 @@ import { accessSync, constants, mkdtempSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/config/spec";
-import { show } from "../../../core/config/problems/fault";
+import { show, yamlText } from "../../../core/config/problems/fault";
 import { docker, DockerError, type WorkOptions } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../../../core/images/registry/look-up";
-import { PreconditionError } from "../../../core/base/errors";
+import { orUndefined, PreconditionError } from "../../../core/base/errors";
+import { shellWord } from "../../../core/base/shell";
+import { printable } from "../../../core/base/text";
 import { plainValue } from "../../../core/system/secrets";
 import { containerImage } from "../../../core/images/sources/container-image";
 
@@ -30,6 +32,7 @@ export async function prepareTest(
   const search = own === undefined ? undefined : plainValue(own, "test.env.PATH");
   if (test.image === undefined) {
     if (findProgram(program, source, search ?? process.env.PATH ?? "") !== undefined) return undefined;
+    refuseLocalFile(program, source);
     throw new PreconditionError(
       `there is no program ${show(program)} for the test on this machine\n${where(program)}`,
     );
@@ -44,10 +47,26 @@ export async function prepareTest(
   const mounted = path.resolve(source, program);
   if (program.includes("/") && mounted.startsWith(`${source}/`)) {
     if (isProgram(mounted)) return found.id;
+    refuseLocalFile(program, source);
   } else if (await imageHas(found.id, program, search, run)) return found.id;
   throw new PreconditionError(
     `there is no program ${show(program)} in the image ${typeof test.image === "string" ? test.image : `built from ${test.image.context}`}\n${where(program)}`,
   );
+}
+
+/** Explains why a file that is in the project cannot be started as it is named. */
+function refuseLocalFile(program: string, folder: string): void {
+  const file = path.resolve(folder, program);
+  if (orUndefined(() => statSync(file))?.isFile() !== true) return;
+  const isPath = program.includes("/");
+  const steps = [
+    ...(isPath ? [] : [`write ${yamlText(`./${program}`)} in test.command`]),
+    ...(isProgram(file) ? [] : [`run: chmod +x ${printable(shellWord(program))}`]),
+  ];
+  const why = isPath
+    ? "is not executable"
+    : `is in ${folder}, but a name without a slash is looked up on PATH`;
+  throw new PreconditionError(`the test's program ${show(program)} ${why}\n${steps.join(", and ")}`);
 }
 
 async function findTestImage(

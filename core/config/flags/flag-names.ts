@@ -128,7 +128,8 @@ function unknownFinding(
 ): Finding {
   const bare = name.replace(/^-+/, "").replace(/^MESOS_/i, "");
   const other: MesosRole = roles[0] === "master" ? "agent" : "master";
-  if (roles.length === 1 && flagRow(other, bare) !== undefined) {
+  const isOwn = roles.some((role) => flagRow(role, bare) !== undefined);
+  if (roles.length === 1 && !isOwn && flagRow(other, bare) !== undefined) {
     const place = other === "master" ? "flags: below masters:" : "flags: in a group below agents:";
     return {
       message: `${show(name)} is a flag of ${other}s, not of ${roles.join()}s`,

@@ -17,6 +17,8 @@ export interface Fault extends Finding {
   readonly at: "key" | "value";
   /** The id of the compatibility rule that was broken, if any. */
   readonly rule?: string;
+  /** For a misplaced key, the document paths where it may belong. A value that is missing there is the same mistake. */
+  readonly belongsAt?: readonly Path[];
 }
 
 /** Validates one value. Returns undefined if it is valid. */
@@ -72,6 +74,14 @@ export function viewAt(view: View, prefix: Path, value: unknown = valueAt(view.v
     toDocument: (path) => view.toDocument([...prefix, ...path]),
     textAt: (path) => view.textAt([...prefix, ...path]),
   };
+}
+
+/** Drops the errors about values that are missing only because their key is in the wrong place. */
+export function withoutConsequences(faults: readonly Fault[], document: unknown): Fault[] {
+  const explained = new Set(faults.flatMap(({ belongsAt = [] }) => belongsAt.map(formatPath)));
+  return faults.filter(
+    ({ path }) => !explained.has(formatPath(path)) || valueAt(document, path) !== undefined,
+  );
 }
 
 /** Whether `path` equals `prefix` or is nested under it. */

@@ -81,14 +81,17 @@ function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.ZodType):
     typeof part === "number" ? 0 : part,
   );
   const [own] = schemasAt(schema, parent).flatMap((one) => hintOf(one)?.otherKeyRemedy?.(key) ?? []);
+  const { cure, homes = [] } =
+    own === undefined ? remedyFor(key, known, valueAt(view.value, path), home, place) : { cure: own };
   return {
     path,
     at: "key",
+    belongsAt: homes.map((one) => (home === schema ? view.toDocument([...one, key]) : [...one, key])),
     message:
       parentName === "" || parentName.startsWith("[")
         ? `there is no key ${show(key)} here`
         : `${parentName} has no key ${show(key)}`,
-    cure: own ?? remedyFor(key, known, valueAt(view.value, path), home, place),
+    cure,
   };
 }
 
@@ -98,12 +101,14 @@ function remedyFor(
   value: unknown,
   home: z.ZodType,
   parent: Path,
-): string {
+): { cure: string; homes?: readonly Path[] } {
   if (key === "secure" && typeof value === "string") {
-    return "`secure:` works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }";
+    return {
+      cure: "`secure:` works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }",
+    };
   }
   const near = nearest(key, known);
-  if (near !== undefined) return `did you mean ${near}?`;
+  if (near !== undefined) return { cure: `did you mean ${near}?` };
   // Find the places where the schema allows this key. List the least nested places first, because the user probably
   // forgot to indent the key.
   const named = pathsIn(home)
@@ -114,12 +119,13 @@ function remedyFor(
   const homes = (fitting.length > 0 ? fitting : named).map((path) => path.slice(0, -1));
   const places = [...new Set(homes.map((path) => formatPath(path) || "the top of the file"))];
   const belongs = `it belongs to ${oneOf(places.slice(0, 4))}`;
-  if (homes.some((path) => startsWith(path, parent) || startsWith(parent, path))) return belongs;
+  if (homes.some((path) => startsWith(path, parent) || startsWith(parent, path)))
+    return { cure: belongs, homes };
   const all = [...new Set(known)];
   const shown = all.length > 20 ? [...all.slice(0, 16), `and ${all.length - 16} more`] : all;
   const here = all.length === 0 ? "remove it" : `the keys here are ${shown.join(", ")}`;
   // The key is not merely indented wrongly, so the user may have meant it for this section.
-  return homes.length === 0 ? here : `${here}; ${belongs}`;
+  return { cure: homes.length === 0 ? here : `${here}; ${belongs}` };
 }
 
 function takesType(schema: z.ZodType, value: unknown): boolean {

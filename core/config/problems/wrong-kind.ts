@@ -1,16 +1,19 @@
 import { advise } from "../../base/advice";
 import type { Fault, View } from "./fault";
 import { isMapping, valueAt } from "../../base/json";
+import { printable } from "../../base/text";
 
 /** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
-export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault | undefined {
+export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source: string): Fault | undefined {
   if (!isMapping(value)) return undefined;
+  // For a script's settings, the source is the name of a function.
+  const file = /\.(?:ya?ml|json)$/.test(source) ? printable(source) : "FILE";
   if (wanted === "Matrix" && documentKind(value) === "Cluster") {
     return {
       path: ["kind"],
       at: "value",
       message: "this file describes one cluster, and a matrix is needed here",
-      cure: `use \`${advise("up", "FILE")}\` for one cluster, or write kind: Matrix and add axes: and test:`,
+      cure: `use \`${advise("up", file)}\` for one cluster, or write kind: Matrix and add axes: and test:`,
     };
   }
   if (wanted === "Cluster" && documentKind(value) === "Matrix") {
@@ -18,7 +21,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
       path: ["kind"],
       at: "value",
       message: "this file describes a matrix, and one cluster is needed here",
-      cure: `use \`${advise("run", "FILE")}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
+      cure: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
     };
   }
   if ("config" in value && !("kind" in value)) {

@@ -17,10 +17,18 @@ export interface StackKeys {
 export function stackKeys(document: unknown, key: string): StackKeys {
   const config = valueAt(document, ["config"]);
   if (!isMapping(config)) return { cluster: key, faults: [] };
-  const [, short = ""] = key.split(":");
+  const [namespace = "", short = ""] = key.split(":");
   const keys = Object.keys(config);
   const present = keys.includes(key);
-  const misspelt = present ? undefined : (keys.find((name) => name === short) ?? nearest(key, keys));
+  // `pulumi config set` puts the project's name before a key that has no namespace.
+  const isMeant = (name: string): boolean =>
+    name === short || (name.endsWith(`:${short}`) && valueAt(config, [name, "mesos"]) !== undefined);
+  // The namespace alone would make any key in it look similar.
+  const similar = keys.filter(
+    (name) =>
+      !name.startsWith(`${namespace}:`) || nearest(name.slice(namespace.length + 1), [short]) !== undefined,
+  );
+  const misspelt = present ? undefined : (keys.find(isMeant) ?? nearest(key, similar));
   const strays = strayKeys(document, key).filter(({ path }) => path.at(-1) !== misspelt);
   return {
     cluster: misspelt ?? key,
@@ -105,6 +113,7 @@ function unread(name: string, meant: string | undefined, key: string): Fault {
   return {
     path: ["config", name],
     at: "key",
+    belongsAt: [["config", key]],
     message: `${show(name)} is not a config key of this project`,
     cure: right === undefined ? `the cluster's settings go under ${key}:` : `did you mean ${right}?`,
   };

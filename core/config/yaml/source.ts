@@ -1,6 +1,6 @@
 import { LineCounter, parseDocument } from "yaml";
 import type { YAMLError } from "yaml";
-import { type Fault, formatPath, type View } from "../problems/fault";
+import { type Fault, formatPath, type View, withoutConsequences } from "../problems/fault";
 import { ConfigError, type Place, type Problem } from "../problems/problem";
 import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
@@ -85,7 +85,7 @@ export function readSource(text: string, file: string, read?: (text: string) => 
     textAt: (path) => nodes.text(path),
     problems: (faults, hidden = 0) =>
       sorted(
-        faults.map((fault) =>
+        withoutConsequences(faults, values.value).map((fault) =>
           problemOf(
             { ...fault, path: fault.path.length > hidden ? fault.path.slice(hidden) : fault.path },
             place(fault),

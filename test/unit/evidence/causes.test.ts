@@ -155,6 +155,12 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /needs the module pytest/,
   ],
   [
+    "missing-module",
+    "a script whose path is wrong",
+    evidence({ test: { ...test, lines: logLines("Error: Cannot find module '/app/tests/test.js'") } }),
+    /needs the file \/app\/tests\/test\.js, which does not exist\n {2}correct its path/,
+  ],
+  [
     "short-session",
     "masters with fast timings on a busy machine",
     evidence({

@@ -137,6 +137,9 @@ export const testCauses: readonly Cause[] = [
           : `add it to the image of containers.${service}`;
       const [, name] =
         firstMatch(test?.lines ?? [], /(?:No module named|Cannot find module) '?([\w./@-]+)/) ?? [];
+      // Node.js calls a file a module too, but there is nothing to install.
+      if (name !== undefined && /^[./]/.test(name) && !name.includes("node_modules"))
+        return `the test needs the file ${name}, which does not exist\n  correct its path, or create it in test.build`;
       return name === undefined
         ? undefined
         : `the test needs the module ${name}, which is not installed where it ran\n  ${remedy}`;

@@ -1,0 +1,145 @@
+import assert from "node:assert/strict";
+import { chmodSync } from "node:fs";
+import * as path from "node:path";
+import { program } from "../../../automation/cli/program";
+import { type Candidates, fileForName, misusedVersion, usageRemedy } from "../../../automation/cli/usage";
+import { prepareTest } from "../../../automation/runs/test/test-program";
+import { connectCluster, withCluster } from "../../../automation/library/automation";
+import { checkShape } from "../../../components/program/constructor-checks";
+import { Scratch } from "../../helpers/harness";
+import {
+  assertRefused,
+  cluster,
+  clusterFile,
+  matrix,
+  matrixFile,
+  stack,
+  stackFile,
+} from "../config/problems";
+
+const MESOS = 'mesos: "1.11.0"';
+
+describe("the advice for an incomplete command line", () => {
+  const files = [
+    { name: "my matrix.yaml", kind: "Matrix" },
+    { name: "cluster.yaml", kind: "Cluster" },
+  ];
+
+  function remedy(line: string, clusters: string[]): string | undefined {
+    const given = line.split(" ");
+    const candidates: Candidates = { clusters: () => clusters, files: () => files };
+    const root = program(() => Promise.resolve());
+    let found: string | undefined;
+    for (const command of root.commands)
+      command.configureOutput({
+        writeErr: () => undefined,
+        outputError: (error) => (found = usageRemedy(error, command, given, candidates)),
+      });
+    assert.throws(() => root.parse(given, { from: "user" }));
+    return found;
+  }
+
+  for (const [line, clusters, expected] of [
+    ["run --dry-run", [], "you may mean: mesos-matrix run 'my matrix.yaml' --dry-run"],
+    ["check", [], "you may mean: mesos-matrix check 'my matrix.yaml'\nor: mesos-matrix check cluster.yaml"],
+    ["kill agent-1", ["a"], "you may mean: mesos-matrix kill a agent-1"],
+    ["kill agent-1", [], "for example: mesos-matrix kill try leader"],
+    ["kill a", ["a"], "for example: mesos-matrix kill try leader"],
+    ["down", ["a"], "for example: mesos-matrix down try"],
+    ["extend a", ["a"], "for example: mesos-matrix extend try --ttl 8h"],
+    ["upgrade a 1.8.1", ["a"], "put --to before 1.8.1"],
+    ["bisect m.yaml 1.4.3 1.8.1", [], "put --good before 1.4.3 and --bad before 1.8.1"],
+    ["down --all", ["a"], "remove each cluster by its name; to see the names: mesos-matrix ls"],
+    ["status a --tsk", ["a"], undefined],
+  ] as const)
+    it(`answers "${line}" with ${clusters.length} clusters`, () =>
+      assert.equal(remedy(line, [...clusters]), expected));
+
+  it("does not take a version of Mesos for a request to print ours", () => {
+    assert.match(misusedVersion(["up", "--version", "1.8.1"]) ?? "", /write --mesos 1\.8\.1 instead$/);
+    assert.equal(misusedVersion(["up", "--version"]), undefined);
+    assert.equal(misusedVersion(["up", "--", "tool", "--version", "2"]), undefined);
+  });
+
+  it("names the cluster that was created from a file", () => {
+    const fileOf = (name: string): string => path.resolve(`${name}-cluster.yaml`);
+    assert.equal(fileForName("b-cluster.yaml", ["a", "b"], fileOf).remedy, "write b");
+    assert.match(fileForName("c.yaml", ["a"], fileOf).remedy, /mesos-matrix ls$/);
+  });
+});
+
+describe("settings in the wrong place", () => {
+  it("are not also reported as missing", () =>
+    assertRefused(matrix, matrixFile(`${MESOS}\n«test: { command: [a] }`, "axes: { timings: [fast] }"), {
+      message: /no key "test"/,
+      cure: /belongs to the top of the file/,
+    }));
+
+  it("include a version without mesos", () =>
+    assertRefused(cluster, clusterFile('«version: "1.11.0"'), { message: /no key/, cure: /mean mesos\?/ }));
+
+  it("include a whole cluster file in a stack's config", () =>
+    assertRefused(stack, stackFile(clusterFile(MESOS).replace("cluster:", "«cluster:")), {
+      message: /one level too deep/,
+      cure: /remove apiVersion, kind and cluster$/,
+    }));
+
+  it("include a cluster in the project's namespace", () =>
+    assertRefused(stack, `config:\n  «shop:cluster: { ${MESOS} }\n`, {
+      message: /"shop:cluster" is not a config key/,
+      cure: /did you mean mesos-matrix:cluster\?/,
+    }));
+
+  it("include a setting as a config key of its own", () =>
+    assertRefused(stack, `config:\n  «mesos-matrix:${MESOS}\n`, {
+      message: /"mesos-matrix:mesos" is not a config key/,
+      cure: /go under mesos-matrix:cluster:/,
+    }));
+
+  it("include a resource option", () =>
+    assert.throws(
+      () => checkShape({ kind: "Cluster", name: "ci" }, { mesos: "1.11.0", protect: true }),
+      /third argument: new Cluster\("ci", settings, \{ protect: \.\.\. \}\)/,
+    ));
+
+  it("include a file of the other kind, whose name is in the advice", () =>
+    assertRefused(cluster, matrixFile(MESOS).replace("Matrix", "«Matrix"), {
+      message: /describes a matrix/,
+      cure: /`mesos-matrix run cluster\.yaml`/,
+    }));
+});
+
+describe("a test's program that exists but cannot be started", () => {
+  it("is not reported as missing", async () => {
+    using scratch = new Scratch();
+    const file = scratch.file("test.sh", "#!/bin/sh\n");
+    const { test } = matrix(matrixFile(MESOS));
+    const prepare = (): Promise<unknown> =>
+      prepareTest({ ...test, command: [file] }, "run", {
+        say: () => undefined,
+        signal: new AbortController().signal,
+      });
+    await assert.rejects(prepare(), /is not executable\nrun: chmod \+x .*test\.sh/);
+    chmodSync(file, 0o755);
+    await prepare();
+  });
+});
+
+describe("a flag of both roles that is written with dashes", () => {
+  it("is not sent to the other role", () =>
+    assertRefused(cluster, clusterFile(`${MESOS}\nmasters: { flags: { «--quiet: true } }`), {
+      message: /is not a flag of masters/,
+      cure: /did you mean quiet\?/,
+    }));
+});
+
+describe("a script's arguments", () => {
+  it("get the rule for a cluster's name", () =>
+    assert.rejects(connectCluster("my_cluster"), /not a valid name.*\n {2}write my-cluster$/));
+
+  it("are recognised in the wrong order", () =>
+    assert.rejects(
+      Reflect.apply(withCluster, undefined, [() => undefined, { mesos: "1.11.0" }]) as Promise<void>,
+      /write withCluster\(settings, fn\)/,
+    ));
+});
