@@ -55,7 +55,7 @@ describe("the manual's script for a matrix", () => {
     const command = ["node", path.join(root, "examples", "deploy-web.js")];
     project.file("matrix.yaml", matrixFile({ command, versions: ["1.4.3", "1.11.0"] }));
     const { stdout } = await runScript(project, script).ended;
-    assert.match(stdout, /to confirm it: runMatrix\(matrix, \{ retries: 1 \}\)/);
+    assert.match(stdout, /to confirm it: runMatrix\(matrix, \{ retry: 1 \}\)/);
     assert.doesNotMatch(stdout, /--retry/);
   });
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { chmodSync, copyFileSync, existsSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { type SshHostPlan } from "../../core/plan/types";
 import { usableLogin } from "../../core/hosts/logins";
 import { prepareRemote } from "../../core/hosts/prepare";
 import { onHosts } from "../../core/inventory/all-engines";
@@ -147,6 +148,16 @@ needsLab.describe("the SSH host check", () => {
     const fingerprint = run("ssh-keygen", "-lf", scratch.file("key.pub", `${key}\n`)).split(" ")[1] ?? "";
     assert.ok(unknown.includes("its host key is not known"), unknown);
     assert.ok(unknown.includes(fingerprint) && unknown.includes(`hostKey: "${key}"`), unknown);
+  });
+
+  it("tells a host with an unknown key from one that may be gone", async () => {
+    const changes: Change[] = [{ hostKey: undefined, knownHosts: scratch.file("empty", "") }, { port: 2222 }];
+    const lackKeys = [];
+    for (const change of changes) {
+      const plan = { kind: "ssh", key: "h1", login: host(1, change).login } as SshHostPlan;
+      lackKeys.push((await onHosts([plan], () => Promise.resolve(), false)).unreachable[0]?.lacksKey);
+    }
+    assert.deepEqual(lackKeys, [true, undefined]);
   });
 
   it("reports a host key that differs from the pinned key", async () => {
