@@ -5,6 +5,7 @@ import { helperCommand } from "../core/engine/helper-command";
 import type { ReadinessPlan } from "../core/plan/types";
 import type { ChildNames } from "./child-names";
 import { type HostConnection, withLogins } from "./hosts/connection";
+import { dependingOn } from "./known-value";
 import { withoutStdout } from "./quiet-command";
 import { rerunOn } from "./protection";
 import { digestEnvironment } from "../core/pulumi/short-diff";
@@ -39,14 +40,12 @@ export class Readiness extends pulumi.ComponentResource {
     );
     const digest = digestEnvironment(JSON.stringify([args.plan.nodes, args.plan.timeoutSeconds]));
     const stdin = withLogins(args.plan, args.hosts);
-    // `hideDiffs` does not apply to a new resource. A preview shows the plan as unknown instead, while a container is new.
-    const isDeferred = args.shortDiff && pulumi.runtime.isDryRun();
     const proof = new command.local.Command(
       args.names.name(COMMAND.readiness),
       {
         interpreter: helperCommand("readiness/main"),
         create: "wait",
-        stdin: isDeferred ? pulumi.all([stdin, ...rerun.args.triggers]).apply(([text = ""]) => text) : stdin,
+        stdin: args.shortDiff && pulumi.runtime.isDryRun() ? unknownWhileNew(stdin, args.containers) : stdin,
         ...withoutStdout.args,
         ...rerun.args,
         ...(args.shortDiff && { environment: { ...rerun.args.environment, ...digest } }),
@@ -67,4 +66,16 @@ export class Readiness extends pulumi.ComponentResource {
       .apply((text) => (text === undefined ? [] : (JSON.parse(text) as ReadinessPlan).nodes));
     this.registerOutputs({ leader: this.leader });
   }
+}
+
+/**
+ * `hideDiffs` does not apply to a new resource, so a preview shows the plan as unknown while a container is new. The text gets no
+ * further dependencies, because `pulumi up --plan` requires those of the preview.
+ */
+function unknownWhileNew(
+  text: pulumi.Input<string>,
+  containers: readonly docker.Container[],
+): pulumi.Output<string> {
+  const ids = pulumi.output(dependingOn([], pulumi.all(containers.map(({ id }) => id))));
+  return pulumi.all([text, ids]).apply(([known]) => known);
 }
