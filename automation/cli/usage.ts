@@ -2,7 +2,7 @@
 import * as path from "node:path";
 import type { Command } from "commander";
 import { advise, type Verb } from "../../core/base/advice";
-import { list, printable } from "../../core/base/text";
+import { list, oneOf, printable } from "../../core/base/text";
 import { show } from "../../core/config/problems/fault";
 import { withoutPassword } from "../../core/pulumi/backend-url";
 import { exampleOf } from "./help";
@@ -28,6 +28,15 @@ export function usageRemedy(
   const verb = command.name();
   if (verb === "down" && error.startsWith("error: unknown option '--all'"))
     return `remove each cluster by its name; to see the names: ${advise("ls")}`;
+  if (verb === "run" && /^error: unknown option '--mesos\b/.test(error))
+    return "the versions are in the file; to run one of them, write --only mesos=VERSION";
+  const bare = command.options.find(({ flags }) =>
+    error.startsWith(`error: option '${flags}' argument missing`),
+  );
+  if (bare !== undefined)
+    return bare.argChoices === undefined
+      ? `--${bare.name()}: ${bare.description}`
+      : `add ${oneOf(bare.argChoices)} after it`;
   const unnamed = error.startsWith("error: required option") ? unnamedValues(command) : undefined;
   if (unnamed !== undefined) return unnamed;
   if (!/^error: (?:missing required argument|too many arguments|required option)/.test(error))

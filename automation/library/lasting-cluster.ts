@@ -1,5 +1,7 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
+import { existsSync } from "node:fs";
+import { show } from "../../core/config/problems/fault";
 import * as path from "node:path";
 import { rethrowForThisShell, forThisShell } from "../../core/system/invocation";
 import { parseCluster, stemOf } from "../../core/config/cluster-file";
@@ -242,6 +244,15 @@ function nameInFile(file: string): string {
 }
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {
+  if (typeof cluster === "string" && nameRule(cluster) === undefined && !existsSync(cluster))
+    throw new ConfigError([
+      argumentProblem(
+        call,
+        ["cluster"],
+        `there is no file ${show(cluster)}, and a name alone does not describe a cluster`,
+        `pass the path of its file, or its settings with name: ${show(cluster)}`,
+      ),
+    ]);
   // A stack's config is refused, because its cluster belongs to `pulumi up`.
   const isStack = typeof cluster === "string" && stackOfFile(cluster) !== undefined;
   const spec = isStack ? loadClusterFile(cluster) : clusterFrom(call, cluster, upOptions);

@@ -114,6 +114,9 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
     giveUp: internal,
   },
   {
+    only: 'write select: { only: ["mesos=1.11.0"] }',
+    shard: "write select: { shard: { index: 1, count: 2 } }",
+    rerun: "write select: { failedIn: report }",
     junit: writtenReports,
     format: writtenReports,
     onProgress: 'pass onEvent, or reporter: "terminal" to print the progress',

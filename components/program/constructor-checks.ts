@@ -1,7 +1,7 @@
 // The checks in a component's constructor, for the mistakes that JavaScript lets a program make.
 import * as pulumi from "@pulumi/pulumi";
 import { isMapping } from "../../core/base/json";
-import { formatPath, type Path } from "../../core/config/problems/fault";
+import { formatPath, type Path, show } from "../../core/config/problems/fault";
 import { ConfigError } from "../../core/config/problems/problem";
 import { isClusterSpec } from "../../core/config/settings";
 import { refusal } from "../../core/pulumi/program-refusal";
@@ -22,6 +22,14 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   };
   const usage = `write new ${kind}("ci", { ${kind === "GcpHosts" ? 'region: "europe-west1"' : 'mesos: "1.11.0"'} })`;
   if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);
+  if (kind === "Cluster" && typeof args === "function")
+    throw problem([], "the second argument is a function", "call it, and pass the settings that it returns");
+  if (kind === "Cluster" && typeof args === "string" && /\.ya?ml$/.test(args))
+    throw problem(
+      [],
+      "the second argument is a path",
+      `pass readClusterFile(${show(args)}), from "mesos-matrix"`,
+    );
   if (!isMapping(args)) throw problem([], "the second argument must be an object with the settings", usage);
   const option = resourceOptions.find((key) => args[key] !== undefined);
   if (kind === "Cluster" && option !== undefined && !isClusterSpec(args))

@@ -264,7 +264,12 @@ export const clusterSchema = field(
               env: nodeKeys.env,
               mounts: nodeKeys.mounts,
             }),
-            { wanted: "a mapping with the group's count", example: "{ count: 1 }", remedyFor: countRemedy },
+            {
+              wanted: "a mapping with the group's count",
+              example: "{ count: 1 }",
+              remedyFor: countRemedy,
+              otherKeyRemedy: resourceRemedy,
+            },
           ),
         ),
         agentGroupsRule,
@@ -432,4 +437,10 @@ function groupsRemedy(value: unknown): string | undefined {
   const { count, ...others } = value;
   if (typeof count !== "number") return "[{ ... }]";
   return `[{ count: ${count}${Object.keys(others).length > 0 ? ", ..." : ""} }]`;
+}
+
+function resourceRemedy(key: string): string | undefined {
+  return /^(?:cpus?|mem|memory|disk|gpus?|ports)$/.test(key)
+    ? 'remove it, and give the amount in resources, as in "cpus:1;mem:512"'
+    : undefined;
 }

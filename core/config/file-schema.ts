@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isVersion } from "../mesos/versions";
 import { clusterSchema, upgradeBuildSchema, mesosBuildSchema, nameSchema } from "./cluster-schema";
 import { drillSchema } from "./drills/drill-schema";
 import { durationSchema, envSchema } from "./fields/field-schemas";
@@ -37,7 +38,14 @@ const header = (kind: "Cluster" | "Matrix") => ({
 });
 
 const cells = field(
-  z.array(field(anyMapping, { wanted: "a mapping from axes to values", example: '{ mesos: "1.11.0" }' })),
+  z.array(
+    field(anyMapping, {
+      wanted: "a mapping from axes to values",
+      example: '{ mesos: "1.11.0" }',
+      remedyFor: (value) =>
+        typeof value === "string" && isVersion(value) ? `{ mesos: "${value}" }` : undefined,
+    }),
+  ),
   { wanted: "a list of mappings from axes to values", example: '[{ mesos: "1.11.0" }]' },
 );
 

@@ -26,6 +26,8 @@ export const durationRule: Rule<string> = (text) => {
 
 /** Checks that a cluster's lifetime has a unit and is between one minute and thirty days. */
 export const ttlRule: Rule<string> = (text) => {
+  if (/^[1-9]\d?$/.test(text))
+    return { message: `${show(text)} has no unit`, cure: `write ${text}h for hours or ${text}m for minutes` };
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;
   if (seconds < 60) return { message: `${show(text)} is shorter than a minute`, cure: "write at least 1m" };

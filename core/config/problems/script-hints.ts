@@ -9,7 +9,10 @@ export function inJavaScript(problem: Problem): Problem {
   return {
     ...problem,
     message: problem.message.replace(/^a (?:list|mapping) was given| must be .*/g, inScriptWords),
-    cure: durationCure(problem) ?? versionRemedy(problem) ?? withLiterals(problem.cure),
+    cure:
+      durationCure(problem) ??
+      droppedZeroRemedy(problem) ??
+      withLiterals(problem.cure.replace("the top of the file", "the top level")),
   };
 }
 
@@ -22,12 +25,15 @@ function durationCure({ message }: Problem): string | undefined {
     : `write "${given}s" for seconds or "${given}m" for minutes`;
 }
 
-/** JavaScript has dropped the zero of 1.10 before we see it, whereas a file shows what was typed. */
-function versionRemedy({ message }: Problem): string | undefined {
+/** JavaScript has dropped the zero of 1.10 before we see it, and so has Pulumi if it saved a stack's file. */
+export function droppedZeroRemedy(
+  { message }: Pick<Problem, "message">,
+  how = "JavaScript reads",
+): string | undefined {
   const [, given] = /^(\d+\.\d) is a number, but .*\bMesos\b/.exec(message) ?? [];
   if (given === undefined || findVersion(`${given}0.0`) === undefined) return undefined;
   const other = findVersion(`${given}.0`) === undefined ? "" : `, or "${given}.0" if you meant that`;
-  return `write "${given}0.0" for ${given}0, which JavaScript reads as ${given}${other}`;
+  return `write "${given}0.0" for ${given}0, which ${how} as ${given}${other}`;
 }
 
 function inScriptWords(text: string): string {

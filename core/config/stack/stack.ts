@@ -8,6 +8,7 @@ import { nearestName } from "../fields/name";
 import { imageUses, unversionedImageFaults } from "../shared-images";
 import { refusals } from "../compatibility/review";
 import { ConfigError } from "../problems/problem";
+import { droppedZeroRemedy } from "../problems/script-hints";
 import {
   mayBeEncrypted,
   encryptedInProject,
@@ -100,7 +101,11 @@ function parseClusterAt(
   if (faults.length > 0 || input === undefined) {
     // The view lacks the values that must not be encrypted, and the rules would judge their defaults.
     if (sealed.every(mayBeEncrypted)) faults.push(...refusalsDespiteFaults(view));
-    throw new ConfigError(source.problems(faults, 1));
+    const advised = faults.map((one) => ({
+      ...one,
+      cure: droppedZeroRemedy(one, "Pulumi saves") ?? one.cure,
+    }));
+    throw new ConfigError(source.problems(advised, 1));
   }
 
   const clear = (path: Path): unknown =>

@@ -4,8 +4,14 @@ import * as path from "node:path";
 import { program } from "../../../automation/cli/program";
 import { type Candidates, fileForName, misusedVersion, usageRemedy } from "../../../automation/cli/usage";
 import { prepareTest } from "../../../automation/runs/test/test-program";
-import { connectCluster, withCluster } from "../../../automation/library/automation";
+import {
+  connectCluster,
+  previewCluster,
+  runMatrix,
+  withCluster,
+} from "../../../automation/library/automation";
 import { checkShape } from "../../../components/program/constructor-checks";
+import { ttlRule } from "../../../core/config/fields/duration";
 import { Scratch } from "../../helpers/harness";
 import {
   assertRefused,
@@ -50,6 +56,12 @@ describe("the advice for an incomplete command line", () => {
     ["upgrade a 1.8.1", ["a"], "put --to before 1.8.1"],
     ["bisect m.yaml 1.4.3 1.8.1", [], "put --good before 1.4.3 and --bad before 1.8.1"],
     ["down --all", ["a"], "remove each cluster by its name; to see the names: mesos-matrix ls"],
+    ["run m.yaml --keep", [], "add never, on-failure or always after it"],
+    [
+      "run m.yaml --mesos 1.8.1",
+      [],
+      "the versions are in the file; to run one of them, write --only mesos=VERSION",
+    ],
     ["status a --tsk", ["a"], undefined],
   ] as const)
     it(`answers "${line}" with ${clusters.length} clusters`, () =>
@@ -137,9 +149,51 @@ describe("a script's arguments", () => {
   it("get the rule for a cluster's name", () =>
     assert.rejects(connectCluster("my_cluster"), /not a valid name.*\n {2}write my-cluster$/));
 
+  it("get the place of an option that is a flag of the CLI", () =>
+    assert.rejects(
+      runMatrix({ axes: { mesos: ["1.11.0"] }, test: { command: ["a"] } }, { only: "a=b" } as object),
+      /write select: \{ only:/,
+    ));
+
+  it("are not taken for a path if they are a name", () =>
+    assert.rejects(previewCluster("staging"), /its settings with name: "staging"/));
+
   it("are recognised in the wrong order", () =>
     assert.rejects(
       Reflect.apply(withCluster, undefined, [() => undefined, { mesos: "1.11.0" }]) as Promise<void>,
       /write withCluster\(settings, fn\)/,
     ));
+});
+
+describe("advice that keeps what the user meant", () => {
+  const withAxes = (text: string): string => matrixFile(MESOS, `${text}\ntest: { command: [a] }`);
+
+  it("lists versions that are in one text", () =>
+    assertRefused(matrix, withAxes('axes: { mesos: «"1.4.3, 1.11.0" }'), {
+      message: /is one text/,
+      cure: /^write \["1\.4\.3", "1\.11\.0"\]$/,
+    }));
+
+  it("excludes the version that was written", () =>
+    assertRefused(matrix, withAxes('axes: { mesos: ["1.4.3", "1.11.0"] }\nexclude: [«"1.4.3"]'), {
+      message: /must be a mapping/,
+      cure: /^write \{ mesos: "1\.4\.3" \}$/,
+    }));
+
+  it("restores the zero that Pulumi drops from a version", () =>
+    assertRefused(stack, stackFile("mesos: «1.1"), { message: /is a number/, cure: /^write "1\.10\.0"/ }));
+
+  it("moves an agent's amount to its resources", () =>
+    assertRefused(cluster, clusterFile(`${MESOS}\nagents: [{ «cpus: 1 }]`), {
+      message: /no key "cpus"/,
+      cure: /in resources/,
+    }));
+
+  it("offers a lifetime that is long enough", () => assert.match(ttlRule("2")?.cure ?? "", /^write 2h /));
+
+  it("uses the file or function that a program passes for the settings", () => {
+    const component = { kind: "Cluster", name: "ci" } as const;
+    assert.throws(() => checkShape(component, "c.yaml"), /readClusterFile\("c\.yaml"\)/);
+    assert.throws(() => checkShape(component, () => ({})), /call it/);
+  });
 });
