@@ -51,10 +51,12 @@ export async function recordEarlier(
   if (view === undefined) return saveEarlier(cluster, undefined);
   if (isFresh) return saveEarlier(cluster, { ...view.present, residents: residentsIn(view, plan) });
   // Leave out disconnected frameworks, because the test may subscribe with the id that it had in an earlier run.
-  return saveEarlier(cluster, { ...view.present, frameworks: view.frameworks });
+  const residents =
+    plan.apps.length === 0 ? [] : residentsIn(view, plan).filter((id) => view.frameworks.includes(id));
+  return saveEarlier(cluster, { ...view.present, frameworks: view.frameworks, residents });
 }
 
-/** In a fresh cluster, every framework but Marathon has come with the file's apps. */
+/** Any framework but Marathon may have come with the file's apps, and in a fresh cluster it has. */
 function residentsIn({ names }: LeaderView, { containers }: ClusterPlan): string[] {
   const marathon = containers.find(({ role }) => role === "marathon");
   const ours = (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";

@@ -56,6 +56,9 @@ export interface PerformOptions extends Pick<DrillSubject, "needsFramework" | "t
   };
 }
 
+const tooEarly =
+  "the test's own framework subscribed only after a fault that was timed by an app's\nwrite app: none in the drill, or name the app if that is the scheduler under test";
+
 /**
  * Waits for the drill's trigger, injects its fault, undoes it, and checks that the cluster and its frameworks
  * recover.
@@ -109,9 +112,8 @@ export async function performDrill(
       "the scheduler hung up before the fault was in place, so the moment was not exact\nlower --concurrency, or lengthen the scheduler's timeouts",
     );
   const scheduler = schedulerOf(plan, drill);
-  const isApp = name === "scheduler-dies" && scheduler === undefined && !isHeld;
   const app =
-    isApp && (drill.app !== undefined || !hasPidFile(cell?.out)) ? schedulerAppOf(plan, drill) : undefined;
+    scheduler === undefined && !isHeld ? appToKill(plan, drill, cell?.out, moment.isAdopted) : undefined;
   const faults = faultsOf(name, plan, { leader, agent: agent.node, connections, scheduler });
   // A message can be held only if it is recorded.
   if (!isHeld && faults.some(({ kind }) => kind === "erase")) await cell?.beforeErase();
@@ -145,6 +147,7 @@ export async function performDrill(
 
   const { outcome, gate } = cell ?? {};
   const held = heldMoment(drill, gate);
+  options.witness.lose(lossesAt(gate, name).certain);
   // `completeFault` has named the one message that message-lost is about.
   if (held !== undefined && held.lost.length > (name === "message-lost" ? 1 : 0))
     onStep(`the fault lost ${lostText(held)}`);
@@ -168,6 +171,7 @@ export async function performDrill(
   const cutShort = testEnded.aborted;
   // A hidden framework or task may have appeared only after the fault began.
   await requireFullView(plan.readiness, links, signal);
+  if (moment.isAdopted === true && monitor.hasNewcomer()) return { name, missed: tooEarly };
   return {
     name,
     result: held === undefined ? result : { ...result, moment: held },
@@ -175,6 +179,17 @@ export async function performDrill(
     ...(name === "scheduler-dies" && { crash: { ...struck, frameworks: monitor.disturbed() } }),
     ...(ineffective === undefined ? {} : { ineffective }),
   };
+}
+
+/** @param hasResident whether the framework under test is one that the file's apps have started */
+function appToKill(
+  plan: ClusterPlan,
+  drill: DrillSpec,
+  out: string | undefined,
+  hasResident?: boolean,
+): string | undefined {
+  const isApp = drill.name === "scheduler-dies" && (drill.app !== undefined || !hasPidFile(out));
+  return isApp ? schedulerAppOf(plan, drill, hasResident) : undefined;
 }
 
 function heldMoment({ name, when }: DrillSpec, open: OpenGate | undefined): FaultMoment | undefined {
@@ -199,14 +214,14 @@ function lossesAt(
 /** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */
 async function momentOf(
   { cluster, readiness }: ClusterPlan,
-  { name, when, after, app }: DrillSpec,
+  { name, when, after, app, ignoresApps }: DrillSpec,
   { links }: FaultSite,
   options: PerformOptions,
-): Promise<(Moment & { readonly unsaved?: readonly string[] }) | Miss> {
+): Promise<(Moment & { readonly unsaved?: readonly string[]; readonly isAdopted?: boolean }) | Miss> {
   const { needsFramework, testSeconds, cell, onStep } = options;
   const waiting = { ...options, readiness, links };
   if (!isAtMessage(when) || cell?.gate === undefined) {
-    const earlier = readEarlier(cluster);
+    const earlier = { ...readEarlier(cluster), ...(ignoresApps && { residents: [] }) };
     // A drill that names an app leaves no doubt about the scheduler under test.
     const subject = {
       earlier: app === undefined ? earlier : withoutResidents(earlier),
@@ -215,7 +230,12 @@ async function momentOf(
     };
     // A resident framework subscribed before the record began.
     const sightings = (earlier.residents ?? []).length > 0 ? undefined : cell?.sightings;
-    return awaitMoment({ when: when as DrillMoment, after }, subject, sightings, waiting);
+    const found = await awaitMoment({ when: when as DrillMoment, after }, subject, sightings, waiting);
+    if ("missed" in found) return found;
+    return {
+      ...found,
+      isAdopted: found.subject.earlier.frameworks.length < subject.earlier.frameworks.length,
+    };
   }
   const view = await awaitMessage(when, cell.gate, waiting);
   if ("missed" in view) return view;

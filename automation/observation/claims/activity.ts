@@ -1,6 +1,6 @@
 // Decides whether a framework that is connected after a fault can also act. Pure.
 import { count } from "../../../core/base/text";
-import { type Conduct, declinesOffers, type OfferFate } from "./conduct";
+import { type Conduct, declinesOffers, type OfferFate, promptMilliseconds } from "./conduct";
 import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed, shown } from "./facts";
 import type { FrameworkHistory } from "./history";
 import { isOverdue } from "./updates";
@@ -40,7 +40,12 @@ function owedBy({ id }: FrameworkHistory, facts: Facts): number[] {
   const { testimony, drill } = facts;
   const conduct = "missing" in testimony ? undefined : testimony.conducts.get(id);
   if (conduct === undefined || !declinesOffers(conduct, Date.parse(drill.started))) return [];
-  return unanswered(id, facts).map(({ sent }) => Math.max(sent, Date.parse(drill.ended)));
+  // With a task to replace, it may collect offers until they suffice.
+  if (conduct.lastLoss >= Date.parse(drill.started)) return [];
+  const offers = unanswered(id, facts);
+  // A call that comes well after an offer shows that the framework runs, and has chosen to keep it.
+  if (offers.some(({ sent }) => conduct.lastCall > sent + promptMilliseconds)) return [];
+  return offers.map(({ sent }) => Math.max(sent, Date.parse(drill.ended)));
 }
 
 /** Returns the subscribed frameworks that have answered nothing that was sent since the fault. */

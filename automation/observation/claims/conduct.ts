@@ -1,5 +1,6 @@
 import { type Message, textAt } from "../exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "./fields";
+import { isActive } from "./history";
 
 /** What a framework did with the offers and updates that Mesos sent it. Times are in epoch milliseconds. */
 export interface Conduct {
@@ -9,6 +10,10 @@ export interface Conduct {
   readonly subscribed: number;
   /** When Mesos sent the latest message that it has answered. */
   readonly lastAnswered: number;
+  /** When it last made a call of any kind. */
+  readonly lastCall: number;
+  /** When it was last told that a task has ended or is lost. */
+  readonly lastLoss: number;
   /** The address of its latest libmesos driver, if it has one. */
   readonly pid: string | undefined;
 }
@@ -28,11 +33,13 @@ interface Tracked {
   subscribed: number;
   lastAnswered: number;
   lastSent: number;
+  lastCall: number;
+  lastLoss: number;
   pid?: string | undefined;
 }
 
 /** A framework that keeps an offer for longer than this many milliseconds is taken to hold offers on purpose. */
-const promptMilliseconds = 1000;
+export const promptMilliseconds = 1000;
 
 /** Follows each framework's answers, one message at a time. A lost answer counts too, because it shows that the framework acts. */
 export class ConductReader {
@@ -41,22 +48,29 @@ export class ConductReader {
   readonly #updates = new Map<string, number>();
 
   add(message: Message): void {
-    const { kind, type, framework, master } = message;
+    const { kind, type, framework } = message;
     const at = Date.parse(message.at);
     const uuid = statusIn(message)?.uuid ?? "";
     if (uuid !== "") this.#updates.set(uuid, at);
     if (framework === undefined || (kind !== "call" && kind !== "event")) return;
     const own = this.#of(framework);
+    own[kind === "event" ? "lastSent" : "lastCall"] = at;
+    if (!isActive(statusIn(message)?.state ?? "TASK_RUNNING")) own.lastLoss = at;
+    // A driver that has been replaced still gets an ERROR.
+    if (type === "SUBSCRIBED" || type === "OFFERS") own.pid = message.pid;
+    if (launchedIn(message).length > 0) own.launches.push(at);
+    this.#follow(own, message);
+  }
+
+  #follow(own: Tracked, message: Message): void {
+    const { type, master } = message;
+    const at = Date.parse(message.at);
     const end = (offer: OfferFate): void => {
       offer.ended ??= at;
       own.open.delete(offer);
     };
     const answer = (sent = 0): void => void (own.lastAnswered = Math.max(own.lastAnswered, sent));
     const named = offersIn(message).flatMap((id) => own.offers.get(id) ?? []);
-    if (kind === "event") own.lastSent = at;
-    // A driver that has been replaced still gets an ERROR.
-    if (type === "SUBSCRIBED" || type === "OFFERS") own.pid = message.pid;
-    if (launchedIn(message).length > 0) own.launches.push(at);
     switch (type) {
       case "SUBSCRIBED":
         own.subscribed = at;
@@ -95,21 +109,25 @@ export class ConductReader {
   /** Returns each framework's conduct so far, by its id. */
   conducts(): Map<string, Conduct> {
     return new Map(
-      [...this.#frameworks].map(([id, { offers, launches, subscribed, lastAnswered, pid }]) => [
-        id,
-        {
-          offers: [...offers.values()].map((one) => ({ ...one })),
-          launches: [...launches],
-          subscribed,
-          lastAnswered,
-          pid,
-        },
-      ]),
+      [...this.#frameworks].map(
+        ([id, { offers, launches, subscribed, lastAnswered, lastCall, lastLoss, pid }]) => [
+          id,
+          {
+            offers: [...offers.values()].map((one) => ({ ...one })),
+            launches: [...launches],
+            subscribed,
+            lastAnswered,
+            lastCall,
+            lastLoss,
+            pid,
+          },
+        ],
+      ),
     );
   }
 
   #of(id: string): Tracked {
-    const times = { subscribed: 0, lastAnswered: 0, lastSent: 0 };
+    const times = { subscribed: 0, lastAnswered: 0, lastSent: 0, lastCall: 0, lastLoss: 0 };
     const own = this.#frameworks.get(id) ?? { offers: new Map(), open: new Set(), launches: [], ...times };
     this.#frameworks.set(id, own);
     return own;
@@ -128,9 +146,12 @@ export function declinesOffers({ offers, launches }: Conduct, time: number): boo
   );
   // While it had work to launch, it may have declined only the offers that did not fit.
   if (declined === undefined || declined.sent <= lastLaunch) return false;
-  return earlier.every(({ sent, ended = Infinity }) =>
-    ended < time
-      ? ended - sent <= promptMilliseconds
-      : sent > declined.sent && time - sent <= promptMilliseconds,
-  );
+  // The launch before that may have been slow, as in a JVM that has just started.
+  return earlier
+    .filter(({ isDeclined }) => isDeclined !== false)
+    .every(({ sent, ended = Infinity }) =>
+      ended < time
+        ? ended - sent <= promptMilliseconds
+        : sent > declined.sent && time - sent <= promptMilliseconds,
+    );
 }

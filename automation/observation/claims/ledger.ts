@@ -47,20 +47,33 @@ export class Ledger {
   readonly #answered = new Map<string, Answered>();
   /** The uuid in each ACKNOWLEDGE call that has no response yet, by the call's id. */
   readonly #calls = new Map<number, string>();
-  readonly #tornDown = new Set<string>();
-  readonly #dying = new Set<string>();
+  /** How many teardowns of each framework, and how many kills of each task, have reached Mesos. */
+  readonly #tornDown = new Map<string, number>();
+  readonly #dying = new Map<string, number>();
 
   add(message: Message): void {
     const { kind, type } = message;
     // A framework has done its part once it has sent an acknowledgement, and the agent repeats the update if that is lost.
     if (!hasArrived(message) && type !== "ACKNOWLEDGE") return;
     const status = statusIn(message);
-    if (kind === "call" && type === "KILL") this.#dying.add(textAt(message.body, "kill", "task_id", "value"));
+    this.#count(message, 1);
     if (status !== undefined) this.#sent(status, message);
     else if (kind === "event" && type === "SUBSCRIBED") this.#subscribed(message.framework);
     else if (kind === "call" && type === "ACKNOWLEDGE") this.#acknowledged(message);
     else if (kind === "response" && type === "ACKNOWLEDGE") this.#responded(message);
-    else if (kind !== "response" && /teardown$/i.test(type)) this.#tornDown.add(targetOf(message));
+  }
+
+  /** Takes back a call that was captured, but that a drill's gate has kept from Mesos. */
+  lose(call: Message): void {
+    this.#count(call, -1);
+  }
+
+  #count(message: Message, change: number): void {
+    const { kind, type, body } = message;
+    const add = (counts: Map<string, number>, id: string): unknown =>
+      counts.set(id, (counts.get(id) ?? 0) + change);
+    if (kind === "call" && type === "KILL") add(this.#dying, textAt(body, "kill", "task_id", "value"));
+    else if (kind !== "response" && /teardown$/i.test(type)) add(this.#tornDown, targetOf(message));
   }
 
   duties(): Duties {
@@ -70,8 +83,8 @@ export class Ledger {
     return {
       open: [...this.#open.values()],
       acknowledged,
-      tornDown: new Set(this.#tornDown),
-      dying: new Set(this.#dying),
+      tornDown: counted(this.#tornDown),
+      dying: counted(this.#dying),
     };
   }
 
@@ -118,6 +131,10 @@ export class Ledger {
     this.#answered.delete(uuid);
     this.#open.set(uuid, { ...update, refusal: `${status} ${textAt(body)}`.trim() });
   }
+}
+
+function counted(counts: ReadonlyMap<string, number>): Set<string> {
+  return new Set([...counts].flatMap(([id, count]) => (count > 0 ? id : [])));
 }
 
 /** Returns the id of the framework in a TEARDOWN call of either API, or in a request for /teardown. */

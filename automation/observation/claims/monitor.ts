@@ -27,6 +27,8 @@ export interface Monitor extends AsyncDisposable {
   readonly hasFramework: boolean | undefined;
   /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
   readonly resubscribed: () => boolean;
+  /** Whether a framework with a new name has subscribed since the start. */
+  readonly hasNewcomer: () => boolean;
   /** Returns the ids of the frameworks that have disconnected or subscribed again since the start. */
   readonly disturbed: () => string[];
   /**
@@ -141,6 +143,10 @@ export async function monitorCluster(
         ({ id }) => drivers?.has(id) !== true,
       );
       return frameworks.every((one) => hasReacted(one, before, history));
+    },
+    hasNewcomer: () => {
+      const names = new Set([...before.frameworks.values()].map(({ name }) => name));
+      return [...history.frameworks.values()].some(({ name }) => !names.has(name));
     },
     disturbed: () =>
       [...before.frameworks].flatMap(([id, { changes }]) =>

@@ -1,3 +1,4 @@
+import type { Message } from "../exchange/message";
 import type { Recording } from "../exchange/recording";
 import { type Conduct, ConductReader } from "./conduct";
 import { type Duties, Ledger } from "./ledger";
@@ -11,6 +12,8 @@ export type Testimony =
 export interface Witness extends Disposable {
   /** Waits until everything that was sent before this call is known. */
   readonly testify: () => Promise<Testimony>;
+  /** Reports the messages that a fault has lost. The capture has the calls among them all the same. */
+  readonly lose: (messages: readonly Message[]) => void;
 }
 
 /**
@@ -32,6 +35,7 @@ export function witnessOf(
     conduct.add(line);
   });
   return {
+    lose: (messages) => messages.forEach((one) => ledger.lose(one)),
     testify: async () => {
       if (recording === undefined) return { missing: whyOff };
       const until = Math.min(Date.now(), ended);

@@ -8,13 +8,15 @@ export interface DriverException {
   readonly callback: string | undefined;
   /** Whether it escaped from that callback, which always aborts the driver. */
   readonly hasEscaped: boolean;
+  /** Whether the log has it just before the abort. */
+  readonly precedesAbort: boolean;
 }
 
 /** Source: apache/mesos src/java/src/org/apache/mesos/Scheduler.java. */
 const callbacks =
   /\.((?:re)?registered|resourceOffers|offerRescinded|statusUpdate|frameworkMessage|disconnected|slaveLost|executorLost|error)\(/;
 const uncaught = /Exception in thread "[^"]*"/;
-const throwable = /(?:^|" |Caused by: )((?:[\w$]+\.)+[\w$]*(?:Exception|Error|Throwable)\b.*)/;
+const throwable = /(?:^|\s)((?:[\w$]+\.)+[\w$]*(?:Exception|Error|Throwable)\b.*)/;
 const frame = /^\s+at (\S+\(.*?\))/;
 /** Source: apache/mesos src/sched/sched.cpp. */
 const abortLine = "] Asked to abort the driver";
@@ -38,9 +40,10 @@ export function driverException(lines: readonly string[]): DriverException | und
   const callbackOf = ({ bottom = "" }: Trace): string | undefined => callbacks.exec(bottom)?.[1];
   const abort = lines.findLastIndex((line) => line.includes(abortLine));
   const escaped = traces.findLast((one) => one.isUncaught && callbackOf(one) !== undefined);
+  const preceding = traces.findLast(({ start, end }) => start < abort && abort - end <= nearbyLines);
   const found =
     escaped ??
-    traces.findLast(({ start, end }) => start < abort && abort - end <= nearbyLines) ??
+    preceding ??
     // A program may log elsewhere than libmesos does, or abort its driver before the exception is printed.
     traces.findLast((one) => one.isUncaught || (abort < 0 && callbackOf(one) !== undefined));
   return (
@@ -49,6 +52,7 @@ export function driverException(lines: readonly string[]): DriverException | und
       place: found.place,
       callback: callbackOf(found),
       hasEscaped: found === escaped,
+      precedesAbort: found === preceding,
     }
   );
 }
@@ -59,12 +63,13 @@ function tracesIn(lines: readonly string[]): Trace[] {
   for (const [index, line] of lines.entries()) {
     const last = traces.at(-1);
     const place = frame.exec(line)?.[1];
-    const text = place === undefined && !/^\s/.test(line) ? throwable.exec(line)?.[1] : undefined;
+    const text = place === undefined ? throwable.exec(line)?.[1] : undefined;
     if (last !== undefined && place !== undefined) {
       last.end = index;
       last.place ??= place;
       if (last.hasCause === undefined) last.bottom = place;
-    } else if (last !== undefined && text !== undefined && line.startsWith("Caused by: "))
+    } else if (last !== undefined && /^\s+Suppressed: /.test(line)) last.hasCause = true;
+    else if (last !== undefined && text !== undefined && /^ *Caused by: /.test(line))
       Object.assign(last, { text, place: undefined, hasCause: true, end: index });
     else if (text !== undefined)
       traces.push({ start: index, end: index, isUncaught: uncaught.test(line), text });

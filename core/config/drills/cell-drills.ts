@@ -92,7 +92,7 @@ export function drillNotes(cells: readonly CellSpec[]): string[] {
     const hasContainer = cluster.containers?.some(
       ({ name }) => name === (drill?.container ?? schedulerContainer),
     );
-    if (drill === undefined || !holdsExchange(drill) || hasContainer === true) return [];
+    if (drill === undefined || !holdsExchange(drill) || hasContainer === true || drill.ignoresApps) return [];
     return [
       ...likelySchedulers(appsOf(cluster)).map((id) => show(id)),
       ...cluster.apps.flatMap((app) => ("definition" in app ? [] : `in ${show(app.file)}`)),
@@ -183,7 +183,9 @@ function killObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts):
   const names = (cluster.containers ?? []).map(({ name }) => name);
   const wanted = drill.container ?? schedulerContainer;
   if (drill.app === undefined && names.includes(wanted)) return [];
-  const app = drill.app ?? (drill.container === undefined ? onlyScheduler(appsOf(cluster)) : undefined);
+  const app =
+    drill.app ??
+    (drill.container === undefined && !drill.ignoresApps ? onlyScheduler(appsOf(cluster), true) : undefined);
   if (app !== undefined)
     return drill.for === undefined
       ? []

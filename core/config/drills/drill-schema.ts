@@ -114,7 +114,7 @@ export const drillSchema = field(
         example: "scheduler",
       }),
       app: optional(z.string(), {
-        about: "The Marathon app that is the scheduler under test.",
+        about: "The Marathon app that is the scheduler under test, or `none`.",
         otherwise: "found among `apps`",
         see: "drills.md#a-scheduler-that-marathon-starts",
         wanted: "the id of the scheduler's app",
@@ -156,7 +156,7 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
     ...(waivedDifferences.length === 0 ? {} : { waivedDifferences }),
     ...(guarantee === undefined ? {} : { guarantee }),
     ...(container === undefined || name !== "scheduler-dies" ? {} : { container }),
-    ...(app === undefined ? {} : { app: absoluteId(app) }),
+    ...(app !== undefined && (app === "none" ? { ignoresApps: true } : { app: absoluteId(app) })),
   };
 }
 

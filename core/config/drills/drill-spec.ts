@@ -107,6 +107,8 @@ export interface DrillSpec {
   readonly container?: string;
   /** The absolute id of the Marathon app that is the scheduler, if the user named one. */
   readonly app?: string;
+  /** Set by `app: none`: no app is the scheduler under test. */
+  readonly ignoresApps?: true;
 }
 
 /** The container that `scheduler-dies` kills by default. */

@@ -26,8 +26,12 @@ export function likelySchedulers(apps: readonly DefinedApp[]): string[] {
   return (named.length > 0 ? named : informed).map(({ id }) => id);
 }
 
-/** Returns the id of the scheduler's app, unless several apps could be that one. */
-export function onlyScheduler(apps: readonly DefinedApp[]): string | undefined {
-  const [first, ...others] = apps.length === 1 ? apps.map(({ id }) => id) : likelySchedulers(apps);
+/**
+ * Returns the id of the scheduler's app, unless several apps could be that one.
+ * @param isAmongThem whether one of the apps is known to be a scheduler
+ */
+export function onlyScheduler(apps: readonly DefinedApp[], isAmongThem: boolean): string | undefined {
+  const [first, ...others] =
+    isAmongThem && apps.length === 1 ? apps.map(({ id }) => id) : likelySchedulers(apps);
   return others.length === 0 ? first : undefined;
 }

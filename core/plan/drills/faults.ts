@@ -104,10 +104,14 @@ export function schedulerOf(
 /** Returns the id of the app that `scheduler-dies` kills if the scheduler is neither a container nor a process of the test. */
 export function schedulerAppOf(
   { apps }: Pick<ClusterPlan, "apps">,
-  { app, container }: DrillSpec,
+  { app, container, ignoresApps }: DrillSpec,
+  hasResident = false,
 ): string | undefined {
-  if (app !== undefined || container !== undefined) return app;
-  return onlyScheduler(apps.flatMap(({ id, definition }) => appsIn({ ...definition, id })));
+  if (app !== undefined || container !== undefined || ignoresApps) return app;
+  return onlyScheduler(
+    apps.flatMap(({ id, definition }) => appsIn({ ...definition, id })),
+    hasResident,
+  );
 }
 
 /** Whether a drill needs a helper container with network tools in a node's network namespace. */

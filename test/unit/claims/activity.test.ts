@@ -3,11 +3,12 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { probeDriver } from "../../../automation/observation/claims/driver-probe";
+import { Ledger } from "../../../automation/observation/claims/ledger";
 import { drillResult } from "../../../automation/observation/claims/result";
 import { awaitsKill } from "../../../automation/observation/claims/strays";
 import { subscriptionClaim } from "../../../automation/observation/claims/subscription";
 import { framework, scene, task, verdict } from "./scene";
-import { acknowledge, call, event, type Sent, subscribe, update } from "./wire";
+import { acknowledge, call, event, exchangeOf, type Sent, subscribe, update } from "./wire";
 
 const again = framework({}, { reregistered_time: { nanoseconds: 2 } });
 const before = { second: -1, frameworks: [framework()] };
@@ -59,6 +60,10 @@ describe("a framework that is connected after a fault", () => {
     );
   });
 
+  it("is not taken to hold offers because its first launch was slow", () => {
+    assert.match(after([offer(-20, "1"), accept(-18, "1"), offer(-10, "2"), decline(-10, "2")]), /^failed/);
+  });
+
   const fine: Record<string, Parameters<typeof after>> = {
     "declines again": [declines, [offer(7, "new"), decline(7, "new"), offer(9, "kept")]],
     "acknowledges an update": [
@@ -69,6 +74,11 @@ describe("a framework that is connected after a fault", () => {
       declines,
       [call(7, "SUPPRESS"), offer(7, "new")],
     ],
+    "collects offers for a task that it has lost": [
+      declines,
+      [update(6, "a", "LOST", { uuid: "" }), offer(7, "new")],
+    ],
+    "goes on making calls": [declines, [offer(7, "new"), call(12, "REVIVE")]],
     "gets no offer": [declines, []],
     "has only just got its offer": [declines, [offer(19, "new")]],
     "has lost its offer to a RESCIND": [
@@ -140,5 +150,18 @@ describe("a lost task that returns beside a later one of another name", () => {
   it("keeps the drill waiting while the framework's KILL is under way", () => {
     const kill = call(8, "KILL", { task_id: { value: "one" } });
     assert.deepEqual([waits(), waits(kill), waits(kill, update(9, "one", "KILLED"))], [false, true, false]);
+  });
+});
+
+describe("a call that a drill's gate has lost", () => {
+  it("neither tears a framework down nor kills a task, until it is repeated", () => {
+    const ledger = new Ledger();
+    const { messages } = exchangeOf(0, [call(1, "TEARDOWN"), call(1, "KILL", { task_id: { value: "a" } })]);
+    const done = (): string[] => [...ledger.duties().tornDown, ...ledger.duties().dying];
+    for (const message of messages) ledger.lose(message);
+    for (const message of messages) ledger.add(message);
+    assert.deepEqual(done(), []);
+    for (const message of messages) ledger.add(message);
+    assert.deepEqual(done(), ["f1", "a"]);
   });
 });

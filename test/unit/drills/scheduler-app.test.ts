@@ -58,7 +58,11 @@ describe("the moment of a fault for a scheduler that Marathon has started", () =
 });
 
 describe("the app that scheduler-dies kills", () => {
-  const chosen = (definitions: readonly JsonObject[], app?: string): string | undefined => {
+  const chosen = (
+    definitions: readonly JsonObject[],
+    app?: string,
+    hasResident = true,
+  ): string | undefined => {
     const apps = definitions.map((definition) => ({
       key: "",
       id: definition.id as string,
@@ -66,7 +70,7 @@ describe("the app that scheduler-dies kills", () => {
       definition,
       timeoutSeconds: 1,
     }));
-    return schedulerAppOf({ apps }, buildDrill("scheduler-dies", { app }));
+    return schedulerAppOf({ apps }, buildDrill("scheduler-dies", { app }), hasResident);
   };
   const [db, informed] = [{ id: "/db" }, { id: "/es", cmd: "run zk://10.0.0.1:2181/mesos" }];
 
@@ -78,6 +82,10 @@ describe("the app that scheduler-dies kills", () => {
       "/shop/scheduler",
     );
     assert.equal(chosen([db, informed]), "/es");
+  });
+
+  it("is not an only app that nothing shows to be a scheduler, nor any with app: none", () => {
+    assert.deepEqual([chosen([db], undefined, false), chosen([informed], "none")], [undefined, undefined]);
   });
 
   it("is not guessed among equals", () => {

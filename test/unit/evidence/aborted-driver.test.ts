@@ -65,6 +65,29 @@ describe("the cause of a failure after a driver has aborted", () => {
     assert.match(causeOf([abort(12)]), /aborted, so Mesos deactivated the framework/);
   });
 
+  it("is found in indented output, and before an exception that a logger prints", () => {
+    const later = [
+      "WARN poll failed: java.net.ConnectException",
+      "\tat java.lang.Thread.run(Thread.java:750)",
+    ];
+    assert.match(
+      causeOf(
+        [abort(12)],
+        [...thrown, ...later].map((line) => `    ${line}`),
+      ),
+      /registered\(\) threw/,
+    );
+  });
+
+  it("is not the abort of a replaced driver, nor one on the way out of a failed assertion", () => {
+    assert.equal(causeOf([...subscribe(11, "web", { ...driver, pid: "other" }), abort(12)]), "another");
+    const assertion = [
+      'Exception in thread "main" java.lang.AssertionError: 1',
+      "\tat Test.main(Test.java:3)",
+    ];
+    assert.equal(causeOf([abort(19)], [asked, ...assertion]), "another");
+  });
+
   it("is not an abort that was overcome, or that was the test's own way out", () => {
     assert.equal(causeOf([abort(12), ...subscribe(13, "web", driver)], thrown), "another");
     assert.equal(causeOf([abort(19)]), "another");

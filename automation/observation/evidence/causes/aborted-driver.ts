@@ -20,10 +20,13 @@ export const abortedDriver: Cause = {
     const messages = messagesOf(evidence).filter(({ peer = "" }) => !peer.startsWith("marathon"));
     const aborts = messages.filter(({ type }) => type === deactivation);
     const after = (abort: Message): Message[] => messages.slice(messages.indexOf(abort));
-    const abort = aborts.findLast(
-      (one) =>
-        !after(one).some(({ type, framework }) => type === "SUBSCRIBED" && framework === one.framework),
-    );
+    // A driver that another has replaced aborts as it should.
+    const abort = aborts.findLast((one) => {
+      const latest = messages.findLast(
+        ({ type, framework }) => type === "SUBSCRIBED" && framework === one.framework,
+      );
+      return latest === undefined || (latest.pid === one.pid && latest.id < one.id);
+    });
     // The record lacks an abort from before its start, or of a driver that had no master to tell.
     const inactive = frameworksOf(evidence).find(({ connected, active }) => connected && active === false);
     const state =
@@ -42,11 +45,12 @@ export const abortedDriver: Cause = {
     // Schedulers commonly give up when a task fails, and then that task is the cause.
     if (event !== undefined && /^TASK_(?:FAILED|LOST|ERROR)$/.test(statusIn(event)?.state ?? ""))
       return undefined;
-    if (all[0] !== undefined) return withException(subject, all[0]);
     const isOnPurpose =
       abort !== undefined &&
       (Date.parse(evidence.test.ended) - Date.parse(abort.at) < outlivedMilliseconds ||
         after(abort).some(({ type }) => type === "SUBSCRIBE"));
+    const logged = all.find(({ exception }) => !isOnPurpose || exception.precedesAbort);
+    if (logged !== undefined) return withException(subject, logged);
     return isOnPurpose
       ? undefined
       : `${subject}, so Mesos deactivated the framework\n  look in the scheduler's log for an exception in a callback or a call of abort(), and ${restart}`;
