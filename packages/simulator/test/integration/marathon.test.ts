@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { api, leading, settled, type MarathonTask } from "./marathon-client";
 import { exitOf, leaderOf, Programs, read, needsZooKeeper, zooKeeper, type Program } from "./programs";
-import { inZookeeper } from "../../../../core/engine/zookeeper-session";
+import { ZkSession } from "../../src/zk/session";
+import { parseZkUrl } from "../../src/zk/url";
 import { until } from "../../../../test/helpers/until";
 
 needsZooKeeper();
@@ -47,15 +48,11 @@ describe("simulated Marathons on simulated masters and a real ZooKeeper", functi
   it("lead although the previous leader stopped in the middle of a write", async () => {
     await using programs = new Programs();
     await mesos(programs, "1.7.3", 1);
-    const node = `${programs.path}-marathon/simulated-state/framework%3A`;
-    await inZookeeper(
-      zooKeeper(),
-      30,
-      (client) =>
-        new Promise((resolve, reject) =>
-          client.mkdirp(node, Buffer.alloc(0), (error: unknown) => (error ? reject(error) : resolve(true))),
-        ),
-    );
+    const ignore = (): void => undefined;
+    const session = new ZkSession(parseZkUrl(`zk://${zooKeeper()}${programs.path}`), 10_000, ignore, ignore);
+    await session.connected;
+    await session.ensure(`${programs.path}-marathon/simulated-state/framework%3A`);
+    session.close();
     const { marathon } = await leading([await programs.marathon({ tag: "1.7.216", flags: quick })]);
     assert.deepEqual(await read(marathon, "/v2/apps"), { apps: [] });
   });
