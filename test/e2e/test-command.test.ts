@@ -78,7 +78,7 @@ describe("the test command in a matrix", function () {
     for (const [command, image, answer] of [
       [["no-such-program"], undefined, /there is no program "no-such-program" for the test on this machine/],
       [["./no/such.sh"], undefined, /no program "\.\/no\/such\.sh".*\na path is relative to the folder/],
-      [[plain], undefined, /there is no program ".*plain\.txt"/],
+      [[plain], undefined, /".*plain\.txt" is not executable\nrun: chmod \+x /],
       [["no-such-program"], base, /no program "no-such-program" in the image mesos-matrix\/debian:bookworm/],
       [["true"], nowhere, /test\.image: mesos-matrix-test\/nowhere-.*:1 is not on the Docker engine/],
     ] as const) {
