@@ -1,6 +1,7 @@
 import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
 import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/plan/inputs";
+import { withEarlierWords } from "../../../core/plan/kept/container-settings";
 import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
@@ -27,7 +28,10 @@ export async function matchingChange(
   if (ownership === undefined || !outlasts(ownership, seconds)) return undefined;
   try {
     const change = await planAs(name, ownership);
-    return same(change.after.plan, localPlan(name)) ? change : undefined;
+    const existing = localPlan(name);
+    if (existing === undefined) return undefined;
+    const plan = withEarlierWords(change.after.plan, existing);
+    return same(plan, existing) ? { ...change, after: { ...change.after, plan } } : undefined;
   } catch (error) {
     // Treat a precondition error as a mismatch, such as a change to the configured subnet. A real problem is not
     // hidden, because the error occurs again when the new cluster is planned.

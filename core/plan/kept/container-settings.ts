@@ -106,6 +106,15 @@ function withPreviousWrapper(container: ContainerPlan, old: ContainerPlan): Cont
   return { ...container, uploads, argv };
 }
 
+/** Lets a warm cluster of an earlier release match a new plan, which differs only in ZooKeeper's four-letter words. */
+export function withEarlierWords(plan: ClusterPlan, warm: ClusterPlan): ClusterPlan {
+  const containers = plan.containers.map((container) => {
+    const old = warm.containers.find(({ key, role }) => key === container.key && role === "zookeeper");
+    return old === undefined ? container : withPreviousWords(container, old);
+  });
+  return { ...plan, containers };
+}
+
 /** Leaves a ZooKeeper server with the four-letter words that it was created with. */
 function withPreviousWords(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
   const setting = /^4lw\.commands\.whitelist=.*$/m;
