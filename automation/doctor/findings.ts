@@ -33,14 +33,6 @@ export function judgeMachine(machine: Machine): DoctorFinding[] {
           "target: ssh and target: gcp need it to reach their hosts",
           "apt-get install openssh-client",
         ),
-    machine.openssl
-      ? good("openssl", "openssl is installed")
-      : warning(
-          "openssl",
-          "the program openssl is missing",
-          "tls: true needs it to sign certificates",
-          "apt-get install openssl",
-        ),
     machine.compose
       ? good("compose", "Docker Compose is installed")
       : warning(

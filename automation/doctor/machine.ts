@@ -35,7 +35,6 @@ export interface Machine {
   /** Whether Pulumi downloads missing plugins automatically. */
   readonly fetchesPlugins: boolean;
   readonly ssh: boolean;
-  readonly openssl: boolean;
   readonly compose: boolean;
   /**
    * The tool that edits kernel boot options. Undefined if none was found, or if boot options cannot restore
@@ -82,12 +81,11 @@ export const kernelLimits = [
 
 /** Inspects this machine. Every probe has a timeout, and leaves its value undefined if it fails. */
 export async function inspectMachine(): Promise<Machine> {
-  const [client, found, pulumi, ssh, openssl] = await Promise.all([
+  const [client, found, pulumi, ssh] = await Promise.all([
     outputOf("docker", ["--version"]),
     engine(),
     pulumiVersion(),
     outputOf("ssh", ["-V"]).then((output) => output !== undefined),
-    outputOf("openssl", ["version"]).then((output) => output !== undefined),
   ]);
   const folders = [
     ...(typeof found === "string" || found.os !== "linux"
@@ -108,7 +106,6 @@ export async function inspectMachine(): Promise<Machine> {
     plugins: pulumi === undefined ? {} : await plugins(),
     fetchesPlugins: process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== "true",
     ssh,
-    openssl,
     compose: findCompose() !== undefined,
     bootOptions: await bootOptions(),
     memory: availableMemory(),

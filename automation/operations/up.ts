@@ -24,7 +24,6 @@ import { after } from "../../core/inventory/expiry";
 import { extendCluster } from "../../core/inventory/lease";
 import { holdCluster, requireHoldable } from "../../core/inventory/holds/hold";
 import { located } from "../../core/inventory/host-addresses";
-import { requireOpenssl } from "../../core/security/authority";
 import type { UpJob } from "../worker/protocol";
 import { concurrentChangeOutcome, type UpOutcome } from "../../core/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
@@ -76,7 +75,6 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
   // Query the Docker engine first, so that a hung engine is detected quickly by this call's short timeout. The
   // result is cached for the planning step.
   if (spec.target.kind === "local") await engineFacts();
-  await requireOpenssl([spec]);
   const here = { image: undefined, env: process.env };
   const libmesos = hasTest ? await prepareLibmesos(spec, here, { say, signal }) : undefined;
   const isToStay = !hasTest || request.keep === true;

@@ -2,7 +2,6 @@ import { availableParallelism } from "node:os";
 import type { ClusterSpec, MatrixSpec, RunOnSpec, TestSpec } from "../../core/config/spec";
 import { runOnNotes } from "../../core/config/targets/run-on";
 import { runNotes, withoutSharedFolders } from "../../core/plan/notes";
-import { requireOpenssl } from "../../core/security/authority";
 import { reviewCellsForLocalEngine } from "../../core/checks/engine-review";
 import { installPlugins } from "../../core/pulumi/plugins";
 import { inspectCertificates } from "../../core/system/certificates";
@@ -51,7 +50,6 @@ export async function prepareRun(run: Run): Promise<PreparedRun> {
   const { matrix, options, record, filter, note, runOn } = run;
   for (const text of matrix.notes ?? []) note(text);
   if (options.reuse) run.workers.startAhead(firstCells(run));
-  await requireOpenssl(clustersOf(run.cells));
   await buildTest(matrix.test, record.out, { ...workOf(run), filter });
   if (matrix.test.build !== undefined) await options.onBuilt?.();
   const { test, chosen } = afterBuild(matrix, run.cells);

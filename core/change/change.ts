@@ -46,7 +46,6 @@ import {
   withStackContents,
 } from "../plan/request";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
-import { requireOpenssl } from "../security/authority";
 import { withClusterPasswords } from "../security/passwords";
 import { checkCertificates } from "../system/certificates";
 import { inspectEffects, readInStack } from "./effects";
@@ -102,7 +101,6 @@ async function checkRequest(request: ChangeRequest, { say, onReview }: ChangeOpt
   if (request.reportOnly !== true) {
     throwIfRefused(spec.name, review);
     for (const warning of checkCertificates([spec])) say(warning);
-    await requireOpenssl([spec]);
   }
   // For a stack that the CLI manages, `readDeployed` has checked the local engine.
   if (spec.target.kind === "local" && request.stored !== undefined)

@@ -8,7 +8,6 @@ const { checkersPresent, provideCheckers } = require("./task-programs");
 /** The real programs that the tests use, and the Debian packages that provide them. */
 const tools = {
   "/usr/bin/curl": "curl",
-  "/usr/bin/openssl": "openssl",
   "/usr/bin/ssh": "openssh-client",
   "/usr/sbin/sshd": "openssh-server",
   "/usr/bin/dig": "bind9-dnsutils",

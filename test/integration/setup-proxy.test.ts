@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { root, Scratch } from "../helpers/harness";
 import { outside } from "../helpers/outside";
+import { ownCertificate } from "../unit/own-certificates";
 
 const server = "get.pulumi.com";
 
@@ -29,10 +30,7 @@ const noDirectFetch = 'globalThis.fetch = () => Promise.reject(new Error("fetch 
 describe("the setup script behind a proxy", () => {
   it("downloads Pulumi through the proxy with the real npm installer", async () => {
     using scratch = new Scratch();
-    const [key, cert] = [path.join(scratch.path, "key.pem"), path.join(scratch.path, "cert.pem")];
-    const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", `/CN=${server}`];
-    const names = ["-addext", `subjectAltName=DNS:${server}`];
-    execFileSync("openssl", [...request, ...names, "-keyout", key, "-out", cert], { stdio: "pipe" });
+    const { key, cert } = await ownCertificate(scratch.path, server);
     // A fake Pulumi download server. The test proxy sends all requests here instead of to the internet.
     const pulumi = createTlsServer({ key: readFileSync(key), cert: readFileSync(cert) }, (_, answer) =>
       answer.end(installScript),

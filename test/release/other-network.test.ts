@@ -4,10 +4,11 @@ import * as path from "node:path";
 import type { DoctorFinding } from "../../automation/doctor/finding";
 import type { RunReport } from "../../automation/report/run-report";
 import { OwnEngine } from "../lab/own-engine";
-import { finish, run } from "../lab/run";
+import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
 import { objectsOfRun, patient, root, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { ownCertificate } from "../unit/own-certificates";
 
 const mesosMatrix = path.join(root, "bin", "mesos-matrix");
 
@@ -69,14 +70,11 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
     before(async () => {
       scratch = new Scratch();
       // One self-signed certificate serves as the CA, server and client certificate.
-      const [cert = "", key = "", ca = ""] = ["cert", "key", "ca"].map(
-        (name) => `${scratch.path}/${name}.pem`,
-      );
-      run(
-        ...["openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"],
-        ...["-subj", "/CN=docker", "-addext", "subjectAltName=IP:198.18.0.1", "-keyout", key, "-out", cert],
-      );
-      run("cp", cert, ca);
+      const { key, cert } = await ownCertificate(scratch.path, "198.18.0.1");
+      // The Docker client expects these names.
+      const ca = scratch.file("ca.pem", readFileSync(cert, "utf8"));
+      scratch.file("cert.pem", readFileSync(cert, "utf8"));
+      scratch.file("key.pem", readFileSync(key, "utf8"));
       engine = await OwnEngine.start({
         flags: [
           "--host=tcp://0.0.0.0:2376",

@@ -94,8 +94,8 @@ describe("a secured cluster", function () {
 
   it("works with the user's image and certificates, and with client certificates", async () => {
     using scratch = new Scratch();
-    ownCertificate(scratch.path, "authority");
-    ownCertificate(scratch.path, "node", "authority");
+    await ownCertificate(scratch.path, "authority");
+    await ownCertificate(scratch.path, "node", "authority");
     const own = {
       mounts: [{ source: scratch.path, target: "/tls" }],
       env: {

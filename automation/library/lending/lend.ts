@@ -8,7 +8,6 @@ import type { TestLibmesos } from "../../../core/plan/test-libmesos";
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { Registry } from "../../../core/images/registry/login";
 import { type ClusterAccess, withAccess } from "../../clusters/access/access";
-import { requireOpenssl } from "../../../core/security/authority";
 import type { Endpoints } from "../../clusters/access/endpoints";
 import { engineFacts } from "../../../core/checks/engine-review";
 import { secretsToHide } from "../../../core/security/keys";
@@ -83,7 +82,6 @@ export async function lendCluster<Result>(
   const engine = isLocal ? await clientAddress() : undefined;
   // Report an unusable folder now, and not after a test has failed.
   if (evidence !== undefined) mkdirSync(evidence, { recursive: true });
-  await requireOpenssl([spec]);
   const libmesos = await prepareLibmesos(spec, { image: undefined, env: process.env }, options);
   if (reuse !== undefined && !isLocal) say("only clusters on this machine can be reused; this one is new");
   using folder = guardedFolder("lend");

@@ -18,6 +18,7 @@ import { quietOptions, Scratch, uniqueName } from "../../helpers/harness";
 import { eventually } from "../../helpers/mesos";
 import { LocalRegistry, robot, tinyImage } from "../../helpers/registry";
 import { withEnv } from "../../helpers/with-env";
+import { ownCertificate } from "../../unit/own-certificates";
 
 const loopback: EngineRoutes = { RegistryConfig: { InsecureRegistryCIDRs: ["127.0.0.0/8"] } };
 
@@ -174,12 +175,9 @@ describe("schema 1 image conversion", function () {
   it("trusts a registry's certificate only if it is in Docker's certs.d folder", async () => {
     const name = await published(open);
     using scratch = new Scratch();
-    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=test";
-    const files = "-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem";
-    execFileSync("openssl", `${request} ${files}`.split(" "), { cwd: scratch.path, stdio: "ignore" });
-    const [key, cert = ""] = ["key.pem", "cert.pem"].map((file) =>
-      readFileSync(path.join(scratch.path, file)),
-    );
+    const files = await ownCertificate(scratch.path, "127.0.0.1");
+    const key = readFileSync(files.key);
+    const cert = readFileSync(files.cert);
     using secure = await listening(
       tls.createServer({ key, cert }, (client) => {
         const registry = net.connect(Number(open.address.split(":")[1]), "127.0.0.1");

@@ -43,7 +43,7 @@ describe("the library that logs TLS keys", function () {
         });
         assert.equal(installed.code, 0, installed.stderr);
         writeFileSync(at("key-log.so"), await preloadLibrary("key-log", "x86_64", quietOptions), "base64");
-        ownCertificate(scratch.path, "node");
+        await ownCertificate(scratch.path, "node");
 
         await using listener = createSocket("udp4");
         await once(listener.bind(keyLogPort, "127.9.0.1"), "listening");

@@ -42,7 +42,6 @@ const machine: Machine = {
   ),
   fetchesPlugins: false,
   ssh: true,
-  openssl: true,
   compose: true,
   bootOptions: "update-grub",
   memory: 8 * 2 ** 30,
@@ -166,7 +165,6 @@ const scenes: readonly [
   ["ip-forwarding", "warn", findingsForEngine({ forwarding: false }), /sysctl/, []],
   ["ssh", "warn", findingsFor({ ssh: false }), /openssh-client/, []],
   ["compose", "warn", findingsFor({ compose: false }), /docker-compose-plugin/, []],
-  ["openssl", "warn", findingsFor({ openssl: false }), /install openssl/, []],
   ["memory", "block", findingsFor({ memory: 2 ** 29 }), /1\.1 GiB/, findingsFor({ memory: 2 * 2 ** 30 })],
   ["memory", "warn", findingsFor({ memory: 2 ** 30 }), /docker ps/, []],
   [

@@ -2,14 +2,15 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import fs from "node:fs";
 import { mock } from "node:test";
+import { asn1, pki } from "node-forge";
+import { type Authority, authorityCertificate, nodeCertificate } from "../../../core/security/authority";
 import { generate } from "../../../core/security/generated";
 import { checkCertificates } from "../../../core/system/certificates";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { Scratch } from "../../helpers/harness";
+import { root, Scratch } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";
-import { needsProgram } from "../../helpers/needs";
 
 describe("a cluster's generated keys and passwords", function () {
   this.timeout(120_000);
@@ -24,32 +25,68 @@ describe("a cluster's generated keys and passwords", function () {
       planInputs(),
     );
 
-  needsProgram("openssl").it(
-    "stay the same when an agent is added, whose certificate comes from the same authority",
-    async () => {
-      const before = await generate(cluster(1, "first"), {});
-      const after = await generate(cluster(2, "second"), before.values);
-      const [[name, pem] = ["", ""], ...others] = Object.entries(after.secrets).filter(
-        ([key, text]) => before.secrets[key] !== text,
-      );
-      assert.deepEqual([others, after.fresh], [[], [name]]);
-      assert.deepEqual(before.fresh, Object.keys(before.secrets));
-      assert.match(after.secrets["generated credentials"] ?? "", /"test","secret":"first"/);
-      const added = new X509Certificate(pem);
-      assert.ok(added.verify(new X509Certificate(before.secrets["generated authority"] ?? "").publicKey));
-      assert.ok(added.checkIP(name.split(" ").at(-1) ?? "") !== undefined);
-    },
-  );
+  it("stay the same when an agent is added, whose certificate comes from the same authority", async () => {
+    const before = await generate(cluster(1, "first"), {});
+    const after = await generate(cluster(2, "second"), before.values);
+    const [[name, pem] = ["", ""], ...others] = Object.entries(after.secrets).filter(
+      ([key, text]) => before.secrets[key] !== text,
+    );
+    assert.deepEqual([others, after.fresh], [[], [name]]);
+    assert.deepEqual(before.fresh, Object.keys(before.secrets));
+    assert.match(after.secrets["generated credentials"] ?? "", /"test","secret":"first"/);
+    const added = new X509Certificate(pem);
+    assert.ok(added.verify(new X509Certificate(before.secrets["generated authority"] ?? "").publicKey));
+    assert.ok(added.checkIP(name.split(" ").at(-1) ?? "") !== undefined);
+  });
 });
 
-needsProgram("openssl").describe("the check of the user's own certificates", function () {
+describe("a new certificate", () => {
+  const stored = JSON.parse(fs.readFileSync(`${root}/test/fixtures/openssl-certificates.json`, "utf8")) as {
+    authority: Authority;
+    names: string[];
+    node: string;
+    nodeKey: string;
+  };
+  const { authority, names } = stored;
+
+  /** Lists the encoded fields of a certificate, except for its serial number and dates. */
+  function fieldsOf(pem: string): string[] {
+    const fields = pki.certificateFromPem(pem).tbsCertificate.value as asn1.Asn1[];
+    return fields.filter((_, index) => index !== 1 && index !== 4).map((field) => asn1.toDer(field).toHex());
+  }
+
+  it("of a CA has the same bytes as openssl gave it", async () => {
+    assert.deepEqual(
+      fieldsOf(await authorityCertificate("stored", authority.key)),
+      fieldsOf(authority.certificate),
+    );
+  });
+
+  it("of a node has the same bytes as openssl gave it, and verifies with a CA that an earlier release stored", async () => {
+    const pem = await nodeCertificate(names, stored.nodeKey, authority);
+    assert.deepEqual(fieldsOf(pem), fieldsOf(stored.node));
+    const issuer = new X509Certificate(authority.certificate);
+    assert.ok(new X509Certificate(pem).checkIssued(issuer));
+    assert.ok(new X509Certificate(pem).verify(issuer.publicKey));
+  });
+
+  it("is valid from yesterday for ten years", async () => {
+    const { validFrom, validTo } = new X509Certificate(
+      await nodeCertificate(names, authority.key, authority),
+    );
+    const daysUntil = (date: string): number => Math.round((Date.parse(date) - Date.now()) / 86_400_000);
+    assert.deepEqual([validFrom, validTo].map(daysUntil), [-1, 3650]);
+  });
+});
+
+describe("the check of the user's own certificates", function () {
   this.timeout(120_000);
   let scratch: Scratch;
-  before(() => {
+  before(async () => {
     scratch = new Scratch();
-    ownCertificate(scratch.path, "authority");
-    ownCertificate(scratch.path, "node", "authority");
-    ownCertificate(scratch.path, "other");
+    await ownCertificate(scratch.path, "authority");
+    await ownCertificate(scratch.path, "node", "authority");
+    await ownCertificate(scratch.path, "other");
     scratch.file("empty.pem", "");
   });
   after(() => scratch[Symbol.dispose]());
@@ -127,7 +164,7 @@ needsProgram("openssl").describe("the check of the user's own certificates", fun
 
   it("names an expired certificate", () => {
     const { now } = Date;
-    Date.now = () => now() + 3 * 86_400_000;
+    Date.now = () => now() + 3651 * 86_400_000;
     try {
       assert.throws(() => check({}), /node\.pem expired on \d{4}-\d\d-\d\d\n {2}renew it/);
     } finally {

@@ -29,26 +29,4 @@ describe("a secured cluster's keys", function () {
     assert.equal(filter.known(`${rest[3] ?? ""} ${tokenKey}`), "[secret] [secret]");
     assert.equal(filter.known(`pw-of-test ${btoa("test:pw-of-test")}`), "[secret] [secret]");
   });
-
-  it("need openssl, whose absence stops a run before the test is built", async () => {
-    using fake = new FakeDocker("exit 1");
-    using scratch = new Scratch();
-    const file = scratch.file(
-      "matrix.yaml",
-      JSON.stringify({
-        ...{
-          apiVersion: "mesos-matrix/v1",
-          kind: "Matrix",
-          axes: { tls: [true] },
-          cluster: { mesos: "1.11.0" },
-        },
-        test: { build: ["/bin/sh", "-c", "exit 7"], command: ["/bin/sh"] },
-      }),
-    );
-    const { PATH } = process.env;
-    process.env.PATH = "";
-    const running = fake.run("run", file, "--out", `${scratch.path}/out`);
-    process.env.PATH = PATH;
-    assert.match((await running).stderr, /tls: true needs the program openssl/);
-  });
 });

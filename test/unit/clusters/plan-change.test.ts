@@ -37,7 +37,7 @@ describe("planChange", () => {
   afterEach(restoreFunctions);
 
   it("plans a new cluster with the engine's subnet and traits", async () => {
-    const { access, openssl, passwords, libmesos, leaving } = machine({
+    const { access, passwords, libmesos, leaving } = machine({
       engine: { podman: {}, logDriver: "journald" },
     });
     const { before, after, dangers, unchanged, needsRefresh, tasksAtRisk } = await plan({});
@@ -47,10 +47,7 @@ describe("planChange", () => {
       [before, after.lost, dangers, tasksAtRisk, unchanged, needsRefresh],
       [undefined, undefined, [], [], false, true],
     );
-    assert.deepEqual(
-      [access.length, openssl.length, libmesos.length, leaving.length, passwords[0]![1]],
-      [1, 1, 0, 0, false],
-    );
+    assert.deepEqual([access.length, libmesos.length, leaving.length, passwords[0]![1]], [1, 0, 0, false]);
     assert.deepEqual(said, ["a certificate expires"]);
   });
 

@@ -27,7 +27,6 @@ import type { Change } from "../../../core/plan/changes/types";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { pendingAgents } from "../../../core/readiness/rollout";
-import { requireOpenssl } from "../../../core/security/authority";
 import { withClusterPasswords } from "../../../core/security/passwords";
 import { checkCertificates } from "../../../core/system/certificates";
 import { standIn } from "../../helpers/stand-in";
@@ -77,7 +76,6 @@ export function machine(change: Partial<typeof healthy> = {}) {
   });
   return {
     access: standIn(prepareAccess, nothing),
-    openssl: standIn(requireOpenssl, nothing),
     names: standIn(requireFreeName, nothing),
     leaving: standIn(reachLeavingHosts, nothing),
     joining: standIn(requireCleanNewHosts, nothing),

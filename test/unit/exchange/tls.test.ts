@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { constants } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import * as path from "node:path";
 import { Duplex } from "node:stream";
 import { type ConnectionOptions, connect, createServer, type TlsOptions } from "node:tls";
 import * as fc from "fast-check";
@@ -12,7 +11,6 @@ import { http, TcpPackets } from "../../../bench/packets";
 import { ownServerName } from "../../../core/plan/own-requests";
 import { Scratch } from "../../helpers/harness";
 import { ownCertificate } from "../own-certificates";
-import { needsProgram } from "../../helpers/needs";
 
 // Both ends are Node's OpenSSL, and only the packets around their bytes are stand-ins.
 const [master, client] = ["10.0.0.2:5050", "10.0.0.1:40000"];
@@ -114,14 +112,13 @@ const linesOf = async (sent: readonly Sent[]): Promise<string[]> => (await decod
 const isKey = (one: Sent): boolean => "key" in one;
 const because = (why: string): string => `a TLS connection of master-1 cannot be decrypted, because ${why}`;
 
-needsProgram("openssl").describe("the record of a TLS connection", function () {
+describe("the record of a TLS connection", function () {
   this.timeout(30_000);
 
-  before(() => {
+  before(async () => {
     using scratch = new Scratch();
-    ownCertificate(scratch.path, "node");
-    const read = (name: string): string => readFileSync(path.join(scratch.path, name), "utf8");
-    identity = { key: read("node.key"), cert: read("node.pem") };
+    const { key, cert } = await ownCertificate(scratch.path, "node");
+    identity = { key: readFileSync(key, "utf8"), cert: readFileSync(cert, "utf8") };
   });
 
   const macFirst = { secureOptions: constants.SSL_OP_NO_ENCRYPT_THEN_MAC };
