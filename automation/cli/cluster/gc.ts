@@ -16,8 +16,8 @@ import type { Interruption } from "../../terminal/interruption";
 import { print, say } from "../messages";
 import { identityOf } from "../../../core/plan/identity";
 import { type Confirmed, confirmGarbage } from "../../../core/inventory/confirm-garbage";
-import { planRemoval } from "../../clusters/removal/plan-removal";
-import { gatherFacts } from "../../clusters/removal/remove-cluster";
+import { stackRefusal } from "../../clusters/removal/plan-removal";
+import { gatherStackFacts } from "../../clusters/removal/remove-cluster";
 import { findCluster } from "../../../core/inventory/find-cluster";
 import type { Unknown } from "../../../core/pulumi/stack-state";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
@@ -161,10 +161,10 @@ async function confirmed(cluster: KnownCluster): Promise<Confirmed | Unknown> {
   const answer = await confirmGarbage(cluster);
   if (answer.kind === "unknown" || !answer.remove) return answer;
   const identity = identityOf(cluster) || undefined;
-  const plan = planRemoval(
-    await gatherFacts(cluster.name, { mode: "check-gc", found: answer.found, identity }),
-  );
-  return "refusal" in plan ? { kind: "unknown", why: `${answer.why}, but ${plan.refusal}` } : answer;
+  const facts = await gatherStackFacts(cluster.name, { found: answer.found, identity });
+  // The locks are left to the removal, which first ends the processes of dead commands.
+  const refusal = stackRefusal(facts, "free");
+  return refusal === undefined ? answer : { kind: "unknown", why: `${answer.why}, but ${refusal}` };
 }
 
 function outcomeOf({ name }: KnownCluster, answer: Confirmed | Unknown): Outcome {

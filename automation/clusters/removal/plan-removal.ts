@@ -11,25 +11,9 @@ import { localHost } from "../../../core/plan/host-choice";
 import type { Proof } from "../../../core/plan/identity";
 import { hostId } from "../../../core/plan/logical-names";
 import type { ReadinessNode, SshHostPlan } from "../../../core/plan/types";
-import type { Unknown } from "../../../core/pulumi/stack-state";
 import { dockerUrnsIn, guardsIn } from "../../../core/pulumi/state";
 
-export type RemovalMode =
-  /** Removes the objects, the stack and the record. */
-  | "remove"
-  /** Only checks that the user may remove the cluster of that name. */
-  | "check-down"
-  /** Only checks that the stack allows a removal. It leaves the locks to the removal, which first ends dead commands' processes. */
-  | "check-gc"
-  /** Only checks that the objects may be removed without their stack. */
-  | "check-without-state"
-  /** Deletes the stack and the record, but no objects. */
-  | "forget"
-  /** Like `forget`, for a local cluster whose engine the user says is gone. */
-  | "give-up";
-
 export interface RemovalRequest {
-  readonly mode: RemovalMode;
   readonly found: StackOfCluster;
   /**
    * The `identityOf` the cluster to remove. If the stack of that name has another one, the stack stays, and the objects
@@ -40,31 +24,29 @@ export interface RemovalRequest {
   readonly isTemporary?: boolean | undefined;
   /** The keys of hosts that no longer exist, so the removal should skip them. */
   readonly forget?: readonly string[];
-  /** For `check-down`: what has the name, and why the CLI must not change its stack, if that is so. */
-  readonly named?: (FoundCluster | AbsentCluster) & {
-    readonly objection: string | undefined;
-    /** How to run Pulumi on its stack, if it is a program's. */
-    readonly advised?: ProgramCluster;
-  };
 }
 
-export interface RemovalFacts extends RemovalRequest {
+/** What this machine's files and the stack's backend say about a cluster. No engine is queried for these. */
+export interface StackFacts extends RemovalRequest {
   readonly name: string;
   readonly place: "local" | "hosts" | "machines";
   readonly recordedHosts: readonly SshHostPlan[];
-  readonly lock: LockFacts;
-  /** Whether the stack is in our private backend, where the hold on the cluster keeps every other command away from it. */
-  readonly isPrivate: boolean;
   readonly isDiskFull: boolean;
   /** Set if a damaged state has no copy that may replace it. */
   readonly restoreRefusal: string | undefined;
+  /** How to run Pulumi on the stack, for a remedy. */
+  readonly pulumi: (args: string) => string;
+}
+
+export interface RemovalFacts extends StackFacts {
+  readonly lock: LockFacts;
+  /** Whether the stack is in our private backend, where the hold on the cluster keeps every other command away from it. */
+  readonly isPrivate: boolean;
   readonly lastUpdateFailed: boolean;
-  /** The Docker objects with the cluster's name. The engines are queried only in the mode `remove`. */
+  /** The Docker objects with the cluster's name. */
   readonly seen: Sighting;
   /** Whether the user has attached containers of their own to the network of a lasting cluster. */
   readonly hasAttached: boolean;
-  /** How to run Pulumi on the stack, for a remedy. */
-  readonly pulumi: (args: string) => string;
 }
 
 /** Volumes are deleted by the two kinds of destroy, `remove-by-label`, `remove-from-hosts` and `remove-namesake`. */
@@ -106,65 +88,85 @@ export interface RemovalPlan extends RemovalFacts, Scope {
 }
 
 /** Returns the steps of a removal, or the reason why nothing of the cluster may be stopped or removed. */
-export function planRemoval(facts: RemovalFacts | Unknown): RemovalPlan | { readonly refusal: string } {
-  if ("why" in facts) return { refusal: facts.why };
-  const { name, mode } = facts;
-  const refusal = ownerRefusal(facts) ?? requestRefusal(facts);
+export function planRemoval(facts: RemovalFacts): RemovalPlan | { readonly refusal: string } {
+  const refusal = unknownHostRefusal(facts) ?? stackRefusal(facts, facts.lock) ?? unseenStackRefusal(facts);
   if (refusal !== undefined) return { refusal };
-  const reason = stackRefusal(facts);
-  // The callers of these two modes name the cluster themselves.
-  const prefix = mode === "remove" || mode === "check-gc" ? "" : `${name} was not removed: `;
-  if (reason !== undefined) return { refusal: `${prefix}${reason}` };
   const scope = scopeOf(facts);
   return { ...facts, ...scope, steps: stepsOf(facts, scope) };
 }
 
-/** Refuses if only the name suggests that the cluster is the user's. */
-function ownerRefusal({ name, named }: RemovalFacts): string | undefined {
-  if (named === undefined) return undefined;
+/**
+ * Refuses `down` if only the name suggests that the cluster is the user's.
+ * @param advised how to run Pulumi on its stack, if it is a program's
+ */
+export function ownerRefusal(
+  name: string,
+  named: FoundCluster | AbsentCluster,
+  advised: ProgramCluster | undefined,
+): string | undefined {
   const ifLost = `if its state is lost: ${withoutStateCommand(name, false)}`;
   if (named.kind === "absent") {
     if (named.others.length === 0 || named.record !== undefined) return undefined;
     return `nothing changed: ${namesakeText(name, named.others)}\nremove it with that stack's --backend, or with ${advise("down", { name, kind: "program" })}\nin Pulumi Cloud, ${waysToStack.service}\n${ifLost}`;
   }
-  if (!named.isOfProgram) return named.objection;
+  if (!named.isOfProgram) return undefined;
   if (named.unseen !== undefined) return `nothing changed: ${unseenText(name, named.unseen)}`;
-  const destroy = advise("down", { name, kind: "program", ...named.advised, stack: named.program?.stack });
+  const destroy = advise("down", { name, kind: "program", ...advised, stack: named.program?.stack });
   return `nothing changed: ${name} belongs to the stack of a Pulumi program\nremove it with ${destroy}\n${ifLost}`;
 }
 
+/** Refuses `--forget-host local` if the stack may only be hidden, or the cluster is not a local one. */
+export function localHostRefusal(
+  name: string,
+  { unseen, record, stored }: StackOfCluster,
+): string | undefined {
+  if (unseen?.isInService === true) return unseenText(name, unseen);
+  if (record !== undefined || stored.plan?.network !== undefined) return undefined;
+  return `${name} has no host ${localHost}\nrun this again without --forget-host`;
+}
+
 /** Refuses to forget a host that the cluster does not have. */
-function requestRefusal({ name, mode, found, forget = [], recordedHosts }: RemovalFacts): string | undefined {
-  if (mode === "give-up") {
-    if (found.unseen?.isInService === true) return unseenText(name, found.unseen);
-    if (found.record === undefined && found.stored.plan?.network === undefined)
-      return `${name} has no host ${localHost}\nrun this again without --forget-host`;
-  }
+function unknownHostRefusal({ found, forget = [], recordedHosts }: StackFacts): string | undefined {
   const known = recordedHosts.map(({ key }) => key);
   const unknown = forget.filter((key) => !known.includes(key));
-  if (mode !== "remove" || unknown.length === 0) return undefined;
+  if (unknown.length === 0) return undefined;
   return `${found.cluster} has no host ${unknown.join(", ")}\nits hosts are ${known.join(", ") || "none"}`;
 }
 
-function stackRefusal(facts: RemovalFacts): string | undefined {
-  const { name, found, place, lock, isTemporary, pulumi } = facts;
-  if (stackHasAnother(facts)) return undefined;
+/** Refuses to remove either the objects or the stack, if the stack is locked or has protected or retained resources. */
+export function guardRefusal(
+  { found, pulumi }: Pick<StackFacts, "found" | "pulumi">,
+  lock: LockFacts,
+): string | undefined {
   if (typeof lock === "object") return lock.refusal;
   const guards = hasStack(found) ? guardsIn(found.state?.resources) : [];
-  if (guards.length > 0) return guardText(guards, pulumi);
-  if (!removesAll(facts)) return undefined;
+  return guards.length > 0 ? guardText(guards, pulumi) : undefined;
+}
+
+/** Refuses to remove the objects together with their stack, if the stack does not allow it. */
+export function stackRefusal(facts: StackFacts, lock: LockFacts): string | undefined {
+  const { name, found, place, isTemporary, pulumi } = facts;
+  if (stackHasAnother(facts)) return undefined;
+  const guarded = guardRefusal(facts, lock);
+  if (guarded !== undefined) return guarded;
   if (hasStack(found)) {
     if (found.program !== undefined && (place === "machines" || lock === "unseen"))
       return `it belongs to the stack of a Pulumi program\nto remove it, run:\n  ${pulumi("destroy")}`;
-    return mayGoByLabel(facts) && (isTemporary || facts.isDiskFull) ? undefined : facts.restoreRefusal;
+    return mayGoByLabel(facts, lock) && (isTemporary || facts.isDiskFull) ? undefined : facts.restoreRefusal;
   }
   const { unseen, record } = found;
-  if (place === "machines" && unseen?.isInService === true) return unseenText(name, unseen);
-  if (place === "machines" && record !== undefined && record.backend === undefined)
-    return `its stack was not found, and only that can delete its machines\npass its --backend, or run: ${advise("down", name, "--without-state")}`;
-  if (unseen === undefined || facts.seen.own === undefined) return undefined;
+  if (place !== "machines") return undefined;
+  if (unseen?.isInService === true) return unseenText(name, unseen);
+  if (record === undefined || record.backend !== undefined) return undefined;
+  return `its stack was not found, and only that can delete its machines\npass its --backend, or run: ${advise("down", name, "--without-state")}`;
+}
+
+/** Refuses if the cluster still has objects, but its stack cannot be seen. */
+function unseenStackRefusal(facts: RemovalFacts): string | undefined {
+  const { unseen } = facts.found;
+  if (unseen === undefined || facts.seen.own === undefined || stackHasAnother(facts)) return undefined;
   // A test's stack in a folder is really gone, but in Pulumi Cloud it may only be hidden from this login.
-  return isTemporary && !unseen.isInService ? undefined : unseenText(name, unseen);
+  return facts.isTemporary && !unseen.isInService ? undefined : unseenText(facts.name, unseen);
 }
 
 function scopeOf(facts: RemovalFacts): Scope {
@@ -201,9 +203,7 @@ function sparesWait({ place, isPrivate }: RemovalFacts): boolean {
  * local cluster is removed by its labels alone.
  */
 function stepsOf(facts: RemovalFacts, scope: Scope): RemovalStep[] {
-  const { name, mode, found, place, seen } = facts;
-  if (mode === "forget" || mode === "give-up")
-    return [...when(hasStack(found), "remove-stack"), "forget-here"];
+  const { name, found, place, seen } = facts;
   if (stackHasAnother(facts)) return ["remove-namesake"];
   const ownsStack = hasStack(found) && found.program === undefined;
   const lastSteps: RemovalStep[] = [
@@ -258,21 +258,18 @@ function skipsPulumi(facts: RemovalFacts): boolean {
   const { found, place, seen, isTemporary = false, isDiskFull } = facts;
   const isPlain = place === "local" && found.record !== undefined;
   const isDisposable = isTemporary && (isPlain || found.copy !== undefined);
-  return mayGoByLabel(facts) && (isDiskFull || isDisposable || (isPlain && seen.own === undefined));
+  return (
+    mayGoByLabel(facts, facts.lock) && (isDiskFull || isDisposable || (isPlain && seen.own === undefined))
+  );
 }
 
 /** Only Pulumi can delete machines, or tell whether a lock that we cannot see is held. */
-function mayGoByLabel({ lock, place }: RemovalFacts): boolean {
+function mayGoByLabel({ place }: StackFacts, lock: LockFacts): boolean {
   return lock === "free" && place !== "machines";
 }
 
-function hasStack({ state, unseen }: StackOfCluster): boolean {
+export function hasStack({ state, unseen }: StackOfCluster): boolean {
   return state !== undefined && unseen === undefined;
-}
-
-/** Whether the request is for both the objects and the stack. */
-export function removesAll({ mode }: RemovalRequest): boolean {
-  return mode === "remove" || mode === "check-down" || mode === "check-gc";
 }
 
 /** Whether the stack has another cluster than the one to remove. */
@@ -290,9 +287,7 @@ export function proofOf({ found: { stored }, identity }: RemovalRequest): Proof 
 }
 
 /** A colleague's update may have cleared a host that is still in this machine's record, and that may be gone by now. */
-export function hostsToClean(
-  facts: RemovalRequest & Pick<RemovalFacts, "place" | "recordedHosts">,
-): SshHostPlan[] {
+export function hostsToClean(facts: StackFacts): SshHostPlan[] {
   if (facts.place !== "hosts" || stackHasAnother(facts)) return [];
   const { hosts, doubts } = facts.found.stored;
   return facts.recordedHosts

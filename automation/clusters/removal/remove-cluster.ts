@@ -1,7 +1,7 @@
 // A removal, from top to bottom: hold the cluster, find it, gather the facts, let `planRemoval` decide, and take its steps.
 import { existsSync } from "node:fs";
 import { programCluster } from "../../../core/inventory/advised-cluster";
-import { PreconditionError } from "../../../core/base/errors";
+import { PreconditionError, refuseWith } from "../../../core/base/errors";
 import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
 import { expectedFailure, failureMessage } from "../../../core/engine/failure";
 import { removeNodes } from "../../../core/engine/orphans";
@@ -32,6 +32,7 @@ import {
   withoutStateCommand,
 } from "../../../core/inventory/sighting";
 import { changeWarm, forgetWarm, readWarm } from "../../../core/inventory/warm-record";
+import type { LockFacts } from "../../../core/plan/guards/removal";
 import { localHost } from "../../../core/plan/host-choice";
 import { hostTag, identityOf } from "../../../core/plan/identity";
 import { backendOf, defaultBackend, isPrivate, pointerTo } from "../../../core/pulumi/backend-choice";
@@ -51,7 +52,7 @@ import {
   lacksRoom,
   removeStack,
   restoreState,
-  type Unknown,
+  requireKnown,
 } from "../../../core/pulumi/stack-state";
 import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
 import { unlessDiskFull } from "../../../core/system/full-disk";
@@ -65,6 +66,10 @@ import {
   hostsToClean,
   stackHasAnother,
   knownLeftovers,
+  guardRefusal,
+  hasStack,
+  localHostRefusal,
+  ownerRefusal,
   planRemoval,
   proofByLabel,
   proofOf,
@@ -73,7 +78,8 @@ import {
   type RemovalPlan,
   type RemovalRequest,
   type RemovalStep,
-  removesAll,
+  type StackFacts,
+  stackRefusal,
 } from "./plan-removal";
 import { type ConnectedMachine, onMachine } from "../../../core/engine/remote/selection";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
@@ -115,7 +121,7 @@ export interface DownOutcome extends Pick<Removal, "left"> {
 }
 
 /**
- * Removes the cluster that a user has named. It is no error if there is none. This process plans only to refuse early.
+ * Removes the cluster that a user has named. It is no error if there is none. This process only refuses early.
  * @param inWorker runs `removeCluster` in another process, where Ctrl-C cannot interrupt Pulumi
  * @throws PreconditionError if the removal is refused
  */
@@ -139,20 +145,40 @@ async function downOnEngine(
   inWorker: (options: RemoveOptions) => Promise<Removal>,
 ): Promise<DownOutcome> {
   using _hold = await holdForUser(name, options);
-  const plan = await planOrRefuse(name, await findNamed(name, options));
-  if (plan.mode === "give-up") {
-    await takeSteps(plan, options);
-    removeStaleHolds(name);
-    const note = `only the record and the stack of ${name} were deleted\nif its containers still exist, run on their engine: ${withoutStateCommand(name, false)}`;
-    return { existed: true, forgotten: true, left: [], note };
-  }
-  const { found, forget = [], named } = plan;
-  const existed = named?.kind === "found";
+  const { signal, forgetHosts: keys = [] } = options;
+  const isLocal = (readRecord(name)?.target ?? "local") === "local";
+  const forget = keys.filter((key) => key !== localHost || !isLocal);
+  const forgetsLocalHost = forget.length === 0 && keys.length > 0;
+  if (!forgetsLocalHost) await requireRemovableHere(name);
+  else if (!(await isInReach(name))) return forgetLocalHost(name, signal);
+  // The removal logs in to the hosts anyway.
+  const cluster = requireKnown(await findCluster(name, { skipHosts: true }));
+  const existed = cluster.kind === "found";
+  if (forgetsLocalHost && existed && isOnAnotherMachine(cluster)) return forgetLocalHost(name, signal);
+
+  const request = { found: stackOf(cluster), forget };
+  const facts = await gatherStackFacts(name, request);
+  const lock = await releaseDeadLocks(name, request);
+  refuseWith(ownerRefusal(name, cluster, programCluster(name)));
+  if (existed) requireChangeable(cluster);
+  refuseRemoval(name, stackRefusal(facts, lock));
+
   if (existed) options.onProgress(`removing ${name}`);
-  const removal = await inWorker({ found, forget, removeAttached: options.removeAttached });
-  const others = removal.others ?? named?.others ?? [];
+  const removal = await inWorker({ ...request, removeAttached: options.removeAttached });
+  const others = removal.others ?? cluster.others;
   const note = others.length === 0 ? undefined : `${namesakeText(name, others)}, and stays`;
   return { existed, left: removal.left, note };
+}
+
+/** `--forget-host local` gives up a local cluster that is out of reach. */
+async function forgetLocalHost(name: string, signal: AbortSignal): Promise<DownOutcome> {
+  signal.throwIfAborted();
+  const found = requireKnown(await findStackOf(name, { backend: readRecord(name)?.backend }));
+  refuseWith(localHostRefusal(name, found));
+  await forgetCluster(name, found);
+  removeStaleHolds(name);
+  const note = `only the record and the stack of ${name} were deleted\nif its containers still exist, run on their engine: ${withoutStateCommand(name, false)}`;
+  return { existed: true, forgotten: true, left: [], note };
 }
 
 /**
@@ -167,7 +193,11 @@ export async function removeCluster(
     using _hold = holdCluster(name, "removal", { nested: true });
     using _tidy = tidyAfterwards(name);
     return await withSharedLogins(async () => {
-      const plan = await planOrRefuse(name, await findHeld(name, options));
+      const request = await beginRemoval(name, options);
+      const facts = await gatherStackFacts(name, request);
+      const lock = await releaseDeadLocks(name, request);
+      const plan = planRemoval(await gatherRemovalFacts(facts, lock));
+      if ("refusal" in plan) throw new PreconditionError(plan.refusal);
       if (!stackHasAnother(plan)) options.onNamesakes?.(plan.seen.others);
       return takeSteps(plan, options);
     });
@@ -182,15 +212,19 @@ export async function removeCluster(
  * @throws PreconditionError if the stack is locked or has protected resources
  */
 export async function forgetCluster(name: string, found: StackOfCluster): Promise<void> {
-  const plan = await planOrRefuse(name, { mode: "forget", found });
-  await takeSteps(plan, {});
+  await requireUnguarded(name, found);
+  if (hasStack(found)) await removeStack({ name, state: found.state ?? {} }, found.copy !== undefined);
+  forgetHere(name);
 }
 
-/** Gathers the facts, and lets `planRemoval` decide. @throws PreconditionError if it refuses */
-export async function planOrRefuse(name: string, request: RemovalRequest | Unknown): Promise<RemovalPlan> {
-  const plan = planRemoval(await gatherFacts(name, request));
-  if ("refusal" in plan) throw new PreconditionError(plan.refusal);
-  return plan;
+/** @throws PreconditionError if the stack has protected resources, or a lock that `releaseDeadLocks` cannot release */
+export async function requireUnguarded(name: string, found: StackOfCluster): Promise<void> {
+  const pulumi = (args: string): string => pulumiCommandLine(name, args, found.program);
+  refuseRemoval(name, guardRefusal({ found, pulumi }, await releaseDeadLocks(name, { found })));
+}
+
+function refuseRemoval(name: string, reason: string | undefined): void {
+  refuseWith(reason && `${name} was not removed: ${reason}`);
 }
 
 /**
@@ -223,30 +257,6 @@ function tidyAfterwards(name: string): Disposable {
   };
 }
 
-/** Searches everywhere for what has the name. With `--forget-host local`, a cluster that is out of reach is given up. */
-async function findNamed(name: string, options: DownOptions): Promise<RemovalRequest | Unknown> {
-  const { signal, forgetHosts: keys = [] } = options;
-  const isLocal = (readRecord(name)?.target ?? "local") === "local";
-  const forget = keys.filter((key) => key !== localHost || !isLocal);
-  const mayGiveUp = forget.length === 0 && keys.length > 0;
-  const giveUp = async (): Promise<RemovalRequest | Unknown> => {
-    signal.throwIfAborted();
-    const found = await findStackOf(name, { backend: readRecord(name)?.backend });
-    return found.kind === "unknown" ? found : { mode: "give-up", found };
-  };
-  if (mayGiveUp && !(await isInReach(name))) return giveUp();
-  const why = mayGiveUp ? undefined : await objectionOf(() => requireRemovableHere(name));
-  if (why !== undefined) return { kind: "unknown", why };
-  // The removal logs in to the hosts anyway.
-  const cluster = await findCluster(name, { skipHosts: true });
-  if (cluster.kind === "unknown") return cluster;
-  if (mayGiveUp && cluster.kind === "found" && isOnAnotherMachine(cluster)) return giveUp();
-  const objection =
-    cluster.kind === "found" ? await objectionOf(() => requireChangeable(cluster)) : undefined;
-  const named = { ...cluster, objection, advised: programCluster(name) };
-  return { mode: "check-down", found: stackOf(cluster), forget, named };
-}
-
 /** Whether the selected engine is the cluster's own, and answers. */
 async function isInReach(name: string): Promise<boolean> {
   try {
@@ -259,21 +269,9 @@ async function isInReach(name: string): Promise<boolean> {
   }
 }
 
-/** Turns a check that other commands share, and that throws, into a fact. */
-async function objectionOf(check: () => Promise<void> | void): Promise<string | undefined> {
-  try {
-    await check();
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof PreconditionError)) throw error;
-    return error.message;
-  }
-}
-
-/** Reads the stack of a cluster that is about to be removed, and ends the processes that a dead command has left on it. */
-async function findHeld(name: string, options: RemoveOptions): Promise<RemovalRequest | Unknown> {
-  const why = await objectionOf(() => requireRemovableHere(name));
-  if (why !== undefined) return { kind: "unknown", why };
+/** Marks a cluster as being removed, selects its stack, and ends the processes that a dead command has left on it. */
+async function beginRemoval(name: string, options: RemoveOptions): Promise<RemovalRequest> {
+  await requireRemovableHere(name);
   // Record where the cluster was found, so that an interrupted removal can be finished after its last object is gone.
   if (namesNoEngine(name)) {
     const engine = await selectedEngine();
@@ -282,51 +280,53 @@ async function findHeld(name: string, options: RemoveOptions): Promise<RemovalRe
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   unlessDiskFull(() => changeWarm(name, { state: "resetting" }));
   const backend = readRecord(name)?.backend ?? pointerTo(defaultBackend());
-  const found = await (options.found
-    ? useStack(name, options.found)
-    : findStackOf(name, { backend, toCreate: true }));
-  if (found.kind === "unknown") return found;
+  const found = options.found
+    ? await useStack(name, options.found)
+    : requireKnown(await findStackOf(name, { backend, toCreate: true }));
   const { identity, isTemporary, forget = [] } = options;
-  const request: RemovalRequest = { mode: "remove", found, identity, isTemporary, forget };
+  const request = { found, identity, isTemporary, forget };
   if (!stackHasAnother(request) || found.stored.proof.identities.length === 0) endLeftoverProcesses(name);
   return request;
 }
 
-/** Gathers what this machine's files, the stack's backend and the engines say. It releases the locks of our dead processes. */
-export async function gatherFacts(
-  name: string,
-  request: RemovalRequest | Unknown,
-): Promise<RemovalFacts | Unknown> {
-  if ("why" in request) return request;
-  const { mode, found } = request;
+/** Releases the stack's locks that our dead processes have left, and returns what still locks it. */
+async function releaseDeadLocks(name: string, request: RemovalRequest): Promise<LockFacts> {
+  return stackHasAnother(request) ? "free" : clearLocks(name, request.found.program, () => lacksRoom(name));
+}
+
+export async function gatherStackFacts(name: string, request: RemovalRequest): Promise<StackFacts> {
+  const { found } = request;
   const { cluster, record, stored, program } = found;
   const hosts = recordedHosts(cluster);
   const isRemote = hosts.length > 0 || stored.plan?.hosts[0]?.kind === "ssh" || record?.target === "ssh";
   const place = hasMachines(name, found) ? "machines" : isRemote ? "hosts" : "local";
   const isTemporary =
     request.isTemporary === true || (record?.ownership.owner ?? readWarm(name)) !== undefined;
-  const usesStack = !stackHasAnother(request);
-  const facts: RemovalFacts = {
+  return {
     ...request,
     name,
     place,
     isTemporary,
     recordedHosts: hosts,
-    restoreRefusal:
-      usesStack && removesAll(request) ? await restoreRefusal(found, request.forget) : undefined,
-    lock: usesStack && mode !== "check-gc" ? await clearLocks(name, program, () => lacksRoom(name)) : "free",
-    isPrivate: isPrivate(backendOf(name)),
+    restoreRefusal: stackHasAnother(request) ? undefined : await restoreRefusal(found, request.forget),
     // A local cell needs no room anyway.
     isDiskFull: (isRemote || !isTemporary) && lacksRoom(name),
-    lastUpdateFailed: lastUpdateFailed(cluster),
-    seen: { own: undefined, others: [], local: [], objects: [], unreachable: [] },
-    hasAttached: false,
     pulumi: (args) => pulumiCommandLine(name, args, program),
   };
-  if (mode !== "remove") return facts;
+}
+
+async function gatherRemovalFacts(facts: StackFacts, lock: LockFacts): Promise<RemovalFacts> {
+  const { cluster } = facts.found;
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
-  const seen = await lookFor(cluster, proofOf(request), hostsToClean(facts), true);
-  return { ...facts, seen, hasAttached: !isTemporary && (await attachedTo(cluster, seen.local)).length > 0 };
+  const seen = await lookFor(cluster, proofOf(facts), hostsToClean(facts), true);
+  return {
+    ...facts,
+    lock,
+    isPrivate: isPrivate(backendOf(facts.name)),
+    lastUpdateFailed: lastUpdateFailed(cluster),
+    seen,
+    hasAttached: !facts.isTemporary && (await attachedTo(cluster, seen.local)).length > 0,
+  };
 }
 
 /** A removal in progress. */

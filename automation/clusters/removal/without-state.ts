@@ -12,7 +12,13 @@ import { lookFor } from "../../../core/inventory/sighting";
 import { removeStack } from "../../../core/pulumi/stack-state";
 import { detachOthers } from "./attached";
 import { removeEverywhere, undoHostSetup } from "./clean-hosts";
-import { type DownOptions, type DownOutcome, forgetHere, planOrRefuse, holdForUser } from "./remove-cluster";
+import {
+  type DownOptions,
+  type DownOutcome,
+  forgetHere,
+  holdForUser,
+  requireUnguarded,
+} from "./remove-cluster";
 
 /**
  * Removes whatever has a cluster's name, without changing any stack.
@@ -60,7 +66,7 @@ export async function downWithoutState(
   }
   // A first update has a lock long before its state shows what is its own.
   const found = stack && { ...stack, state: own && stack.state };
-  if (found !== undefined) await planOrRefuse(name, { mode: "check-without-state", found });
+  if (found !== undefined) await requireUnguarded(name, found);
 
   if (here) await detachOthers(name, removeAttached, onProgress);
   const { left, cleared } = await removeEverywhere(name, undefined, hosts, here);

@@ -4,8 +4,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { gzipSync } from "node:zlib";
-import { planRemoval } from "../../../automation/clusters/removal/plan-removal";
-import { forgetCluster, gatherFacts } from "../../../automation/clusters/removal/remove-cluster";
+import {
+  forgetCluster,
+  gatherStackFacts,
+  requireUnguarded,
+} from "../../../automation/clusters/removal/remove-cluster";
 import { fromRecord } from "../../../core/inventory/find-stack";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { prepareStackFolder, stackFolder } from "../../../core/pulumi/stack-folder";
@@ -174,29 +177,18 @@ describe("the facts about a stack", () => {
       state: { resources: [{ type, urn: `urn:pulumi:${name}::p::${type}::${name}/data`, ...options }] },
     });
 
-    const planFor = async (found: ReturnType<typeof fromRecord>, identity?: string) =>
-      planRemoval(await gatherFacts(name, { mode: "check-down", found, identity }));
-
     it("have its protected resources and its lock", async () => {
-      assert.ok("steps" in (await planFor(withVolume())));
-      assert.match(
-        JSON.stringify(await planFor(withVolume({ protect: true }))),
-        /"refusal".*protects volume data/,
+      await requireUnguarded(name, withVolume());
+      await assert.rejects(
+        requireUnguarded(name, withVolume({ protect: true })),
+        /was not removed: Pulumi protects volume data/,
       );
       lockFile();
-      assert.match(JSON.stringify(await planFor(withVolume())), /"refusal".*jane on/);
+      await assert.rejects(requireUnguarded(name, withVolume()), /was not removed: .*jane on/);
     });
 
-    it("leave the lock to the removal itself in a check for gc", async () => {
-      lockFile();
-      assert.ok("steps" in planRemoval(await gatherFacts(name, { mode: "check-gc", found: withVolume() })));
-    });
-
-    it("take a colleague's cluster for a lasting one, and tell it from a namesake", async () => {
-      const own = await planFor(withVolume());
-      assert.equal("steps" in own && own.isTemporary, false);
-      const other = await planFor(withVolume(), "ffffffff");
-      assert.deepEqual("steps" in other && other.steps, ["remove-namesake"]);
+    it("take a colleague's cluster for a lasting one", async () => {
+      assert.equal((await gatherStackFacts(name, { found: withVolume() })).isTemporary, false);
     });
   });
 });

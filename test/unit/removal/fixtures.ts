@@ -78,7 +78,6 @@ export function stack(
 export function facts(more: Partial<RemovalFacts> = {}): RemovalFacts {
   return {
     name: "c",
-    mode: "remove",
     found: stack(),
     place: "local",
     recordedHosts: [],

@@ -1,13 +1,18 @@
 import assert from "node:assert/strict";
 import {
+  guardRefusal,
   knownLeftovers,
+  localHostRefusal,
+  ownerRefusal,
   planRemoval,
   proofByLabel,
   remainingSetup,
   type RemovalFacts,
   type RemovalPlan,
+  stackRefusal,
 } from "../../../automation/clusters/removal/plan-removal";
 import type { ClusterRecord } from "../../../core/inventory/cluster-record";
+import type { FoundCluster } from "../../../core/inventory/find-cluster";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import type { ProgramStack } from "../../../core/pulumi/stack-folder";
@@ -38,18 +43,6 @@ const poolRecord = {
   ownership: record().ownership,
 } as ClusterRecord;
 
-function named(more: object): Change {
-  const cluster = {
-    ...stack(),
-    ...sighting([master]),
-    kind: "found",
-    name: "c",
-    isOfProgram: false,
-    ...more,
-  };
-  return { mode: "check-down", named: cluster as NonNullable<RemovalFacts["named"]> };
-}
-
 function planned(change: Change): RemovalPlan {
   const plan = planRemoval(facts(change));
   assert.ok("steps" in plan, JSON.stringify(plan));
@@ -59,17 +52,13 @@ function planned(change: Change): RemovalPlan {
 const keysOf = (hosts: readonly SshHostPlan[]): string => hosts.map(({ key }) => key).join();
 
 describe("a removal is refused", () => {
-  it("with the reason why its stack cannot be read", () => {
-    assert.deepEqual(planRemoval({ kind: "unknown", why: "no answer" }), { refusal: "no answer" });
-  });
-
   const locked = { lock: { refusal: "jane has it" } };
   const beyondRepair = { found: damaged, restoreRefusal: "no copy fits" };
   const refusals: readonly [string, Change, RegExp][] = [
     ["the stack is locked", locked, /^jane has it$/],
     [
-      "gc finds a protected volume",
-      { mode: "check-gc", found: guarded("protect") },
+      "a volume is protected",
+      { found: guarded("protect") },
       /^Pulumi protects volume data\n.*\n {2}pulumi state unprotect --all$/,
     ],
     [
@@ -77,60 +66,19 @@ describe("a removal is refused", () => {
       { found: guarded("retainOnDelete") },
       /^retainOnDelete is set for volume data\n.*\n {2}pulumi destroy$/,
     ],
-    ["down finds a lock", { ...named({}), ...locked }, /^c was not removed: jane has it$/],
-    [
-      "a protected cluster is to go without its state",
-      { mode: "check-without-state", found: guarded("protect") },
-      /^c was not removed: Pulumi protects/,
-    ],
-    [
-      "only another stack has the name",
-      named({ kind: "absent", record: undefined, others: [namesake()] }),
-      /belongs to another stack.*--backend.*--without-state$/s,
-    ],
-    [
-      "down names a program's cluster",
-      named({ isOfProgram: true }),
-      /Pulumi program\nremove it with pulumi destroy\n.*c --without-state$/,
-    ],
-    [
-      "down names a cluster of a known program",
-      named({ isOfProgram: true, program }),
-      /with pulumi destroy --stack acme\/dev\n/,
-    ],
-    [
-      "down does not see a program's stack",
-      named({ isOfProgram: true, unseen: unseen(true).unseen }),
-      /^nothing changed: c may still run/,
-    ],
-    [
-      "down cannot reach the cluster's stack",
-      named({ objection: "another backend is selected" }),
-      /^another backend is selected$/,
-    ],
     [
       "a host to forget is unknown",
       { ...onHosts, forget: ["h1", "h7", "h8"] },
       /^c has no host h7, h8\nits hosts are h1, h2$/,
     ],
     ["a local cluster is to forget a host", { forget: ["h1"] }, /its hosts are none$/],
-    ["a stack to give up may only be hidden", { mode: "give-up", found: unseen(true) }, /^c may still run/],
-    [
-      "the cluster to give up is not a local one",
-      { mode: "give-up", found: stack({ record: undefined }) },
-      /^c has no host local\n/,
-    ],
     [
       "a program's stack has machines",
       { found: stack({ program }), place: "machines" },
       /Pulumi program.*\n {2}pulumi destroy$/s,
     ],
     ["a program's lock cannot be seen", { found: stack({ program }), lock: "unseen" }, /Pulumi program/],
-    ...(["remove", "check-down", "check-gc"] as const).map((mode): [string, Change, RegExp] => [
-      `${mode} finds a lasting cluster's state beyond repair`,
-      { ...beyondRepair, mode },
-      /no copy fits$/,
-    ]),
+    ["a lasting cluster's state is beyond repair", beyondRepair, /no copy fits$/],
     [
       "the state of temporary machines is beyond repair",
       { ...beyondRepair, isTemporary: true, place: "machines" },
@@ -156,28 +104,57 @@ describe("a removal is refused", () => {
     });
 });
 
+describe("the checks before a removal", () => {
+  const named = (more: object): FoundCluster =>
+    ({ ...stack(), ...sighting([master]), kind: "found", isOfProgram: false, ...more }) as FoundCluster;
+  const owners: readonly [string, object, RegExp][] = [
+    ["accept the user's cluster", {}, /^$/],
+    ["accept a name that nothing has", { kind: "absent", record: undefined }, /^$/],
+    ["accept a record that is left beside a namesake", { kind: "absent", others: [namesake()] }, /^$/],
+    [
+      "refuse a name that only another stack has",
+      { kind: "absent", record: undefined, others: [namesake()] },
+      /belongs to another stack.*--backend.*--without-state$/s,
+    ],
+    [
+      "refuse a program's cluster",
+      { isOfProgram: true },
+      /Pulumi program\nremove it with pulumi destroy\n.*c --without-state$/,
+    ],
+    ["name the stack of a known program", { isOfProgram: true, program }, /destroy --stack acme\/dev\n/],
+    [
+      "refuse if a program's stack is not seen",
+      { isOfProgram: true, unseen: unseen(true).unseen },
+      /^nothing changed: c may still run/,
+    ],
+  ];
+  for (const [what, cluster, message] of owners)
+    it(what, () => assert.match(ownerRefusal("c", named(cluster), undefined) ?? "", message));
+
+  it("leave an unknown host for the removal to report", () => {
+    assert.equal(stackRefusal(facts({ forget: ["h7"] }), "free"), undefined);
+  });
+
+  it("let the objects or the record of a hidden stack go on their own", () => {
+    assert.equal(guardRefusal(facts({ found: unseen(true) }), "free"), undefined);
+  });
+
+  it("forget the local host only of a local cluster whose stack cannot be hidden", () => {
+    const ofColleague = stack({ record: undefined }, { plan: { network: {} } as ClusterPlan });
+    assert.equal(localHostRefusal("c", ofColleague), undefined);
+    assert.equal(localHostRefusal("c", unseen(false)), undefined);
+    assert.match(localHostRefusal("c", unseen(true)) ?? "", /^c may still run/);
+    assert.match(localHostRefusal("c", stack({ record: undefined })) ?? "", /^c has no host local\n/);
+  });
+});
+
 describe("a removal is allowed", () => {
-  const local = { plan: { network: {}, readiness: { nodes: [] } } as unknown as ClusterPlan };
   const allowed: readonly [string, Change][] = [
-    ["down names the user's cluster", named({})],
-    ["nothing has the name", named({ kind: "absent", record: undefined })],
-    ["only this machine's record is left beside a namesake", named({ kind: "absent", others: [namesake()] })],
-    ["down leaves an unknown host for the removal to report", { ...named({}), forget: ["h7"] }],
     ["the lock is that of another cluster's stack", { identity: otherId, lock: { refusal: "jane has it" } }],
     [
       "the protected resources are in an empty stack elsewhere",
       { found: unseen(false, { state: guarded("protect").state }), seen: sighting([]) },
     ],
-    [
-      "the cluster to give up is a colleague's local one",
-      { mode: "give-up", found: stack({ record: undefined }, local) },
-    ],
-    ["the stack to give up is missing from a folder", { mode: "give-up", found: unseen(false) }],
-    [
-      "a hidden stack's cluster goes without its state",
-      { mode: "check-without-state", found: unseen(true), place: "machines" },
-    ],
-    ["a pool's guest has a hidden stack", { mode: "forget", found: unseen(true) }],
     ["nothing is left of a hidden stack's cluster", { found: unseen(true), seen: sighting([]) }],
     [
       "the stack of machines has gone from their recorded backend",
@@ -310,8 +287,6 @@ describe("the steps of a removal", () => {
       { identity: otherId, found: stack({ state: {} }, { proof: { identities: [] } }), seen: sighting([]) },
       end,
     ],
-    ["a cluster that is given up", { mode: "give-up" }, "remove-stack forget-here"],
-    ["a pool's guest without a stack", { mode: "forget", found: noStack }, "forget-here"],
   ];
   for (const [what, change, steps] of table)
     it(`for ${what} are: ${steps}`, () => assert.equal(planned(change).steps.join(" "), steps));

@@ -68,20 +68,12 @@ function forEachPlan(check: (situation: Situation, steps: string) => void): void
 }
 
 describe("the plan of any removal", () => {
-  it("never touches a cluster whose stack is locked or has guarded resources, in any mode", () => {
-    const modes = fc.constantFrom(
-      "remove",
-      "check-down",
-      "check-gc",
-      "check-without-state",
-      "forget",
-      "give-up",
-    );
-    const property = fc.property(anySituation, modes, (situation, mode) => {
+  it("never touches a cluster whose stack is locked or has guarded resources", () => {
+    const property = fc.property(anySituation, (situation) => {
       const { stack, lock, guard } = situation;
       const isLocked = typeof lock === "object" && stack !== "another";
       if (isLocked || (stack === "found" && guard !== "none"))
-        assert.ok("refusal" in planRemoval({ ...factsOf(situation), mode }));
+        assert.ok("refusal" in planRemoval(factsOf(situation)));
     });
     fc.assert(property, many);
   });
