@@ -1,6 +1,10 @@
 // Mesos refuses to start an agent whose settings contradict those that it stored with its id. Such an agent keeps its
 // work_dir, and its new container is created with a file in place of the link to the old id. That happens in one step of
 // Pulumi, so no interruption can leave the new settings with the old id.
+//
+// On real 1.4.3 and 1.11.0, an agent with other attributes or resources exits under its old id. Without the link, it gets
+// a new id and keeps its volumes, unless its reservations no longer fit: then it still exits. If it only gains attributes
+// or resources, 1.11.0 with the policy `additive` keeps its id, tasks and volumes. 1.4.3 has no such policy.
 import { shortDigest } from "../base/short-digest";
 import { type IdentityFlag, identityFlags, latestAgent } from "../mesos/agent-recovery";
 import { acceptsFlag } from "../mesos/flags/flags";

@@ -11,7 +11,7 @@ export function needsCgroupView(spec: ClusterSpec, group: AgentGroupSpec): boole
   return usesDocker(spec, group) && group.image.kind !== "simulator" && !supportsCgroupV2(spec, group);
 }
 
-/** Adds images/preload/cgroup-view.c to an agent's container. */
+/** Adds images/preload/cgroup-view.c to an agent's container. It takes effect only if the agent is linked dynamically. */
 export function withCgroupView(own: ContainerEnvironment, inputs: PreloadInputs): ContainerEnvironment {
   const { env, uploads } = withPreload(own, "cgroup-view", inputs);
   // A substitute for /proc/cgroups. Its columns are name, hierarchy, number of cgroups, and enabled.

@@ -22,7 +22,11 @@ export function sectionsWithTls({ tls, masters, agents }: ClusterSpec): string[]
   );
 }
 
-/** Makes a master or an agent send its TLS session keys to the recorder, if `keyLogs` has its section. */
+/**
+ * Makes a master or an agent send its TLS session keys to the recorder, if `keyLogs` has its section. Only root on that
+ * machine, and a task that can read the node's private key anyway, could capture them too. Only a recorded cell's cluster
+ * sends them, but it goes on doing so if it is kept or stays warm.
+ */
 export function withKeyLog(node: Planned, section: string, { keyLogs, subnet }: PlanInputs): Planned {
   const inputs = keyLogs?.[section];
   if (inputs === undefined) return node;

@@ -13,7 +13,11 @@ import { hasOnlyTls } from "../../config/compatibility/security";
 
 const settingsFile = "/etc/mesos-matrix/leader-proxy.json";
 
-/** Plans the proxy that passes each connection to the leading master. Its key is its name on the network. */
+/**
+ * Plans the proxy that passes each connection to the leading master. Its key is its name on the network. Mesos, the
+ * recorder and a drill's gate see the proxy's address instead of the client's. On an ssh host that is a node's address, so
+ * a container's requests through the proxy count as the test's contact.
+ */
 export function planLeaderProxy(spec: ClusterSpec, around: ServiceContext): Planned {
   const place = around.places.leaderProxy();
   const needsCertificate = spec.tls === true && requiresClientCertificates(spec.masters.env);

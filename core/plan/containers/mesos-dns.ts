@@ -32,6 +32,7 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
   const port = place.ports[1] ?? 53;
   const image = imageOf(around.images, "mesosDns");
   const config = `${JSON.stringify(mesosDnsConfig(spec, dns, place, around), null, 2)}\n`;
+  // Our build has both binaries, so the only upgrade that replaces Mesos-DNS is one that reaches Mesos 1.8.
   const entrypoint = isPatchedMesosDns(dns, spec.masters.version)
     ? [patchedProgram]
     : mesosDnsEntrypoint(dns.image, image);

@@ -21,7 +21,8 @@ export function resolverAddress(
 /**
  * Returns the empty Docker network that gives a cluster's resolver an address of its own on a host. Containers on any of
  * the host's networks reach its gateway, and other machines do not, because it is link-local. It is one of 8,192 subnets
- * below those of the clouds' metadata servers.
+ * below those of the clouds' metadata servers. If two clusters' names lead to the same subnet, Docker refuses the second
+ * network. The host's firewall must let containers reach the gateway on port 53.
  */
 export function resolverNetwork(cluster: string): { readonly subnet: string; readonly gateway: string } {
   const base = ipNumber("169.254.32.0") + (Number.parseInt(shortDigest(cluster), 16) % 8192) * 4;

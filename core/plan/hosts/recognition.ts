@@ -29,7 +29,11 @@ export type Recognition =
 
 type Stack = Pick<Deployed, "plan" | "hosts" | "containerHosts">;
 
-/** @param recorded the cluster's recorded hosts, which an unfinished update may have given their new addresses */
+/**
+ * Recognises a host by a container whose id the stack has, or else by its address, or else by its volumes together with
+ * its name or login. The names of containers prove nothing, because a former host has the same ones as its successor.
+ * @param recorded the cluster's recorded hosts, which an unfinished update may have given their new addresses
+ */
 export function recognizeHosts(
   seen: readonly SeenHost[],
   { plan, hosts = [], containerHosts = {} }: Stack,
