@@ -18,7 +18,7 @@ export { ConfigError, type Problem } from "../core/config/problems/problem";
 export { PreconditionError } from "../core/base/errors";
 
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
-// inspect the plan or declare nodes themselves.
+// inspect the plan or declare nodes themselves. test/unit/resources/library.test.ts shows how to declare each part.
 export { clusterSpec, readClusterFile } from "./program/cluster-spec";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
 export type { ClusterConfig, ClusterWords } from "../legacy/api/config-types";

@@ -27,6 +27,8 @@ export interface Program {
  * - every file, folder or package of the checkout whose name is a string in one of those files, and so on;
  * - the manifests, lockfiles and settings of the packages that contain any of them;
  * - its project's whole folder, unless its code shows that it opens only paths that it spells out.
+ *
+ * This misses the files that git ignores, and computed paths outside the project whose folder no string names.
  */
 export function programFiles(program: Program): Set<string> {
   const { files, mayOpenAny } = reach(program, false);

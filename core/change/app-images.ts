@@ -1,5 +1,6 @@
 // An app names its Docker image by a tag, and Mesos runs whatever the host's engine has under that tag. So neither a plan
-// nor Marathon notices when the tag moves.
+// nor Marathon notices when the tag moves. A plan cannot pin these images, because a host may be the only machine that can
+// pull them. An image that Mesos' own containerizer has cached cannot be refreshed.
 import { marathonOf } from "../apps/client";
 import { appDefinitions } from "../config/services/app-definition";
 import { tryRequest, type AppClient } from "../apps/requests";

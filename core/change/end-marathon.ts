@@ -1,5 +1,7 @@
 // Ends a Marathon before Pulumi removes or replaces its containers. Mesos would otherwise keep its tasks for a week, and
 // the next Marathon would find state that it cannot use. Each step can be repeated after an interruption.
+// If the user instead undoes the edit once the state is erased, the old framework's tasks stay until its failover timeout.
+// These steps have been tested only with the simulated Marathon.
 import { advise } from "../base/advice";
 import { postAsUser } from "../engine/authorized-get";
 import { docker } from "../engine/docker";

@@ -1,6 +1,7 @@
 // Runs on different machines, such as a CI job's shards, cannot see each other's reservations, and a cell's containers exist
 // only some seconds after it was planned. So a cell announces its ports on its hosts, in the arguments of an idle shell.
 // Any user can read those, and they end with the ssh connection, so that a killed run leaves nothing behind.
+// A lasting cluster announces nothing, so it can still collide with a cluster that another machine plans at the same time.
 import { shellQuoted } from "../base/shell";
 import { overlap, type Range } from "../config/compatibility/port-ranges";
 import { HostError, SshLink } from "../engine/ssh/link";

@@ -1,5 +1,7 @@
 // On each engine, a name belongs to the cluster that has objects there. Until a new cluster has any, it holds the name
 // with a reservation: an empty volume. Creating a volume that exists returns the first one, so only one stack gets its reservation.
+// No name can be reserved on a host that has no Docker yet. If two stacks prepare such a host at once, the containers'
+// names decide, and both may fail.
 import { docker } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { judgeName, type NameDecision, reserverLabel, untilLabel } from "../plan/guards/reservation";
@@ -14,6 +16,7 @@ import { after } from "./expiry";
 import { hostId } from "../plan/logical-names";
 import { sshHostsOf } from "../plan/hosts/moves";
 
+/** How long other machines respect a reservation, such as the one that a failed `pulumi up` leaves. */
 const reservationSeconds = 3600;
 
 /** Whether this is a cell's cluster, whose name has a hash of its run. Logging in to reserve that name would waste time. */

@@ -57,7 +57,7 @@ function storedIn({ body }) {
 
 /**
  * Adds this job's previews to those of its pipeline. Of the previous pipeline, only the names remain, until their jobs
- * report again.
+ * report again. So a stack that was removed from the list is shown as missing once.
  * @param {Stored[]} earlier @param {Stored} own
  */
 function merged(earlier, own) {

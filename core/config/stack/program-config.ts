@@ -21,7 +21,11 @@ export interface GivenConfig {
   readonly hasSecrets: boolean;
 }
 
-/** The variable that names the file of `--config-file`. `bin/pulumi` sets it. */
+/**
+ * The variable that names the file of `--config-file`. `bin/pulumi` sets it, because Pulumi does not tell a program that
+ * name, and only the file shows which values are secret. Without the file, errors have no line numbers, and relative
+ * paths start only at the project's folder.
+ */
 export const configFileVariable = "MESOS_MATRIX_CONFIG_FILE";
 
 const place = { file: "the stack's config", line: 0, column: 0 };

@@ -38,7 +38,10 @@ export async function withoutClientProxies<T>(work: (config: string | undefined)
   }
 }
 
-/** Whether the engine runs in a virtual machine, where host networking cannot reach this machine's loopback address. */
+/**
+ * Whether the engine runs in a virtual machine, where host networking cannot reach this machine's loopback address.
+ * Builds then reach a proxy there as `host.docker.internal`, which has not been tested with Docker Desktop.
+ */
 async function engineIsInVm(): Promise<boolean> {
   if (process.platform !== "linux") return true;
   return (await engineInfo()).OperatingSystem?.includes("Docker Desktop") === true;

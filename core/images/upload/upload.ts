@@ -55,7 +55,8 @@ const timeout = 1800;
 const spareImages = 10;
 
 /**
- * Sends a host the layers that it lacks, or the whole image if that fails.
+ * Sends a host the layers that it lacks, or the whole image if that fails. For a lab host that had Mesos 1.8.1, sending
+ * 1.11.0 took 21 MB, against 443 MB with `docker save | docker load` (test/integration/upload.test.ts).
  * @returns the names under which the host's engine loaded the image
  */
 export async function upload(image: SourceImage, host: ImageHost, options: UploadOptions): Promise<string[]> {

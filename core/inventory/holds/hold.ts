@@ -183,6 +183,7 @@ function refuseIfExcluded(name: string, purpose: Purpose, holders: readonly Hold
     purpose === "removal" &&
     (holders.some((one) => one.purpose === "test" && isOurs(one.process)) ||
       isOurs(readRecord(name)?.ownership.owner));
+  // A command belongs to a test if it has the test's variables, or if the holder has started it.
   const inside = (holder: Holder): boolean =>
     process.env.MESOS_MATRIX_CLUSTER === name || isAncestor(holder.process);
   const obstacle = holders

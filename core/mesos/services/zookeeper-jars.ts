@@ -12,7 +12,10 @@ export interface ZookeeperRelease {
   readonly jars: readonly Jar[];
 }
 
-/** The newest release of each line that we have tested. Source: the files with each row's coordinates on Maven Central. */
+/**
+ * The newest release of each line that we have tested. Source: the files with each row's coordinates on Maven Central.
+ * After you add a release with its checksums, run `npm run test:soak -- variations --file zookeeper-releases`.
+ */
 const releases: readonly ZookeeperRelease[] = [
   release("3.4.14", {
     zookeeper: "23ef2bf90c8ca233f68bf3c24ab69947fc7b38e8c8b9327f5c2fd9140ae7aecf",

@@ -95,6 +95,8 @@ export class Decoder {
         const plain = {
           readers,
           logged: outgoing ? 0 : 1,
+          // A TLS connection can be read only from its handshake on, so one that the test opened earlier is a gap. On ssh
+          // hosts it cannot be told from a node's, and is ignored.
           isMissed: peers !== undefined && peer === undefined,
           isIgnored: () => connection.isIgnored,
           onUnreadable,
