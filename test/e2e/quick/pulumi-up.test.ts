@@ -49,8 +49,8 @@ describe("pulumi up", function () {
     stack.configure(await cluster("1.4.3", 3));
     const { code, stdout, stderr } = await cli(previewArgs);
     assert.equal(code, 10, stdout + stderr);
-    assert.match(stdout, /count 2 -> 3 +\(agents\[0\]\.count\)/);
-    assert.match(stdout, /^ {2}\+ agent-3$/m);
+    assert.match(stdout, /: 1 change; nothing is lost$/m);
+    assert.match(stdout, /^\* Add agent-3 \(agents\[0\]\.count 2 -> 3\)$/m);
   });
 
   it("leaves nothing behind after destroy", async () => {
