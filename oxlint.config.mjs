@@ -43,7 +43,7 @@ const processes = {
 // One module holds a cluster, and one function removes it.
 const removing = {
   regex: "(^|/)(remove-cluster|clean-hosts|engine-labels|stack-state)(\\.js)?$",
-  importNames: ["forgetCluster", "removeEverywhere", "removeLeftovers", "removeStack"],
+  importNames: ["deleteStackAndRecord", "removeEverywhere", "removeLeftovers", "removeStack"],
   message: "Call removeCluster: only automation/clusters/removal/remove-cluster.ts removes a cluster.",
 };
 const locking = {

@@ -2,7 +2,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { registryOf } from "../core/images/registry/look-up";
 import { adoptsRemoteCommands } from "../core/inventory/declarations";
-import { readRemains } from "../core/inventory/deployed";
+import { readSnapshot } from "../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../core/inventory/host-record";
 import { refuseProtectedRemoval } from "../core/inventory/resource-history";
 import type { ClusterInputs } from "../core/plan/cluster-inputs";
@@ -95,8 +95,8 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
 async function contentsFor(prepared: PreparedCluster): Promise<ReturnType<typeof readContents>> {
   const { secrets, files } = readContents(contentsOf(prepared.spec));
   // A cell without secrets need not wait for its state.
-  const remains = Object.keys(secrets).length === 0 ? undefined : await readRemains(prepared.spec.name);
-  return { files, secrets: { ...secrets, ...earlierCredentials(prepared, secrets, remains) } };
+  const snapshot = Object.keys(secrets).length === 0 ? undefined : await readSnapshot(prepared.spec.name);
+  return { files, secrets: { ...secrets, ...earlierCredentials(prepared, secrets, snapshot) } };
 }
 
 /** Declares the machines that the stack creates for its cluster. Returns undefined if it uses existing hosts. */

@@ -12,7 +12,7 @@ import {
   type DrillSubject,
   isMomentReached,
   momentTexts,
-  type Sightings,
+  type SeenMoments,
   subjectAfter,
 } from "./moment";
 import { poll } from "./poll";
@@ -53,7 +53,7 @@ const leaderSeconds = 30;
 export async function awaitMoment(
   { when, after }: { readonly when: DrillMoment; readonly after: number },
   subject: DrillSubject,
-  sightings: Sightings | undefined,
+  moments: SeenMoments | undefined,
   waiting: Waiting,
 ): Promise<Moment | Miss> {
   const { signal, momentSeconds, onWaiting } = waiting;
@@ -70,12 +70,12 @@ export async function awaitMoment(
   const because = (reason: string): Miss => ({ missed: wasReady === false ? clusterNotReady : reason });
   onWaiting(`waiting until ${momentTexts[when].awaited}`);
   const first = await poll(
-    async () => ((await sightings?.mayHaveCome(when, subject)) === false ? undefined : look(when)),
+    async () => ((await moments?.mayHaveCome(when, subject)) === false ? undefined : look(when)),
     momentSeconds,
     signal,
   );
   if (first === undefined) {
-    if (wasReady === undefined && sightings !== undefined) await look("now");
+    if (wasReady === undefined && moments !== undefined) await look("now");
     return because(momentTexts[when].missed);
   }
   if (after === 0) return first;

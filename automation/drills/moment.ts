@@ -92,13 +92,13 @@ export function busiestAgent(
 }
 
 /** Tracks which frameworks have subscribed or started a task, according to the record. */
-export interface Sightings extends Disposable {
+export interface SeenMoments extends Disposable {
   /** Whether the moment has come at some time. Also true if the record cannot tell. */
   readonly mayHaveCome: (when: DrillMoment, subject: DrillSubject) => Promise<boolean>;
 }
 
 /** @param recording must have begun before any of the test's frameworks subscribed */
-export function sightingsIn(recording: Recording): Sightings {
+export function momentsIn(recording: Recording): SeenMoments {
   const frameworks = { framework: new Set<string | undefined>(), task: new Set<string | undefined>() };
   const listening = recording.listen((line) => {
     if (line.kind !== "event") return;

@@ -18,7 +18,7 @@ import { awaitMessage, awaitMoment, type Miss, type Moment } from "./await-momen
 import { readEarlier } from "./earlier";
 import { type FaultEffect, effectiveSeconds, effectOf } from "./effects";
 import type { OpenGate } from "./gate/open";
-import { busiestAgent, type DrillSubject, hasOwnFramework, type Sightings } from "./moment";
+import { busiestAgent, type DrillSubject, hasOwnFramework, type SeenMoments } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { killApp } from "./scheduler-app";
@@ -46,7 +46,7 @@ export interface PerformOptions extends Pick<DrillSubject, "needsFramework" | "t
     readonly gate: OpenGate | undefined;
     /** Whether a sweep chose that message, rather than the user. */
     readonly isSwept: boolean;
-    readonly sightings: Sightings | undefined;
+    readonly moments: SeenMoments | undefined;
     /** Set if the drill has a baseline. */
     readonly outcome: StepOutcome | undefined;
     /** Called when the fault is about to begin, with a promise for its end. */
@@ -229,8 +229,8 @@ async function momentOf(
       testSeconds,
     };
     // A resident framework subscribed before the record began.
-    const sightings = (earlier.residents ?? []).length > 0 ? undefined : cell?.sightings;
-    const found = await awaitMoment({ when: when as DrillMoment, after }, subject, sightings, waiting);
+    const moments = (earlier.residents ?? []).length > 0 ? undefined : cell?.moments;
+    const found = await awaitMoment({ when: when as DrillMoment, after }, subject, moments, waiting);
     if ("missed" in found) return found;
     return {
       ...found,

@@ -16,7 +16,7 @@ import { renamingInStack } from "../../core/plan/changes/removal";
 import { ttlNotes } from "../../core/plan/notes";
 import { planChange } from "../../core/change/change";
 import { refreshVariable } from "../../components/program/plan-in-program";
-import { readDeployed, readRemainsIn } from "../../core/inventory/deployed";
+import { readDeployed, readSnapshotIn } from "../../core/inventory/deployed";
 import { newOwnership } from "../../core/inventory/ownership";
 import { followsConfig } from "../../core/inventory/planned-expiry";
 import { located } from "../../core/inventory/host-addresses";
@@ -79,13 +79,13 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
     : await ownershipInProject(spec, stack, deployed);
   // Without a stack, no program runs that would notice a namesake.
   const inProject =
-    source === undefined ? { stored: { identity: undefined, proof: { identities: [] } } } : {};
-  const remains = own || stack === undefined ? undefined : await readRemainsIn(stack, spec.name);
+    source === undefined ? { stored: { identity: undefined, ownIds: { identities: [] } } } : {};
+  const snapshot = own || stack === undefined ? undefined : await readSnapshotIn(stack, spec.name);
   const change = await planChange(spec, {
     ...asked,
     ...inProject,
     deployed,
-    remains,
+    snapshot,
     ownership,
     reportOnly: true,
   });

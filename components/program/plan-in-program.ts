@@ -5,7 +5,7 @@ import { warningOfDrift } from "./warn-of-drift";
 import { refuseWith } from "../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../core/change/change";
 import { changeSummary, dangerWarning } from "../../core/change/danger-text";
-import { killForgottenProcesses } from "../../core/change/forgotten-processes";
+import { killUntrackedProcesses } from "../../core/change/forgotten-processes";
 import { restoreImages } from "../../core/change/restore-images";
 import { failingNodes } from "../../core/checks/failing-nodes";
 import { inspectRemoval } from "../../core/checks/holdings";
@@ -14,7 +14,7 @@ import type { ClusterSpec } from "../../core/config/spec";
 import { openPortsOf } from "../../core/hosts/open-ports";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { readDeclarations } from "../../core/inventory/declarations";
-import { readApps, readDeployed, readIdentity, readRemains } from "../../core/inventory/deployed";
+import { readApps, readDeployed, readIdentity, readSnapshot } from "../../core/inventory/deployed";
 import { newIdentity } from "../../core/inventory/ownership";
 import { followsConfig, plannedExpiry } from "../../core/inventory/planned-expiry";
 import { recordProgramPlan, recordProgramRegistry } from "../../core/inventory/program-record";
@@ -27,7 +27,7 @@ import { crowdingNotes } from "../../core/plan/hosts/crowding";
 import { LABEL } from "../../core/plan/labels";
 import { recovered, recoveryRefusal } from "../../core/plan/lost-plan";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
-import type { Remains } from "../../core/plan/recovered-plan";
+import type { Snapshot } from "../../core/plan/recovered-plan";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
@@ -94,7 +94,7 @@ export async function planInProgram(
 
 /** Prefers the labels that the cluster has to those in the stack's config. */
 async function ownerInStack(spec: ClusterSpec, configured: ProgramOwner): Promise<ProgramOwner> {
-  const labels = (await readRemains(spec.name))?.labels;
+  const labels = (await readSnapshot(spec.name))?.labels;
   const wished = followsConfig(spec, labels && { expires: labels[LABEL.expires] })
     ? configured.expires
     : undefined;
@@ -111,10 +111,10 @@ async function planFromStack(
   deployed: Deployed | undefined,
 ): Promise<ClusterChange> {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
-  const remains = await readRemains(spec.name);
+  const snapshot = await readSnapshot(spec.name);
   const options = {
     deployed,
-    remains,
+    snapshot,
     // A program cannot tell whether Pulumi refreshes the stack, but `mesos-matrix preview` always does.
     skipsRefresh: !isObserved(),
     ownership: { ...newIdentity(ownStack()), run, cell, expires },
@@ -127,26 +127,26 @@ async function planFromStack(
     ...options,
     onReview: ({ warnings }) => warnings.forEach((note) => void warn(noteLine(note))),
   });
-  return remains === undefined || deployed !== undefined
+  return snapshot === undefined || deployed !== undefined
     ? planned
-    : planFromRemains(planned, remains, options);
+    : planFromSnapshot(planned, snapshot, options);
 }
 
 /** Plans a seemingly new cluster again, because the stack already has some of its resources. */
-async function planFromRemains(
+async function planFromSnapshot(
   asNew: ClusterChange,
-  remains: Remains,
+  snapshot: Snapshot,
   options: ChangeOptions,
 ): Promise<ClusterChange> {
   const { spec, plan } = asNew.after;
-  const deployed = recovered({ ...plan, apps: await readApps(spec.name) }, remains);
+  const deployed = recovered({ ...plan, apps: await readApps(spec.name) }, snapshot);
   if (deployed === undefined) return asNew;
   const change = await planChange(spec, { ...options, deployed, images: plan.images });
-  if (recoveryRefusal(change, remains, new Set()) !== undefined) {
+  if (recoveryRefusal(change, snapshot, new Set()) !== undefined) {
     // The failed update may have left containers that only a replacement can repair.
     const before = deployed.plan ?? plan;
     const failing = await failingNodes(before, new Set(before.containers.map(({ key }) => key)));
-    refuseWith(recoveryRefusal(change, remains, failing));
+    refuseWith(recoveryRefusal(change, snapshot, failing));
   }
   say(`the stack has no plan of ${spec.name}, so it was rebuilt from the containers`);
   return change;
@@ -200,7 +200,7 @@ async function prepareUpdate(
   await restoreImages(change, say);
   if (wantsRefresh()) await refreshApps(change);
   // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
-  if (before !== undefined && update.begin === undefined) await killForgottenProcesses(name);
+  if (before !== undefined && update.begin === undefined) await killUntrackedProcesses(name);
   if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);
   recordProgramRegistry(name, registry?.address);
 }

@@ -17,8 +17,8 @@ import { localHost } from "../../core/plan/host-choice";
 import { changingPrograms } from "../../core/plan/living-containers";
 import type { ClusterPlan, HostPlan } from "../../core/plan/types";
 import { hostNetworks } from "../../core/plan/host-networks";
-import { readRemains, readUpdates } from "../../core/inventory/deployed";
-import { forgetDrills } from "../../core/inventory/fault-log";
+import { readSnapshot, readUpdates } from "../../core/inventory/deployed";
+import { deleteDrillJournal } from "../../core/inventory/fault-log";
 import { located } from "../../core/inventory/host-addresses";
 import { recordProgramPlan } from "../../core/inventory/program-record";
 import { refusal } from "../../core/pulumi/program-refusal";
@@ -29,7 +29,7 @@ export async function programUpdate(
   say: (line: string) => void,
 ): Promise<ProgramUpdate & { readonly isRetry: boolean }> {
   const { plan } = change.after;
-  const remains = await readRemains(plan.cluster);
+  const snapshot = await readSnapshot(plan.cluster);
   const { begun, finished, dockerIds, note: storedNote } = await readUpdates(plan.cluster);
   const note = storedNote ?? newNoteName(plan.cluster);
   const isRetry = begun !== finished && change.before?.applied !== undefined;
@@ -59,7 +59,7 @@ export async function programUpdate(
     if (change.before?.applied === undefined) {
       recordProgramPlan(plan);
       // `pulumi destroy` leaves the journal of an earlier cluster with this name.
-      forgetDrills(plan.cluster);
+      deleteDrillJournal(plan.cluster);
     }
     const { readyToChange } = await import("../../core/change/before-change.js");
     await readyToChange(change, { onProgress: say, isRetry }).catch(report);
@@ -88,7 +88,7 @@ export async function programUpdate(
       await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(note, engine))));
     },
     async applied(declared, outcome) {
-      const applied = appliedPlan(declared, change.diff.operations, remains, outcome);
+      const applied = appliedPlan(declared, change.diff.operations, snapshot, outcome);
       if (applied === undefined) return undefined;
       if (hasBegun && change.before?.applied !== undefined) {
         const { finishUpdate } = await import("../../core/change/after-change.js");

@@ -10,7 +10,7 @@ import { contentsOf } from "../plan/contents";
 import type { AppPlan } from "../plan/types";
 import { withHosts } from "../engine/hosts";
 import { PreconditionError } from "../base/errors";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
 import { readContents } from "../system/secrets";
@@ -79,7 +79,7 @@ export async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<Ap
  */
 export async function removeAbandonedApps({ before, after }: ClusterChange, say: Say): Promise<void> {
   const abandoned = abandonedApps({ before, after });
-  const running = before && livingPlan(before);
+  const running = before && remainingPlan(before);
   if (running === undefined || abandoned.length === 0) return;
   await withHosts(running.readiness.hosts, async (links) => {
     const client = marathonOf(running.readiness, links, after.accepted?.apps);

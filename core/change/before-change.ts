@@ -9,13 +9,13 @@ import { findLeader } from "../readiness/ask";
 import { registryRefusal } from "../readiness/registry-refusal";
 import { handOver } from "../readiness/hand-over";
 import { observe } from "../readiness/observe";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import { keepHosts } from "../inventory/host-record";
 import { vacateHosts } from "./vacate";
 import { removeAbandonedApps } from "./apps";
 import { endMarathon } from "./end-marathon";
 import { copyImageVolumes } from "./image-volumes";
-import { killForgottenProcesses } from "./forgotten-processes";
+import { killUntrackedProcesses } from "./forgotten-processes";
 import { hostId } from "../plan/logical-names";
 import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readiness/zookeeper-members";
 import { downNodes } from "../checks/stopped-nodes";
@@ -41,8 +41,8 @@ async function prepareNodes(change: ClusterChange, options: RetryOptions): Promi
   if (deployed === undefined) return;
   if (deployed.hosts !== undefined)
     keepHosts(after.cluster, [...deployed.hosts, ...sshHostsOf(after).map(hostId)]);
-  await killForgottenProcesses(after.cluster);
-  const before = livingPlan(deployed);
+  await killUntrackedProcesses(after.cluster);
+  const before = remainingPlan(deployed);
   // Nothing of a local cluster runs any more if its network has to be created in another subnet.
   if (before === undefined || before.network?.subnet !== after.network?.subnet) return;
   const { readiness } = before;

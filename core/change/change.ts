@@ -76,7 +76,7 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
   try {
     return await withSharedLogins(async () => {
       const review = await checkRequest(request, options);
-      const inputs = await gatherInputs(request, options);
+      const inputs = await prepareInputs(request, options);
       const inStack = await readInStack(request);
       const onEngine = await withEnginePaths(withStackContents(request, inStack), options);
       const after = { ...(await decidePlan(onEngine, inputs, options)), spec: request.spec };
@@ -95,7 +95,7 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
 
 /** Refuses what cannot work, before any slow step. */
 async function checkRequest(request: ChangeRequest, { say, onReview }: ChangeOptions): Promise<Review> {
-  const { spec, proof } = request;
+  const { spec, ownIds } = request;
   const review = await reviewForLocalEngine(spec);
   onReview?.(review);
   if (request.reportOnly !== true) {
@@ -104,17 +104,17 @@ async function checkRequest(request: ChangeRequest, { say, onReview }: ChangeOpt
   }
   // For a stack that the CLI manages, `readDeployed` has checked the local engine.
   if (spec.target.kind === "local" && request.stored !== undefined)
-    await requireFreeName(spec.name, proof, [{ kind: "local", key: localHost }]);
+    await requireFreeName(spec.name, ownIds, [{ kind: "local", key: localHost }]);
   refuseWith(requestRefusal(request));
   return review;
 }
 
-/** Finds what the planner needs besides the spec: images, addresses, and what the engines can do. */
-async function gatherInputs(request: ChangeRequest, options: ChangeOptions): Promise<PlanInputs> {
+/** Provides the images and addresses that the planner needs besides the spec, and tests what the engines can do. */
+async function prepareInputs(request: ChangeRequest, options: ChangeOptions): Promise<PlanInputs> {
   const { spec, deployed, running, ownership } = request;
   const before = deployed?.plan && withoutIdResets(deployed.plan);
-  const images = options.images ?? (await findImages(request, options));
-  const place = await findAddresses(request, before, options);
+  const images = options.images ?? (await provideImages(request, options));
+  const place = await reserveAddresses(request, before, options);
   const hosts = (place.remote?.hosts ?? []).map(sshHostPlan);
   noteNewAddresses([running?.applied, before], { cluster: spec.name, hosts });
   const cgroupV2Hosts = await hostsWithCgroupV2(place);
@@ -182,18 +182,18 @@ async function checkHosts(
   after: PreparedCluster,
   { say }: WorkOptions,
 ): Promise<void> {
-  const { spec, running, proof } = request;
+  const { spec, running, ownIds } = request;
   const { plan } = after;
   if (spec.target.kind === "ssh" && !hasUniqueName(after))
-    await requireFreeName(spec.name, proof, plan.hosts);
+    await requireFreeName(spec.name, ownIds, plan.hosts);
   if (running === undefined) return;
-  await Promise.all([reachLeavingHosts(running, plan), requireCleanNewHosts(running, plan, proof)]);
+  await Promise.all([reachLeavingHosts(running, plan), requireCleanNewHosts(running, plan, ownIds)]);
   if (running.plan === undefined || running.hosts === undefined) return;
   for (const warning of await forgottenHostWarnings(running.plan, running.hosts, plan)) say(warning);
 }
 
 /** Finds, pulls or builds the images of a cluster. */
-async function findImages(
+async function provideImages(
   { spec, running, refresh = false }: ChangeRequest,
   { say, signal }: WorkOptions,
 ): Promise<PlanInputs["images"]> {
@@ -209,8 +209,8 @@ async function findImages(
   });
 }
 
-/** Finds a free subnet on the local engine, or free ports on the target's hosts. */
-async function findAddresses(
+/** Reserves a subnet on the local engine, or prepares the target's hosts and reserves ports on them. */
+async function reserveAddresses(
   { spec, running }: ChangeRequest,
   before: ClusterPlan | undefined,
   work: ChangeOptions,

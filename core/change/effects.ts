@@ -2,9 +2,9 @@
 import { orUndefined } from "../base/errors";
 import { inspectEngines, unlessUnexpected } from "../checks/on-engines";
 import { inspectLosses } from "../checks/holdings";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import { isFullyRunning } from "../inventory/engine-labels";
-import { remainsOfCli } from "../inventory/stack-remains";
+import { snapshotOfCli } from "../inventory/stack-remains";
 import { diffWithStack, type Inspection, settledPlan } from "../plan/assessment";
 import { volumesNamedBy } from "../plan/changes/losses/nodes";
 import type { Change, ResourceOperation } from "../plan/changes/types";
@@ -23,16 +23,16 @@ import { readContents } from "../system/secrets";
 export async function readInStack(request: ChangeRequest): Promise<InStack> {
   const { spec, deployed } = request;
   const sources = contentsOf(spec);
-  const remains = !isOfCli(request)
-    ? request.remains
-    : await remainsOfCli(spec.name, (found) => sources.length > 0 || mayDiffer(deployed, found));
-  if (remains === undefined) return { contents: {} };
+  const snapshot = !isOfCli(request)
+    ? request.snapshot
+    : await snapshotOfCli(spec.name, (found) => sources.length > 0 || mayDiffer(deployed, found));
+  if (snapshot === undefined) return { contents: {} };
   // An update refuses to begin if one of them cannot be read.
   const { secrets = {}, files = {} } = orUndefined(() => readContents(sources)) ?? {};
   const plan = deployed?.plan;
   return {
-    remains,
-    contents: { ...files, ...secrets, ...(plan && earlierCredentials({ spec, plan }, secrets, remains)) },
+    snapshot,
+    contents: { ...files, ...secrets, ...(plan && earlierCredentials({ spec, plan }, secrets, snapshot)) },
   };
 }
 
@@ -47,7 +47,7 @@ export async function inspectEffects(
   const diff = diffWithStack(deployed, after, existing);
   const settled = settledPlan(request);
   const needsRefresh = settled === undefined || !(await isFullyRunning(settled));
-  const exists = deployed?.plan === undefined ? inStack.remains !== undefined : running !== undefined;
+  const exists = deployed?.plan === undefined ? inStack.snapshot !== undefined : running !== undefined;
   const found = { plan: deployed?.plan ?? existing.plan, applied: existing.plan, hosts: deployed?.hosts };
   if (!exists) {
     const { changes, emptyVolumes } = await inspectUnlabelled(existing, found, after.plan);
@@ -131,9 +131,9 @@ async function findExisting(
   inStack: InStack,
 ): Promise<Existing> {
   const existing = existingCluster(deployed, after, inStack);
-  const { remains } = inStack;
-  const plan = running && livingPlan({ plan: after, hosts: running.hosts });
-  if (plan === undefined || remains === undefined || !mayDiffer(deployed, remains)) return existing;
+  const { snapshot } = inStack;
+  const plan = running && remainingPlan({ plan: after, hosts: running.hosts });
+  if (plan === undefined || snapshot === undefined || !mayDiffer(deployed, snapshot)) return existing;
   const { pendingAgents } = await import("../readiness/rollout.js");
   const programs = await pendingAgents(plan.readiness).catch(unlessUnexpected);
   return programs === undefined ? existing : withRunningPrograms(existing, programs, after);
@@ -144,10 +144,10 @@ async function inspectMarathon(
   after: PreparedCluster,
   found: Pick<Deployed, "plan" | "applied" | "hosts">,
   { changes, operations }: Inspection["diff"],
-  { remains }: InStack,
+  { snapshot }: InStack,
 ): Promise<readonly Change[]> {
   const { deployed } = request;
-  const running = livingPlan(found);
+  const running = remainingPlan(found);
   if (running?.readiness.nodes.some(({ role }) => role === "marathon") !== true) return changes;
   // Most clusters have no Marathon, and an unchanged `up` spends most of its time loading modules.
   const { inspectApps } = await import("./changed-apps.js");
@@ -162,7 +162,7 @@ async function inspectMarathon(
     restores: isOfCli(request),
     // Mirrors the inputs of the command in components/marathon-app.ts, and `finishUpdate`.
     resends:
-      remains?.isUnfinished === true ||
+      snapshot?.isUnfinished === true ||
       operations.some(({ kind, key }) => kind === "app" || (kind === "container" && holders.includes(key))),
   };
   return inspectApps(running, after, update, changes);

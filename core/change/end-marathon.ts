@@ -25,15 +25,15 @@ interface ListedFramework {
 }
 
 /**
- * @param living the part of the cluster that can be reached
+ * @param reachable the part of the cluster that can be reached
  * @throws PreconditionError if the cluster has no leading master, or ZooKeeper does not answer
  */
 export async function endMarathon(
   { plan, applied }: Deployed,
-  living: ClusterPlan,
+  reachable: ClusterPlan,
   work: StepOptions,
 ): Promise<void> {
-  const { cluster, readiness } = living;
+  const { cluster, readiness } = reachable;
   // After an unfinished update, the framework may be that of either plan's Marathon.
   const marathons = [plan, applied].flatMap(
     (one) => one?.containers.filter(({ role }) => role === "marathon") ?? [],
@@ -59,7 +59,7 @@ export async function endMarathon(
         });
       try {
         // Erase first, because a Marathon that still has the id of a removed framework can never start again.
-        await eraseState(living, links);
+        await eraseState(reachable, links);
         await removeFramework(marathons, leader, links);
       } catch (error) {
         throw new PreconditionError(

@@ -29,7 +29,7 @@ done 2>/dev/null; true`;
  * Kills whatever still runs in a cluster's stopped nodes. The engine may have crashed while it started one.
  * It would then remove that container without complaint, and the process would keep its ports.
  */
-export async function killForgottenProcesses(cluster: string): Promise<void> {
+export async function killUntrackedProcesses(cluster: string): Promise<void> {
   await onEngines(cluster, async ({ engine }) => {
     try {
       const nodes = (await containersOf(cluster, engine)).filter(({ labels }) => LABEL.node in labels);

@@ -3,7 +3,7 @@ import { anonymousVolumes } from "../engine/container-files";
 import { docker } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
 import { linkOf, withHosts } from "../engine/hosts";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import type { ClusterChange } from "../plan/cluster-change";
 import { successorVolume } from "../plan/kept/image-volumes";
 import { LABEL } from "../plan/labels";
@@ -22,7 +22,7 @@ export async function copyImageVolumes(
   { before, after, diff }: ClusterChange,
   work: StepOptions,
 ): Promise<void> {
-  const plan = livingPlan({ plan: after.plan, hosts: before?.hosts }) ?? after.plan;
+  const plan = remainingPlan({ plan: after.plan, hosts: before?.hosts }) ?? after.plan;
   const replaced = diff.operations.flatMap(({ kind, key, operation }) =>
     kind === "container" && operation === "replace" ? key : [],
   );

@@ -5,7 +5,7 @@ import { HostError } from "../engine/ssh/host-error";
 import { where } from "../engine/ssh/login";
 import type { Deployed } from "../plan/cluster-change";
 import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
-import type { Proof } from "../plan/identity";
+import type { OwnIds } from "../plan/identity";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { cleanHostCommand, forgetHostRemedy, silentHostRemedies } from "../hosts/host-remedies";
 import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
@@ -29,11 +29,11 @@ export function requireSafeMoves(
 export async function requireCleanNewHosts(
   { applied, hosts }: Deployed,
   after: ClusterPlan,
-  proof: Proof,
+  ownIds: OwnIds,
 ): Promise<void> {
   if (applied === undefined || hosts === undefined) return;
   for (const host of sshHostsOf(after).filter((one) => !hosts.includes(hostId(one)) && !isMade(one))) {
-    const { objects } = await lookFor(after.cluster, proof, [host], false);
+    const { objects } = await lookFor(after.cluster, ownIds, [host], false);
     if (objects.some(({ kind }) => kind === "container"))
       throw new PreconditionError(
         [

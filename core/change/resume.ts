@@ -60,7 +60,7 @@ export async function readmitAgents(
         waiting.delete(node);
         onProgress(`${node.key} gets a new id, because ${cause.fact}`);
         await docker(["stop", "-t", "1", node.container], { engine });
-        await forgetId(plan, node, engine);
+        await deleteAgentId(plan, node, engine);
         await start(node, links);
       }
       return { state: waiting.size === 0 ? "ready" : "waiting", value: undefined };
@@ -82,7 +82,7 @@ async function activeAgents(
   );
 }
 
-async function forgetId(
+async function deleteAgentId(
   { containers }: ClusterPlan,
   { key, container }: ReadinessNode,
   engine: string | undefined,

@@ -17,7 +17,7 @@ import { observe } from "../readiness/observe";
 import { waitFor } from "../base/wait";
 import { isServing } from "../readiness/zookeeper-members";
 import { located } from "../inventory/host-addresses";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import { stopLeavingAgents } from "./leaving-agents";
 import { reachLeavingHosts } from "./leaving-hosts";
 import { hostId } from "../plan/logical-names";
@@ -58,7 +58,7 @@ export async function vacateHosts(change: ClusterChange, work: RetryOptions): Pr
 
 /** Asks the masters that the cluster has now, because the update may also change their number. */
 async function dismissRemovedAgents({ before, after }: Relocation, work: StepOptions): Promise<void> {
-  const running = livingPlan(before);
+  const running = remainingPlan(before);
   const addresses = formerAgents(before, after);
   if (running === undefined || addresses.length === 0) return;
   const ids = await stopLeavingAgents(running.hosts, running.readiness, located(after), work);
@@ -84,7 +84,7 @@ async function relocate(
   const plan = planVacating(relocation, staying.readiness, strays.flat());
   const takeOut = async (links: HostLinks): Promise<void> => {
     await requireVoters(after.cluster, plan, links, work);
-    const ids = await stopLeavingAgents(hosts, (livingPlan(before) ?? after).readiness, after, work);
+    const ids = await stopLeavingAgents(hosts, (remainingPlan(before) ?? after).readiness, after, work);
     await stop(plan.stopsFirst, work);
     await stop(plan.stopsLast, work);
     if (before.applied === undefined) return;

@@ -2,7 +2,7 @@
 import { shareCgroupRoot } from "../plan/kept/agent-rights";
 import { errorMessage } from "../base/errors";
 import { HostError } from "../engine/ssh/link";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import { offeredBy } from "../plan/agent-identity";
 import { flagOf } from "../plan/node-settings";
 import { fitsIn, type Resource } from "../plan/agent-resources";
@@ -51,10 +51,10 @@ export async function inspectLosses(
   after: ClusterPlan,
   changes: readonly Change[],
 ): Promise<Inspected> {
-  const plan = deployed && livingPlan(deployed);
+  const plan = deployed && remainingPlan(deployed);
   if (deployed === undefined || plan === undefined) return { changes, tasksAtRisk: [] };
   // The losses are those of what exists, whose nodes an unfinished update may have dropped from the newest plan.
-  const old = livingPlan({ ...deployed, plan: deployed.applied }) ?? plan;
+  const old = remainingPlan({ ...deployed, plan: deployed.applied }) ?? plan;
   const losses = changes.flatMap((change) => change.losses);
   const loses = (what: Holding): boolean => losses.some((loss) => loss.what === what);
   const restarts = losses.some(({ why }) => why === whyOf.restart);
@@ -93,7 +93,7 @@ export async function inspectRemoval(plan: ClusterPlan, change: Change): Promise
  * @throws PreconditionError if that cannot be found out, because Mesos would not start on such a work_dir
  */
 export async function outgrownAgents(deployed: Deployed, after: ClusterPlan): Promise<string[]> {
-  const plan = livingPlan(deployed);
+  const plan = remainingPlan(deployed);
   const shrinking = [plan, deployed.applied].flatMap((one) => (one ? shrinkingAgents(one, after) : []));
   if (plan === undefined || shrinking.length === 0) return [];
   const agents = await agentsOf(plan, plan);

@@ -1,7 +1,7 @@
 import { listContainers, listVolumes } from "../engine/docker-queries";
 import { expectedFailure } from "../engine/failure";
 import { linkOf, withHosts } from "../engine/hosts";
-import { livingPlan } from "../inventory/deployed";
+import { remainingPlan } from "../inventory/deployed";
 import type { OnEngine } from "../plan/changes/unplanned";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../plan/types";
 
@@ -15,7 +15,7 @@ export async function inspectEngines(
 ): Promise<Map<string, OnEngine>> {
   const found = new Map<string, OnEngine>();
   const filters = { name: [`${plan.cluster}-`] };
-  await onEachEngine(livingPlan({ plan, hosts: inStack })?.hosts ?? [], async (host, engine) => {
+  await onEachEngine(remainingPlan({ plan, hosts: inStack })?.hosts ?? [], async (host, engine) => {
     const [containers, volumes] = await Promise.all([
       listContainers(filters, { engine }),
       listVolumes(filters, { engine }),

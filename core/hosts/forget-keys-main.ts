@@ -4,19 +4,19 @@ import { DockerError } from "../engine/docker";
 import { onEngines } from "../inventory/all-engines";
 import { readRecord } from "../inventory/cluster-record";
 import { leftoversOf } from "../inventory/engine-labels";
-import { forgetHosts, recordedHosts } from "../inventory/host-record";
+import { removeRecordedHosts, recordedHosts } from "../inventory/host-record";
 import { removeUnusedLoginFiles, usesCopiedKey } from "../inventory/login-files";
-import { accessFolder, forgetProgramPlan } from "../inventory/program-record";
+import { accessFolder, deleteProgramPlan } from "../inventory/program-record";
 
 async function main(cluster: string): Promise<void> {
   const keys = recordedHosts(cluster)
     .filter(({ login }) => usesCopiedKey(login) || login.stored !== undefined)
     .map(({ key }) => key);
-  if (keys.length > 0) forgetHosts(cluster, keys);
+  if (keys.length > 0) removeRecordedHosts(cluster, keys);
   rmSync(accessFolder(cluster), { recursive: true, force: true });
   if (readRecord(cluster) === undefined && (await isGone(cluster))) {
-    forgetHosts(cluster);
-    forgetProgramPlan(cluster);
+    removeRecordedHosts(cluster);
+    deleteProgramPlan(cluster);
   }
   removeUnusedLoginFiles();
 }

@@ -4,7 +4,7 @@ import { buildHost } from "../config/targets/target";
 import { hostSchema } from "../config/targets/target-schema";
 import { writeLoginFile } from "../inventory/login-files";
 import { PreconditionError } from "../base/errors";
-import { findStackOf } from "../inventory/find-stack";
+import { useStackOf } from "../inventory/find-stack";
 import { backendOf, backendText } from "../pulumi/backend-choice";
 import { requireKnown } from "../pulumi/stack-state";
 
@@ -22,7 +22,7 @@ export async function listedHosts({ hosts, hostsFrom }: SshTarget): Promise<read
  * @throws PreconditionError if the stack does not exist or outputs no hosts
  */
 export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
-  const place = requireKnown(await findStackOf(stack));
+  const place = requireKnown(await useStackOf(stack));
   const found = await (await import("../pulumi/stack.js")).findStack(stack, place);
   if (found === undefined) {
     throw new PreconditionError(

@@ -95,8 +95,8 @@ function flagsOf(
   const flags = known.get(key) ?? helpOf(image, program, signal).then(flagsInHelp);
   known.set(key, flags);
   // Try again next time if this attempt was interrupted or failed.
-  const forget = (): boolean => known.delete(key);
-  flags.then((names) => names ?? forget(), forget);
+  const invalidate = (): boolean => known.delete(key);
+  flags.then((names) => names ?? invalidate(), invalidate);
   return flags;
 }
 

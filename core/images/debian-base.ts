@@ -31,7 +31,7 @@ function knownIds(options: PullOptions): Map<string, Promise<string>> {
 export async function baseImage(options: PullOptions, platform = options.platform): Promise<string> {
   const wanted = platform ?? (await enginePlatform());
   const ids = knownIds(options);
-  const found = ids.get(wanted) ?? findBase(options, wanted);
+  const found = ids.get(wanted) ?? provideBase(options, wanted);
   ids.set(wanted, found);
   return found;
 }
@@ -59,7 +59,7 @@ export function foreignBase(platform: string): string {
  * Finds or pulls the Debian base image. This cannot use `lookUp`, because `lookUp` itself needs the base
  * image to convert schema 1 images.
  */
-async function findBase({ say, signal, registry }: PullOptions, platform: string): Promise<string> {
+async function provideBase({ say, signal, registry }: PullOptions, platform: string): Promise<string> {
   const options = { say, signal, registry, platform };
   const present = await presentBase(options);
   if (present !== undefined) return present;

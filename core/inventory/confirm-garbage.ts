@@ -29,7 +29,7 @@ export async function confirmGarbage(listed: KnownCluster): Promise<Confirmed | 
   const found = cluster.kind === "found" ? cluster : undefined;
   const now = new Date();
   const facts = {
-    isOfStack: cluster.stored.proof.identities.includes(identityOf(listed)),
+    isOfStack: cluster.stored.ownIds.identities.includes(identityOf(listed)),
     isShared: !isPrivate(backendAt(cluster.stored.backend)),
     found: found && {
       isOfProgram: found.isOfProgram,

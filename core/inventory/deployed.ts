@@ -12,7 +12,7 @@ import { unseenText } from "../plan/guards/unseen";
 import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
 import { ownershipIn, withIdentity } from "../plan/identity";
 import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../plan/logical-names";
-import type { Remains } from "../plan/recovered-plan";
+import type { Snapshot } from "../plan/recovered-plan";
 import type { ClusterPlan } from "../plan/types";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { OwnResource } from "../pulumi/program-state";
@@ -20,12 +20,12 @@ import { privateState, requireKnown } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { isPool, recordedPlan } from "./cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
-import { type FindOptions, findStackOf, type StackOfCluster } from "./find-stack";
+import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack";
 import { requireRestorable } from "./damaged-state";
 import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
-import { remainsIn } from "./remains";
-import { remainsInState } from "./stack-remains";
+import { snapshotIn } from "./remains";
+import { snapshotInState } from "./stack-remains";
 import { hostsWithResources, isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
 import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
@@ -79,7 +79,7 @@ export async function readWithStack(
   const local = { kind: "local", key: localHost } as const;
   const taken = cluster.others.map(({ host }) => host ?? local);
   if (!isOwn && cluster.kind === "found") taken.push(...(cluster.stored.plan?.hosts ?? []));
-  await requireFreeName(cluster.cluster, isOwn ? cluster.stored.proof : { identities: [] }, taken);
+  await requireFreeName(cluster.cluster, isOwn ? cluster.stored.ownIds : { identities: [] }, taken);
   return isOwn ? { deployed: deployedOf(cluster), stack: stackOf(cluster) } : undefined;
 }
 
@@ -100,8 +100,8 @@ async function inStack(name: string, stack: Stack): Promise<Stored> {
 }
 
 /** Reads a cluster's resources in the stack of a Pulumi project. */
-export async function readRemainsIn(stack: Stack, name: string): Promise<Remains | undefined> {
-  return remainsInState(await exported(stack), name);
+export async function readSnapshotIn(stack: Stack, name: string): Promise<Snapshot | undefined> {
+  return snapshotInState(await exported(stack), name);
 }
 
 /** Reads the plans of all clusters in a stack. */
@@ -137,8 +137,8 @@ export async function readIdentity(name: string, plan: ClusterPlan | undefined):
  * Reads what the running program's stack has of a cluster that `readDeployed` does not find. Either the cluster's first
  * update failed, or a failed update by release 8f4ca927 dropped its plan.
  */
-export async function readRemains(name: string): Promise<Remains | undefined> {
-  return remainsIn(await ownState(), name);
+export async function readSnapshot(name: string): Promise<Snapshot | undefined> {
+  return snapshotIn(await ownState(), name);
 }
 
 /** Reads a cluster's apps as the running program's stack has deployed them. */
@@ -187,7 +187,7 @@ export async function unchangedStack(
   before: Deployed | undefined,
 ): Promise<StackOfCluster | undefined> {
   const backend = before?.backend ?? pointerTo(defaultBackend());
-  const now = requireKnown(await findStackOf(name, { toCreate: true, backend }));
+  const now = requireKnown(await useStackOf(name, { toCreate: true, backend }));
   const { applied, attempted } = now.stored;
   return same(applied, before?.applied) && same(attempted, before?.attempted) ? now : undefined;
 }
@@ -259,7 +259,7 @@ export function reachablePart({ plan, unreachable = [] }: VisibleDeployment): Cl
 }
 
 /** Returns the newest plan, without the hosts that the user has declared gone, or that an update has not got to. */
-export function livingPlan({ plan, hosts }: Pick<Deployed, "plan" | "hosts">): ClusterPlan | undefined {
+export function remainingPlan({ plan, hosts }: Pick<Deployed, "plan" | "hosts">): ClusterPlan | undefined {
   return plan && onlyOn(located(plan), (host) => hosts?.includes(hostId(host)) !== false);
 }
 
@@ -287,9 +287,9 @@ async function inProgram(name: string): Promise<Stored> {
 /** A program sees only its resources' outputs, so the containers' ids show which have changed since the plan was stored. */
 export function storedInProgram(resources: readonly OwnResource[], name: string): Stored {
   const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
-  const remains = remainsIn(resources, name);
-  const plan = stored && isReadable(stored.plan) ? withReplacements(stored, remains) : undefined;
-  const containers = plan?.containers.filter((one) => remains?.containers.has(logicalName(plan, one))) ?? [];
+  const snapshot = snapshotIn(resources, name);
+  const plan = stored && isReadable(stored.plan) ? withReplacements(stored, snapshot) : undefined;
+  const containers = plan?.containers.filter((one) => snapshot?.containers.has(logicalName(plan, one))) ?? [];
   return {
     ...untrackedApps(plan, resources),
     ...inheritedApps(resources, name),

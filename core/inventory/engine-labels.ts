@@ -15,7 +15,7 @@ import { isPodman } from "../engine/podman";
 import { type AgentObjects, cleanAfterAgents } from "../engine/host-cleanup";
 import { taskContainers } from "../engine/task-containers";
 import type { ClusterPlan } from "../plan/types";
-import { byOwner, type Labelled, type Proof } from "../plan/identity";
+import { byOwner, type Labelled, type OwnIds } from "../plan/identity";
 
 /** A container, network or volume that has a cluster's label. */
 export interface Leftover {
@@ -60,12 +60,12 @@ function asObject(volume: DockerVolume): ClusterObject {
 
 /**
  * Lists the cluster's Docker objects, starting with its task containers. Uses the local engine by default.
- * @param proof leaves out the objects of other stacks
+ * @param ownIds leaves out the objects of other stacks
  */
-export async function leftoversOf(cluster: string, engine?: string, proof?: Proof): Promise<Leftover[]> {
+export async function leftoversOf(cluster: string, engine?: string, ownIds?: OwnIds): Promise<Leftover[]> {
   const [tasks, own] = await Promise.all([
     taskContainers(cluster, engine),
-    listObjects(cluster, engine).then((all) => byKind(all, proof)),
+    listObjects(cluster, engine).then((all) => byKind(all, ownIds)),
   ]);
   const names = { ...own, container: [...new Set([...(own.hasName ? tasks : []), ...own.container])] };
   const kinds = ["container", "network", "volume"] as const;
@@ -80,8 +80,8 @@ interface ClusterObjects extends Readonly<Record<Leftover["kind"], readonly stri
   readonly hasName: boolean;
 }
 
-function byKind(all: readonly ClusterObject[], proof: Proof | undefined): ClusterObjects {
-  const { own, others } = proof === undefined ? { own: all, others: [] } : byOwner(all, proof);
+function byKind(all: readonly ClusterObject[], ownIds: OwnIds | undefined): ClusterObjects {
+  const { own, others } = ownIds === undefined ? { own: all, others: [] } : byOwner(all, ownIds);
   const names = (kind: Leftover["kind"]): string[] =>
     own.filter((one) => one.kind === kind).map(({ name }) => name);
   const hasName = others.length === 0;
@@ -126,7 +126,7 @@ interface LeftoverOptions {
   readonly keepNetwork?: boolean;
   /** The names of containers and volumes to keep. */
   readonly spared?: readonly string[];
-  readonly proof?: Proof | undefined;
+  readonly ownIds?: OwnIds | undefined;
   /** The result of `listObjects`, if the caller has it. Objects that are newer are still removed. */
   readonly listed?: readonly ClusterObject[] | undefined;
 }
@@ -135,17 +135,17 @@ interface LeftoverOptions {
 export async function removeLeftovers(
   cluster: string,
   engine?: string,
-  { keepNetwork = false, spared = [], proof, listed }: LeftoverOptions = {},
+  { keepNetwork = false, spared = [], ownIds, listed }: LeftoverOptions = {},
 ): Promise<string[]> {
   const all = listed ?? (await listObjects(cluster, engine));
   const own = byKind(
     all.filter(({ name }) => !spared.includes(name)),
-    proof,
+    ownIds,
   );
   const failures = await cleanAfterAgents(cluster, own.agents, engine);
   await removeByKind(cluster, own, engine, keepNetwork);
   // Retry the remaining objects one by one, to get an error message for each.
-  for (const { kind, name } of await leftoversOf(cluster, engine, proof)) {
+  for (const { kind, name } of await leftoversOf(cluster, engine, ownIds)) {
     if ((kind === "network" && keepNetwork) || spared.includes(name)) continue;
     await removeOne(kind, name, engine).catch(async (error: unknown) => {
       const errorText = errorMessage(error);

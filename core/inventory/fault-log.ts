@@ -28,7 +28,7 @@ export function journalFolder(cluster: string): string {
  * Deletes the journal of a cluster's injected faults. Call this after removing the cluster's containers, when
  * there is nothing left to undo.
  */
-export function forgetDrills(cluster: string): void {
+export function deleteDrillJournal(cluster: string): void {
   rmSync(journalFolder(cluster), { recursive: true, force: true });
   rmSync(faultLogOf(cluster), { force: true });
 }

@@ -11,18 +11,18 @@ import { shellWord } from "../base/shell";
 import { warnOf } from "../pulumi/backend-search";
 import type { Unknown } from "../pulumi/stack-state";
 import { unseenText, type UnseenStack } from "../plan/guards/unseen";
-import { type FindOptions, findStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
+import { type FindOptions, useStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
 import { programPlan } from "./program-record";
-import { lookFor, namesakeText, type Sighting } from "./sighting";
+import { lookFor, namesakeText, type FoundObjects } from "./sighting";
 import { plural, printable } from "../base/text";
 import { localHost } from "../plan/host-choice";
 import { isPool } from "./cluster-record";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { hostId, isSameHost } from "../plan/logical-names";
 
-export interface ClusterFacts extends Omit<StackOfCluster, "kind">, Sighting {
+export interface ClusterFacts extends Omit<StackOfCluster, "kind">, FoundObjects {
   readonly name: string;
 }
 
@@ -52,14 +52,15 @@ interface ClusterOptions extends FindOptions {
 const usingRecord = "using this machine's record, which may be out of date";
 
 /**
- * Finds a cluster by its name. The answer is `absent` only if its backend and its engines were read.
+ * Finds a cluster by its name. The answer is `absent` only if its backend and its engines were read. Like
+ * `useStackOf`, it makes this process use that backend.
  * @throws DockerError if the local engine is needed, and does not answer
  */
 export async function findCluster(
   name: string,
   options: ClusterOptions = {},
 ): Promise<FoundCluster | AbsentCluster | UnknownCluster> {
-  const stack = await findStackOf(name, { inPrograms: true, ...options });
+  const stack = await useStackOf(name, { inPrograms: true, ...options });
   const isRecorded = stack.kind === "unknown" || stack.record !== undefined;
   const problem = isRecorded ? await otherEngineProblem(name) : undefined;
   if (problem !== undefined) return { kind: "unknown", why: problem };
@@ -80,7 +81,7 @@ async function onItsEngines(
   const { hosts, here } = enginesOf(stack, recordedHosts(stack.cluster));
   const seen = await lookFor(
     stack.cluster,
-    stack.stored.proof,
+    stack.stored.ownIds,
     skipHosts && hasCluster(stack) ? [] : hosts,
     here,
   );
@@ -94,7 +95,7 @@ function hasOwnPlan(stack: StackOfCluster): boolean {
 }
 
 function withPlan(stack: StackOfCluster, plan: ClusterPlan): StackOfCluster {
-  return { ...stack, stored: { ...stack.stored, plan, proof: { identities: [identityIn(plan.labels)] } } };
+  return { ...stack, stored: { ...stack.stored, plan, ownIds: { identities: [identityIn(plan.labels)] } } };
 }
 
 /**
@@ -140,14 +141,14 @@ export function enginesOf(
   return { hosts, here: isLocal || applied?.network !== undefined || hosts.length === 0 };
 }
 
-/** The part of an answer that `findStackOf` gave. */
+/** The part of an answer that `useStackOf` gave. */
 export function stackOf(facts: ClusterFacts): StackOfCluster {
   const { cluster, inPulumi, unseen, state, copy, program, record, stored } = facts;
   return { kind: "read", cluster, inPulumi, unseen, state, copy, program, record, stored };
 }
 
 /** Whether a host that may still exist did not answer. */
-export function hasSilentHost({ unreachable }: Sighting, now: Date): boolean {
+export function hasSilentHost({ unreachable }: FoundObjects, now: Date): boolean {
   return unreachable.some(({ host }) => !isOver((host as RecordedHost).until, now));
 }
 
@@ -210,6 +211,6 @@ export function requireChangeable(cluster: FoundCluster, { toCreate = false } = 
 /** Whether a shared backend has the stack of a local cluster that this machine has never managed, and cannot see. */
 export function isOnAnotherMachine({ cluster, record, own, stored }: FoundCluster): boolean {
   if (record !== undefined || own !== undefined || stored.plan?.network === undefined) return false;
-  const wasHere = stored.proof.identities.includes(identityIn(programPlan(cluster)?.labels ?? {}));
+  const wasHere = stored.ownIds.identities.includes(identityIn(programPlan(cluster)?.labels ?? {}));
   return !wasHere && backendAt(stored.backend) !== localBackend();
 }

@@ -1,6 +1,6 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
 import { isUnseen, type UnseenStack } from "../plan/guards/unseen";
-import { identityOf, type Proof, proofWith } from "../plan/identity";
+import { identityOf, type OwnIds, ownIdsWith } from "../plan/identity";
 import {
   backendAt,
   backendText,
@@ -65,10 +65,7 @@ export interface StackOfCluster {
 }
 
 /** Reads a cluster's stack, and makes this process use its backend. */
-export async function findStackOf(
-  name: string,
-  options: FindOptions = {},
-): Promise<StackOfCluster | Unknown> {
+export async function useStackOf(name: string, options: FindOptions = {}): Promise<StackOfCluster | Unknown> {
   const own = await chooseStack(name, options);
   const isAbsent = own.kind === "read" && !hasCluster(own) && own.record === undefined;
   const found = isAbsent && options.inPrograms === true ? await orInPrograms(name, own) : own;
@@ -201,7 +198,7 @@ async function readIn(name: string, url: string, toCreate: boolean): Promise<Sta
 /** Returns a function that recognizes the state of the recorded cluster, if there is a record. */
 function proverOf(name: string): ((state: StackState) => boolean) | undefined {
   const record = readRecord(name);
-  return record && ((state) => isProofOf(contentsOf(name, { state }).proof, record));
+  return record && ((state) => hasIdentityOf(contentsOf(name, { state }).ownIds, record));
 }
 
 type Read = Pick<Located, "name" | "state" | "copy">;
@@ -235,10 +232,11 @@ export function describeStack(
   const { state, copy } = read ?? {};
   const { cluster, ...inState } = contentsOf(name, read ?? {});
   // A colleague may since have removed the recorded cluster, and created another one in the same stack.
-  const isCurrent = inState.proof.identities.length === 0 || (recorded && isProofOf(inState.proof, recorded));
+  const isCurrent =
+    inState.ownIds.identities.length === 0 || (recorded && hasIdentityOf(inState.ownIds, recorded));
   const record = isCurrent === true ? recorded : undefined;
   const stored = reconcile(state, record && attempt);
-  const byRecord = inState.proof.identities.length === 0 ? record?.ownership : undefined;
+  const byRecord = inState.ownIds.identities.length === 0 ? record?.ownership : undefined;
   // A new stack goes into the organization that the user names, or else into the default one.
   const inPulumi = isService(url)
     ? (read?.name ?? givenFullName(name, project, process.env.PULUMI_STACK))
@@ -255,7 +253,7 @@ export function describeStack(
       ...stored,
       ...(byRecord === undefined
         ? inState
-        : { identity: byRecord, proof: proofWith(inState.proof, byRecord) }),
+        : { identity: byRecord, ownIds: ownIdsWith(inState.ownIds, byRecord) }),
       ...(copy === undefined
         ? {}
         : { interrupted: true, doubts: ["the stack's state is damaged; `up` restores its newest copy"] }),
@@ -273,7 +271,7 @@ function unseenStack(record: ClusterRecord, url: string, read: Read | undefined)
   return { stack: record.stack, backend: backendText(searched), isInService: isService(searched) };
 }
 
-function isProofOf({ identities }: Proof, record: ClusterRecord): boolean {
+function hasIdentityOf({ identities }: OwnIds, record: ClusterRecord): boolean {
   return identities.includes(identityOf(record.ownership));
 }
 

@@ -89,7 +89,7 @@ function merged(hosts: readonly RecordedHost[], earlier: readonly RecordedHost[]
 }
 
 /** Removes the given hosts from a cluster's record, or all hosts if none are given. */
-export function forgetHosts(cluster: string, keys?: readonly string[]): void {
+export function removeRecordedHosts(cluster: string, keys?: readonly string[]): void {
   const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
   unrecorded.delete(cluster);
   write(cluster, left);

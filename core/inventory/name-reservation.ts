@@ -5,7 +5,7 @@
 import { docker } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { judgeName, type NameDecision, reserverLabel, untilLabel } from "../plan/guards/reservation";
-import type { Proof } from "../plan/identity";
+import type { OwnIds } from "../plan/identity";
 import type { ClusterPlan, HostPlan } from "../plan/types";
 import { livenessOf, ownProcess } from "../system/process-name";
 import { type HostEngine, onHosts } from "./all-engines";
@@ -25,9 +25,13 @@ export function hasUniqueName({ spec, ownership }: PreparedCluster): boolean {
 }
 
 /** @throws PreconditionError if another stack has the name on one of the engines */
-export async function requireFreeName(name: string, proof: Proof, hosts: readonly HostPlan[]): Promise<void> {
+export async function requireFreeName(
+  name: string,
+  ownIds: OwnIds,
+  hosts: readonly HostPlan[],
+): Promise<void> {
   const others = await onEach(hosts, async ({ engine, host }) => {
-    return namesakesAmong(judged(await listObjects(name, engine), proof).takenBy, host);
+    return namesakesAmong(judged(await listObjects(name, engine), ownIds).takenBy, host);
   });
   if (others.length > 0) throw nameTakenError(name, others);
 }
@@ -37,7 +41,7 @@ export async function requireFreeName(name: string, proof: Proof, hosts: readonl
  * @returns the hosts on which to call `releaseName`, once they have objects of the cluster or the update has failed
  * @throws PreconditionError if another stack has the name on one of the engines
  */
-export async function reserveName({ before, after: { plan }, proof }: ClusterChange): Promise<HostPlan[]> {
+export async function reserveName({ before, after: { plan }, ownIds }: ClusterChange): Promise<HostPlan[]> {
   const reserved: HostPlan[] = [];
   const held = new Set(before?.ownership === undefined ? [] : before.applied?.hosts.map(engineOf));
   const sorted = plan.hosts
@@ -46,7 +50,7 @@ export async function reserveName({ before, after: { plan }, proof }: ClusterCha
   // Let one host decide first. Otherwise, two stacks that start together could each win some hosts, and both give up.
   for (const hosts of [sorted.slice(0, 1), sorted.slice(1)]) {
     const others = await onEach(hosts, async ({ engine, host }) => {
-      const { isReservedForUs, takenBy } = await reserveOn(plan, proof, engine);
+      const { isReservedForUs, takenBy } = await reserveOn(plan, ownIds, engine);
       if (isReservedForUs) reserved.push(...(host === undefined ? hosts : [host]));
       return namesakesAmong(takenBy, host);
     });
@@ -63,7 +67,7 @@ export async function releaseName(name: string, hosts: readonly HostPlan[]): Pro
 
 async function reserveOn(
   plan: ClusterPlan,
-  proof: Proof,
+  ownIds: OwnIds,
   engine: string | undefined,
 ): Promise<NameDecision<ClusterObject>> {
   const { cluster, labels } = plan;
@@ -78,10 +82,10 @@ async function reserveOn(
     ignoreError: /already exists/,
   });
   // Pulumi creates a cluster's volumes before its containers, so they show a stack that got here since the planning.
-  const found = judged(await listClusterVolumes(cluster, engine), proof);
+  const found = judged(await listClusterVolumes(cluster, engine), ownIds);
   if (!found.takesOver) return found;
   await removeReservation(cluster, engine);
-  return reserveOn(plan, proof, engine);
+  return reserveOn(plan, ownIds, engine);
 }
 
 async function removeReservation(cluster: string, engine: string | undefined): Promise<void> {
@@ -99,8 +103,8 @@ function nameTakenError(name: string, others: readonly Namesake[]): Precondition
   );
 }
 
-function judged(seen: readonly ClusterObject[], proof: Proof): NameDecision<ClusterObject> {
-  return judgeName({ seen, proof, isPast: (time) => Date.parse(time) < Date.now(), life: livenessOf });
+function judged(seen: readonly ClusterObject[], ownIds: OwnIds): NameDecision<ClusterObject> {
+  return judgeName({ seen, ownIds, isPast: (time) => Date.parse(time) < Date.now(), life: livenessOf });
 }
 
 /**

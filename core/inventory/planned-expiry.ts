@@ -1,7 +1,7 @@
 import type { ClusterSpec } from "../config/spec";
 import { byOwner } from "../plan/identity";
 import { LABEL } from "../plan/labels";
-import { readIdentity, readRemains } from "./deployed";
+import { readIdentity, readSnapshot } from "./deployed";
 import { type ClusterObject, listObjects } from "./engine-labels";
 import { clusterExpiry } from "./expiry";
 
@@ -15,7 +15,7 @@ export async function plannedExpiry(
   if (spec.ttl === undefined) return undefined;
   // A remote cluster's labels are read from the state, because its hosts may be unknown or unreachable.
   const existing =
-    spec.target.kind === "local" ? await onThisEngine(spec.name) : await readRemains(spec.name);
+    spec.target.kind === "local" ? await onThisEngine(spec.name) : await readSnapshot(spec.name);
   return existing === undefined ? clusterExpiry(spec, new Date()) : existing.labels[LABEL.expires];
 }
 
@@ -32,7 +32,7 @@ export function followsConfig(
 
 /** Finds an object that the stack has created. The state alone cannot tell, because `gc` may have removed them all. */
 async function onThisEngine(name: string): Promise<ClusterObject | undefined> {
-  const { proof } = await readIdentity(name, undefined);
-  const { own } = byOwner(await listObjects(name), proof);
+  const { ownIds } = await readIdentity(name, undefined);
+  const { own } = byOwner(await listObjects(name), ownIds);
   return own.find(({ labels }) => LABEL.run in labels && !(LABEL.lease in labels));
 }

@@ -34,7 +34,7 @@ export function programPlace(name: string): ProgramPlace | undefined {
   return tryReadJson(path.join(programFolder(name), "stack.json")) as ProgramPlace | undefined;
 }
 
-export function forgetProgramPlan(name: string): void {
+export function deleteProgramPlan(name: string): void {
   if (nameRule(name) === undefined) rmSync(programFolder(name), { recursive: true, force: true });
 }
 

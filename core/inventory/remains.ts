@@ -3,7 +3,7 @@ import { valueAt } from "../base/json";
 import type { AppSecrets } from "../plan/containers/app-secrets";
 import { LABEL } from "../plan/labels";
 import { COMMAND, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
-import type { Remains, StoredContainer } from "../plan/recovered-plan";
+import type { Snapshot, StoredContainer } from "../plan/recovered-plan";
 import type { ReadinessPlan, Role } from "../plan/types";
 import type { StateResource } from "../pulumi/state";
 import { deployedApps, updatesIn } from "./stored-plans";
@@ -50,7 +50,7 @@ const ofCluster: readonly string[] = [
 ];
 
 /** Collects what a stack's resources show of a cluster. Returns undefined if it has neither containers nor volumes. */
-export function remainsIn(resources: readonly Resource[], cluster: string): Remains | undefined {
+export function snapshotIn(resources: readonly Resource[], cluster: string): Snapshot | undefined {
   const ofKind = (kind: string): [string, DockerOutputs][] =>
     resources.flatMap(({ urn, outputs = {} }): [string, DockerOutputs][] => {
       const [type, name] = typeAndName(urn);

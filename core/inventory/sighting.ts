@@ -1,7 +1,7 @@
 import { advise } from "../base/advice";
 import { printable } from "../base/text";
 import { someOf } from "../plan/guards/recovery";
-import { byOwner, type Proof } from "../plan/identity";
+import { byOwner, type OwnIds } from "../plan/identity";
 import type { SshHostPlan } from "../plan/types";
 import { type AllEnginesResult, onHosts } from "./all-engines";
 import { type ClusterObject, listObjects } from "./engine-labels";
@@ -16,7 +16,7 @@ export interface Namesake extends LabelledCluster {
 }
 
 /** What some engines have under one cluster name. */
-export interface Sighting extends Pick<AllEnginesResult<unknown>, "unreachable"> {
+export interface FoundObjects extends Pick<AllEnginesResult<unknown>, "unreachable"> {
   /** The stack's own cluster on all those engines together. Undefined if they have nothing of it. */
   readonly own: LabelledCluster | undefined;
   readonly others: readonly Namesake[];
@@ -29,15 +29,15 @@ export interface Sighting extends Pick<AllEnginesResult<unknown>, "unreachable">
 /** Looks for a cluster on these hosts, and on the local engine if `here` is set. */
 export async function lookFor(
   name: string,
-  proof: Proof,
+  ownIds: OwnIds,
   hosts: readonly SshHostPlan[],
   here: boolean,
-): Promise<Sighting> {
+): Promise<FoundObjects> {
   const { found, unreachable } = await onHosts(
     hosts,
     async ({ engine, host }) => {
       const objects = await listObjects(name, engine).catch((error: unknown) => noneIfPool(name, error));
-      return { ...byOwner(objects, proof), host };
+      return { ...byOwner(objects, ownIds), host };
     },
     here,
   );

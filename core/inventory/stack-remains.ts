@@ -1,10 +1,10 @@
-// Reads a cluster's resources from a stack that another process changes. A program reads its own with `readRemains`.
+// Reads a cluster's resources from a stack that another process changes. A program reads its own with `readSnapshot`.
 import { isMapping } from "../base/json";
-import type { Remains } from "../plan/recovered-plan";
+import type { Snapshot } from "../plan/recovered-plan";
 import { backendOf, nameInPulumi } from "../pulumi/backend-choice";
 import { exportWithSecrets, readStack, requireKnown } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
-import { remainsIn } from "./remains";
+import { snapshotIn } from "./remains";
 
 /** The key with which Pulumi marks a secret, among other special values. */
 const signature = "4dabf18193072939515e22adb298388d";
@@ -14,27 +14,27 @@ const signature = "4dabf18193072939515e22adb298388d";
  * @param needsSecrets decides whether the secrets are worth another call of Pulumi
  * @throws PreconditionError if the stack cannot be read
  */
-export async function remainsOfCli(
+export async function snapshotOfCli(
   name: string,
-  needsSecrets: (without: Remains) => boolean,
-): Promise<Remains | undefined> {
+  needsSecrets: (without: Snapshot) => boolean,
+): Promise<Snapshot | undefined> {
   const answer = requireKnown(await readStack(nameInPulumi(name), backendOf(name), { mayBeNew: true }));
   if (answer.kind === "absent") return undefined;
-  const remains = remainsInState(answer.state, name);
+  const snapshot = snapshotInState(answer.state, name);
   const isEncrypted = JSON.stringify(answer.state.resources ?? []).includes('"ciphertext"');
   // Pulumi cannot export a damaged state.
-  if (remains === undefined || !isEncrypted || answer.copy !== undefined || !needsSecrets(remains))
-    return remains;
-  return remainsInState(await exportWithSecrets({ name, state: answer.state }), name);
+  if (snapshot === undefined || !isEncrypted || answer.copy !== undefined || !needsSecrets(snapshot))
+    return snapshot;
+  return snapshotInState(await exportWithSecrets({ name, state: answer.state }), name);
 }
 
 /** Reads an exported state. The values that are still encrypted are left out. */
-export function remainsInState({ resources = [] }: StackState, cluster: string): Remains | undefined {
+export function snapshotInState({ resources = [] }: StackState, cluster: string): Snapshot | undefined {
   const opened = resources.map((one) => ({
     ...one,
     outputs: unwrapped(one.outputs ?? {}) as Record<string, unknown>,
   }));
-  return remainsIn(opened, cluster);
+  return snapshotIn(opened, cluster);
 }
 
 function unwrapped(value: unknown): unknown {

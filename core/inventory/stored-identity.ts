@@ -1,6 +1,6 @@
 import { noteVariable } from "../engine/orphans";
 import { sshHostType } from "../engine/ssh/stored-login";
-import { identityIn, idVariable, isUnique, type Proof } from "../plan/identity";
+import { identityIn, idVariable, isUnique, type OwnIds } from "../plan/identity";
 import type { Identity } from "../plan/inputs";
 import { LABEL } from "../plan/labels";
 import { ownerOf } from "../plan/logical-names";
@@ -10,7 +10,7 @@ import type { StateResource } from "../pulumi/state";
 export interface StoredIdentity {
   /** Undefined if the stack has nothing of the cluster. */
   readonly identity: Identity | undefined;
-  readonly proof: Proof;
+  readonly ownIds: OwnIds;
 }
 
 /**
@@ -46,7 +46,7 @@ export function storedIdentity(
     labels?.[LABEL.cell] === cluster && (labels[LABEL.id] ?? labels[LABEL.owner]) === undefined;
   return {
     identity: labels && { id: labels[LABEL.id], creator: labels[LABEL.creator] },
-    proof:
+    ownIds:
       identities.every(isUnique) && (isIncomplete || !mayBeCopied)
         ? { identities }
         : { identities, dockerIds: [...dockerIds, ...stored("environment", noteVariable)] },

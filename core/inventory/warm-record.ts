@@ -92,7 +92,7 @@ export function changeWarm(name: string, change: Partial<WarmRecord>): void {
   if (before !== undefined) writeWarm({ ...before, ...change });
 }
 
-export function forgetWarm(name: string): void {
+export function deleteWarm(name: string): void {
   rmSync(fileOf(name), { force: true });
 }
 

@@ -3,7 +3,7 @@ import { same } from "../base/same";
 import type { ResourceOperation } from "./changes/types";
 import { asCreated, asRecreated } from "./living-containers";
 import { logicalName } from "./logical-names";
-import { asStored, type Remains } from "./recovered-plan";
+import { asStored, type Snapshot } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, ReadinessNode } from "./types";
 
 /** The type of the Pulumi component that keeps a program's plan. Changing it would lose that plan. */
@@ -29,12 +29,12 @@ export interface Outcome {
 /**
  * Returns what to store after an update, or undefined if the update left out a part of the plan.
  * @param operations the operations that the plan needs
- * @param remains the cluster's resources before the update
+ * @param snapshot the cluster's resources before the update
  */
 export function appliedPlan(
   plan: ClusterPlan,
   operations: readonly ResourceOperation[],
-  remains: Remains | undefined,
+  snapshot: Snapshot | undefined,
   { containerIds, checked }: Outcome,
 ): AppliedPlan | undefined {
   if (!same(checked, plan.readiness.nodes)) return undefined;
@@ -43,7 +43,7 @@ export function appliedPlan(
   for (const container of plan.containers) {
     const [name, id] = [logicalName(plan, container), containerIds[container.key]];
     if (id === undefined) return undefined;
-    const old = remains?.containers.get(name);
+    const old = snapshot?.containers.get(name);
     const stays = old?.id === id;
     const isDue = operations.some(({ kind, key }) => kind === "container" && key === name);
     // An earlier update may have replaced the container already, without storing its plan.
@@ -58,12 +58,12 @@ export function appliedPlan(
 /** Corrects a stored plan for the containers that a targeted, failed or killed update has replaced since. */
 export function withReplacements(
   { plan, containerIds = {} }: AppliedPlan,
-  remains: Remains | undefined,
+  snapshot: Snapshot | undefined,
 ): ClusterPlan {
   const replaced = new Map(
     plan.containers.flatMap((container) => {
       const { madeWith: _, ...current } = container;
-      const [now, id] = [remains?.containers.get(logicalName(plan, container)), containerIds[container.key]];
+      const [now, id] = [snapshot?.containers.get(logicalName(plan, container)), containerIds[container.key]];
       return now === undefined || id === undefined || now.id === id
         ? []
         : [[container.key, asStored(current, now)] as const];
@@ -74,7 +74,9 @@ export function withReplacements(
     ...plan,
     containers: plan.containers.map((container) => replaced.get(container.key) ?? container),
     volumes: plan.volumes.map((volume) => {
-      const name = mounted.includes(volume.key) ? remains?.volumes.get(logicalName(plan, volume)) : undefined;
+      const name = mounted.includes(volume.key)
+        ? snapshot?.volumes.get(logicalName(plan, volume))
+        : undefined;
       return { ...volume, name: name ?? volume.name };
     }),
   };

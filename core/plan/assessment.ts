@@ -48,7 +48,7 @@ export function assessChange(
   request: ChangeRequest,
   { existing, emptyVolumes = [], ...found }: Inspection,
 ): ClusterChange {
-  const { spec, deployed, proof, refresh } = request;
+  const { spec, deployed, ownIds, refresh } = request;
   const { after, review, diff, needsRefresh } = found;
   const hasNewContents = existing.plan.containers.some(({ uploads }) => uploads.some(outdatedSource));
   const keepsQuorum = !hasNewContents && upgradesInStages(request, after.plan);
@@ -67,7 +67,7 @@ export function assessChange(
     before: deployed,
     after: { ...after, ...(mastersInTurn && { mastersInTurn }) },
     diff: { ...diff, changes },
-    proof,
+    ownIds,
     dangers: unconfirmedDangers(spec, changes),
     uncertain: existing.uncertain,
     ...(protectedVolumes.length > 0 && { protectedVolumes }),

@@ -1,7 +1,7 @@
 import type { Review } from "../config/compatibility/review";
 import type { Danger } from "../mesos/dangers";
 import type { PlanChanges } from "./changes/types";
-import type { Proof } from "./identity";
+import type { OwnIds } from "./identity";
 import type { Identity, Ownership } from "./inputs";
 import type { AppPlan, ClusterPlan, SshHostPlan } from "./types";
 import { readdressedHosts } from "./hosts/moves";
@@ -42,7 +42,7 @@ export interface Deployed {
   readonly interrupted: boolean;
   /** The identity that the cluster must keep. Undefined if neither its stack nor its record has one. */
   readonly identity?: Identity | undefined;
-  readonly proof?: Proof;
+  readonly ownIds?: OwnIds;
   /** The backend of a stack that the CLI manages, without its password. */
   readonly backend?: string;
 }
@@ -69,7 +69,7 @@ export interface ClusterChange {
   /** Whether it is certain that a Pulumi update would change nothing. */
   readonly unchanged: boolean;
   /** Recognises the cluster's objects, before and after the change. */
-  readonly proof: Proof;
+  readonly ownIds: OwnIds;
   /** Whether Pulumi's state may be out of date, in which case an update must refresh it first. */
   readonly needsRefresh: boolean;
 }

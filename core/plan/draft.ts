@@ -9,7 +9,7 @@ import { hasFixedPorts, withFixedPorts } from "./fixed-ports";
 import { hostIdOf, moveRefusal, movesBetween, successionOf } from "./hosts/moves";
 import type { PlanInputs, RemoteInputs } from "./inputs";
 import { planUpdate } from "./kept/update";
-import { withLivingContainers } from "./living-containers";
+import { withSurvivingContainers } from "./living-containers";
 import { hostId } from "./logical-names";
 import type { ChangeRequest } from "./request";
 import type { ClusterPlan } from "./types";
@@ -42,12 +42,12 @@ export function draftPlan(request: ChangeRequest, inputs: PlanInputs, obstacles:
   const plan = (fixedPorts ?? hasFixedPorts(before)) ? withFixedPorts(updated) : updated;
   if (reusablePlan(request, plan) !== undefined) {
     const containers = before.containers.filter(({ key }) => failing?.has(key) !== true);
-    return withLivingContainers(plan, { ...before, containers }, lost);
+    return withSurvivingContainers(plan, { ...before, containers }, lost);
   }
   // Servers that stay must not start over because others move.
   if (running === undefined || successionOf("zookeeper", before, plan, lost).kind !== "rolling") return plan;
   const servers = before.containers.filter(({ role }) => role === "zookeeper");
-  return withLivingContainers(plan, { ...before, containers: servers }, lost);
+  return withSurvivingContainers(plan, { ...before, containers: servers }, lost);
 }
 
 /** Returns the deployed plan whose containers a draft keeps if it can, or undefined if they are all created anew. */

@@ -2,7 +2,7 @@ import type { ClusterSpec } from "../config/spec";
 import { withoutIdResets } from "./agent-identity";
 import { planCluster } from "./cluster";
 import type { PlanInputs } from "./inputs";
-import { withLivingContainers } from "./living-containers";
+import { withSurvivingContainers } from "./living-containers";
 import type { ClusterPlan } from "./types";
 import { workDirsOf } from "./work-dirs";
 import { finishPlan } from "./draft";
@@ -13,6 +13,6 @@ import { finishPlan } from "./draft";
  */
 export function editedPlan(before: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const plan = planCluster(spec, { ...inputs, workDirs: workDirsOf(before) });
-  const draft = withLivingContainers(plan, withoutIdResets(before));
+  const draft = withSurvivingContainers(plan, withoutIdResets(before));
   return finishPlan({ deployed: { plan: before, applied: before } }, draft);
 }

@@ -8,7 +8,7 @@ import { onlyOn } from "./hosts/moves";
 import { byResource, findLeftovers, withLeftovers, withStoredSettings } from "./leftovers";
 import { asCreated, changingPrograms, creationSettings } from "./living-containers";
 import { hostId, logicalName } from "./logical-names";
-import type { Remains } from "./recovered-plan";
+import type { Snapshot } from "./recovered-plan";
 import type { AppPlan, ClusterPlan, ContainerPlan, VolumePlan } from "./types";
 
 export interface Existing {
@@ -26,16 +26,16 @@ export function existingCluster(
   after: ClusterPlan,
   inStack: InStack = { contents: {} },
 ): Existing {
-  const { remains } = inStack;
+  const { snapshot } = inStack;
   const applied = stillInStack(deployed);
   const unknown = deployed?.unknown ?? [];
-  if (remains === undefined) return { plan: applied ?? emptyPlan(after), uncertain: unknown };
+  if (snapshot === undefined) return { plan: applied ?? emptyPlan(after), uncertain: unknown };
   const newest = deployed?.plan ?? after;
-  const base = applied ?? { ...emptyPlan(newest), network: newest.network, labels: remains.labels };
-  const checked = mayDiffer(deployed, remains) ? asInState(base, newest, after, remains) : base;
-  const leftovers = findLeftovers(base, [newest, after], remains);
+  const base = applied ?? { ...emptyPlan(newest), network: newest.network, labels: snapshot.labels };
+  const checked = mayDiffer(deployed, snapshot) ? asInState(base, newest, after, snapshot) : base;
+  const leftovers = findLeftovers(base, [newest, after], snapshot);
   const { plan, successors } = withLeftovers(
-    { ...checked, apps: appsIn(base, remains, deployed) },
+    { ...checked, apps: appsIn(base, snapshot, deployed) },
     leftovers,
     after,
   );
@@ -57,13 +57,13 @@ export function existingCluster(
 }
 
 /** Whether an update may have stopped halfway. Pulumi deletes the readiness check before it replaces a container. */
-export function mayDiffer(deployed: Deployed | undefined, remains: Remains): boolean {
+export function mayDiffer(deployed: Deployed | undefined, snapshot: Snapshot): boolean {
   return (
     deployed?.applied === undefined ||
     deployed.attempted !== undefined ||
     deployed.doubts.length > 0 ||
-    remains.isUnfinished === true ||
-    remains.readiness === undefined
+    snapshot.isUnfinished === true ||
+    snapshot.readiness === undefined
   );
 }
 
@@ -97,9 +97,9 @@ function stillInStack(deployed: Deployed | undefined): ClusterPlan | undefined {
 }
 
 /** Keeps the plan's order, and an app whose resource exists but could not be read. */
-function appsIn({ apps }: ClusterPlan, remains: Remains, deployed: Deployed | undefined): AppPlan[] {
+function appsIn({ apps }: ClusterPlan, snapshot: Snapshot, deployed: Deployed | undefined): AppPlan[] {
   const tracked = apps.filter(({ key }) => deployed?.untrackedApps?.some((app) => app.key === key) !== true);
-  return [...new Map([...tracked, ...remains.apps].map((app) => [app.key, app])).values()];
+  return [...new Map([...tracked, ...snapshot.apps].map((app) => [app.key, app])).values()];
 }
 
 /** Gives the applied plan's containers and volumes the settings that an unfinished update may have given them. */
@@ -107,11 +107,11 @@ function asInState(
   applied: ClusterPlan,
   newest: ClusterPlan,
   after: ClusterPlan,
-  remains: Remains,
+  snapshot: Snapshot,
 ): ClusterPlan {
   const containers = applied.containers.map((old) => {
     const name = logicalName(applied, old);
-    const stored = remains.containers.get(name);
+    const stored = snapshot.containers.get(name);
     if (stored === undefined) return old;
     const attempted = byResource(newest, newest.containers, name);
     const candidates = [old, ...(attempted === undefined ? [] : [{ ...attempted, host: old.host }])].filter(
@@ -127,10 +127,10 @@ function asInState(
     );
   });
   const volumes = applied.volumes.flatMap((volume) => {
-    const name = remains.volumes.get(logicalName(applied, volume));
+    const name = snapshot.volumes.get(logicalName(applied, volume));
     return name === undefined ? [] : [name === volume.name ? volume : { ...volume, name }];
   });
-  const labels = same(remains.labels, after.labels) ? applied.labels : remains.labels;
+  const labels = same(snapshot.labels, after.labels) ? applied.labels : snapshot.labels;
   return { ...applied, labels, containers, volumes };
 }
 

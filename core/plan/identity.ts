@@ -10,8 +10,8 @@ type Labels = Readonly<Record<string, string>>;
 /** The variable in which a program's stack stores a cluster's id. */
 export const idVariable = "MESOS_MATRIX_CLUSTER_ID";
 
-/** The evidence by which a stack recognises its own Docker objects. */
-export interface Proof {
+/** The ids by which a stack recognises its own Docker objects. */
+export interface OwnIds {
   /** Values of `identityOf`. There are several only while an update changes the run label of a cluster without an id. */
   readonly identities: readonly string[];
   /**
@@ -55,8 +55,8 @@ export function withIdentity(ownership: Ownership, { id, creator }: Identity): O
   return { ...rest, ...(id === undefined ? {} : { id }), ...(creator === undefined ? {} : { creator }) };
 }
 
-/** Extends a stack's proof to the objects that it is about to create. */
-export function proofWith({ identities, dockerIds }: Proof, ownership: Ownership): Proof {
+/** Extends a stack's ids to the objects that it is about to create. */
+export function ownIdsWith({ identities, dockerIds }: OwnIds, ownership: Ownership): OwnIds {
   const all = [...new Set([...identities, identityOf(ownership)])];
   return { identities: all, dockerIds: dockerIds ?? (all.every(isUnique) ? undefined : []) };
 }
@@ -72,7 +72,7 @@ export function hostTag(cluster: string, id: string | undefined): string {
  */
 export function byOwner<T extends Labelled>(
   objects: readonly T[],
-  { identities, dockerIds }: Proof,
+  { identities, dockerIds }: OwnIds,
 ): { readonly own: T[]; readonly others: T[] } {
   const alike = objects.filter(({ labels }) => identities.includes(identityIn(labels)));
   const isLookalike =

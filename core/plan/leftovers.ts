@@ -4,7 +4,7 @@ import { differences } from "./changes/differences";
 import { asCreated } from "./living-containers";
 import { hostId, hostSuffix, logicalName } from "./logical-names";
 import { flagOf } from "./node-settings";
-import { asStored, inOrderOf, type Remains, type StoredContainer } from "./recovered-plan";
+import { asStored, inOrderOf, type Snapshot, type StoredContainer } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, HostPlan, ReadinessNode, VolumePlan } from "./types";
 
 /** A container or a volume of the state that the applied plan lacks. */
@@ -37,20 +37,20 @@ export function withStoredSettings(container: ContainerPlan, stored: StoredConta
 export function findLeftovers(
   applied: ClusterPlan,
   others: readonly ClusterPlan[],
-  remains: Remains,
+  snapshot: Snapshot,
 ): Leftover[] {
   const plans = [applied, ...others];
-  const volumes = [...remains.volumes]
+  const volumes = [...snapshot.volumes]
     .filter(([name]) => byResource(applied, applied.volumes, name) === undefined)
     .map(([name, onEngine]) => {
       const host = hostOf(name, plans);
       const planned = others.map((plan) => byResource(plan, plan.volumes, name)).find(Boolean);
       return {
         host,
-        volume: { ...(planned ?? unplannedVolume(name, remains)), host: host.key, name: onEngine },
+        volume: { ...(planned ?? unplannedVolume(name, snapshot)), host: host.key, name: onEngine },
       };
     });
-  const withContainers = [...remains.containers]
+  const withContainers = [...snapshot.containers]
     .filter(([name]) => byResource(applied, applied.containers, name) === undefined)
     .map(([name, stored]): Leftover => {
       const host = hostOf(name, plans);
@@ -168,7 +168,7 @@ function nodeOf(container: ContainerPlan): ReadinessNode {
   return { key, container: name, host, role, address, port, version: undefined, reports: undefined };
 }
 
-function unplannedVolume(resource: string, { containers }: Remains): Omit<VolumePlan, "host" | "name"> {
+function unplannedVolume(resource: string, { containers }: Snapshot): Omit<VolumePlan, "host" | "name"> {
   const [key = ""] = resource.split("@");
   const role = (["zookeeper", "master", "agent"] as const).find((one) => key.startsWith(`${one}-`)) ?? "user";
   if (role !== "agent" || !key.includes("-disk-")) return { key, role };

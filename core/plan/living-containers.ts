@@ -13,7 +13,7 @@ import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
  * @param before the plan that created the containers, if any
  * @param lost the keys of the nodes whose data is gone
  */
-export function withLivingContainers(
+export function withSurvivingContainers(
   plan: ClusterPlan,
   before: ClusterPlan | undefined,
   lost: readonly string[] = [],

@@ -3,7 +3,7 @@ import { printableLines } from "../base/text";
 import type { DangerId } from "../mesos/dangers";
 import type { ClusterChange, Deployed } from "./cluster-change";
 import { logicalName } from "./logical-names";
-import { recoveredPlan, type Remains } from "./recovered-plan";
+import { recoveredPlan, type Snapshot } from "./recovered-plan";
 import type { ClusterPlan, Role } from "./types";
 import { ownershipIn } from "./identity";
 
@@ -20,11 +20,11 @@ const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {
  * losses are then measured against its resources alone, also if this returns undefined.
  * @param wanted the plan for a new cluster with the current settings
  */
-export function recovered(wanted: ClusterPlan, remains: Remains): Deployed | undefined {
-  const plan = recoveredPlan(wanted, remains);
-  const { wasReady } = remains;
+export function recovered(wanted: ClusterPlan, snapshot: Snapshot): Deployed | undefined {
+  const plan = recoveredPlan(wanted, snapshot);
+  const { wasReady } = snapshot;
   // New masters and ZooKeeper servers would wait to be let in by a cluster that never worked.
-  const isWhole = [remains.containers.size, wanted.containers.length].every(
+  const isWhole = [snapshot.containers.size, wanted.containers.length].every(
     (n) => n === plan.containers.length,
   );
   if (!wasReady && !isWhole) return undefined;
@@ -46,14 +46,14 @@ export function recovered(wanted: ClusterPlan, remains: Remains): Deployed | und
  */
 export function recoveryRefusal(
   { after, diff }: Pick<ClusterChange, "after" | "diff">,
-  remains: Remains,
+  snapshot: Snapshot,
   failing: ReadonlySet<string>,
 ): string | undefined {
-  if (!remains.wasReady) return undefined;
+  if (!snapshot.wasReady) return undefined;
   const { plan, spec } = after;
   const planned = new Set(plan.containers.map((container) => logicalName(plan, container)));
   const broken = plan.containers.filter(({ key }) => failing.has(key)).map((one) => logicalName(plan, one));
-  const fates = [...remains.containers].flatMap(([name, { role }]) => {
+  const risks = [...snapshot.containers].flatMap(([name, { role }]) => {
     const open = (dangersByRole[role] ?? []).filter((id) => !spec.confirm.includes(id));
     if (open.length === 0 || broken.includes(name)) return [];
     if (!planned.has(name)) return [{ open, line: `${name} would be removed` }];
@@ -63,12 +63,12 @@ export function recoveryRefusal(
     const reasons = change?.reasons.map(({ what }) => `\n    ${what}`).join("");
     return reasons === undefined ? [] : [{ open, line: `${name} would be replaced${reasons}` }];
   });
-  if (fates.length === 0) return undefined;
-  const ids = [...new Set(fates.flatMap(({ open }) => open))].join(", ");
+  if (risks.length === 0) return undefined;
+  const ids = [...new Set(risks.flatMap(({ open }) => open))].join(", ");
   return printableLines(
     [
       `nothing changed: a failed update lost the plan of ${spec.name}, and without it`,
-      ...fates.map(({ line }) => `  ${line}`),
+      ...risks.map(({ line }) => `  ${line}`),
       `run \`${advise("pulumi", "up")}\` once with the earlier settings, which restores the plan,`,
       `or accept the loss with confirm: [${ids}]`,
     ].join("\n"),

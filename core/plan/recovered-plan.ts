@@ -15,7 +15,7 @@ import type {
 import { secretVariableFile } from "./containers/user-containers";
 
 /** What a stack's resources still show of a cluster whose plan is missing. Maps are keyed by resource name. */
-export interface Remains {
+export interface Snapshot {
   readonly containers: ReadonlyMap<string, StoredContainer>;
   /** The volumes' names on the engine. */
   readonly volumes: ReadonlyMap<string, string>;
@@ -61,33 +61,33 @@ export interface StoredContainer extends Pick<
  * Rebuilds a running cluster's plan. It starts from the plan for a new cluster with the wanted settings, and puts in
  * what the stack's resources show. Containers that are no longer wanted are left out.
  */
-export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPlan {
+export function recoveredPlan(wanted: ClusterPlan, snapshot: Snapshot): ClusterPlan {
   const absentDisks = wanted.volumes
-    .filter((volume) => volume.disk !== undefined && !remains.volumes.has(logicalName(wanted, volume)))
+    .filter((volume) => volume.disk !== undefined && !snapshot.volumes.has(logicalName(wanted, volume)))
     .map(({ key }) => key);
   const containers = wanted.containers.flatMap((container) => {
-    const stored = remains.containers.get(logicalName(wanted, container));
+    const stored = snapshot.containers.get(logicalName(wanted, container));
     if (stored === undefined) return [];
-    const node = remains.readiness?.nodes.find(({ key }) => key === container.key);
+    const node = snapshot.readiness?.nodes.find(({ key }) => key === container.key);
     // The releases that ignored `logging` gave a cluster no identity.
-    const hasEarlierLog = remains.wasReady && stored.labels[LABEL.id] === undefined;
+    const hasEarlierLog = snapshot.wasReady && stored.labels[LABEL.id] === undefined;
     const planned = hasEarlierLog ? withEarlierLog(container) : container;
     const mounts = planned.mounts.filter(({ volume }) => !absentDisks.includes(volume));
     return [withRunningProgram(asStored({ ...planned, mounts }, stored), node, container)];
   });
   const volumes = wanted.volumes.flatMap((volume) => {
-    const name = remains.volumes.get(logicalName(wanted, volume));
+    const name = snapshot.volumes.get(logicalName(wanted, volume));
     return name === undefined ? [] : [{ ...volume, name }];
   });
   const exists = ({ key }: ReadinessNode): boolean => containers.some((container) => container.key === key);
-  const nodes = (remains.readiness ?? wanted.readiness).nodes.filter(exists);
+  const nodes = (snapshot.readiness ?? wanted.readiness).nodes.filter(exists);
   const { mesosDefaults: _, ...earlier } = wanted;
   const isEarlier = containers.some(({ key, argv }) =>
     hasEarlierDefaults(argv, wanted.containers.find((one) => one.key === key)?.argv ?? []),
   );
   return {
     ...(isEarlier ? earlier : wanted),
-    labels: remains.labels,
+    labels: snapshot.labels,
     containers,
     volumes,
     readiness: { ...wanted.readiness, nodes },

@@ -6,11 +6,11 @@ import type { Deployed } from "./cluster-change";
 import { withLeaderDecided } from "./containers/leader-proxy";
 import { existingCluster } from "./existing";
 import { withDeployedHosts } from "./hosts/placement";
-import { type Proof, proofWith, withIdentity } from "./identity";
+import { type OwnIds, ownIdsWith, withIdentity } from "./identity";
 import type { Ownership } from "./inputs";
 import { composeMesosRefusal } from "./kept/compose-mesos";
 import { keepingWithoutLeader, keepingWithoutNames } from "./kept/withheld-features";
-import type { Remains } from "./recovered-plan";
+import type { Snapshot } from "./recovered-plan";
 import { type InStack, withStoredContents } from "./stored-contents";
 import { pathChangeRefusal } from "./zookeeper-path";
 
@@ -21,9 +21,9 @@ export interface RequestOptions {
   /** An existing cluster keeps its identity, whichever one this has. */
   readonly ownership: Ownership;
   /** How the stack knows the cluster, if `deployed` does not say. */
-  readonly stored?: Pick<Deployed, "identity" | "proof">;
+  readonly stored?: Pick<Deployed, "identity" | "ownIds">;
   /** The cluster's resources in the stack of a Pulumi program. `planChange` reads those of the CLI's stack itself. */
-  readonly remains?: Remains | undefined;
+  readonly snapshot?: Snapshot | undefined;
   /** Whether Pulumi may apply the change without a refresh, and so repair nothing. Default: false. */
   readonly skipsRefresh?: boolean;
   /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
@@ -47,21 +47,21 @@ export interface ChangeRequest extends RequestOptions {
   readonly spec: ClusterSpec;
   /** Undefined if none of the cluster's resources exist any more. It then has no images to keep and no data to lose. */
   readonly running: Deployed | undefined;
-  readonly proof: Proof;
+  readonly ownIds: OwnIds;
 }
 
 export function requestFor(wanted: ClusterSpec, options: RequestOptions): ChangeRequest {
   const { deployed, stored } = options;
   const before = deployed?.plan;
   const withHosts = withDeployedHosts(wanted, before);
-  const { identity = options.ownership, proof = { identities: [] } } = stored ?? deployed ?? {};
+  const { identity = options.ownership, ownIds = { identities: [] } } = stored ?? deployed ?? {};
   const ownership = withIdentity(options.ownership, identity);
   return {
     ...options,
     spec: withLeaderDecided(keepingWithoutLeader(keepingWithoutNames(withHosts, before), before)),
     running: deployed?.ownership === undefined ? undefined : deployed,
     ownership,
-    proof: proofWith(proof, ownership),
+    ownIds: ownIdsWith(ownIds, ownership),
   };
 }
 

@@ -2,13 +2,13 @@
 // change into a difference between two plans, which then goes through the same rules as any other.
 import { withRenamedSecrets } from "./containers/app-secrets";
 import { logicalName } from "./logical-names";
-import type { Remains } from "./recovered-plan";
+import type { Snapshot } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
 
 /** A cluster's resources in its stack, and the contents to compare them with. */
 export interface InStack {
   /** Undefined if the stack has neither containers nor volumes. */
-  readonly remains?: Remains | undefined;
+  readonly snapshot?: Snapshot | undefined;
   /** The present secrets and files, by the names that a plan uses for them. */
   readonly contents: Readonly<Record<string, string>>;
 }
@@ -16,17 +16,17 @@ export interface InStack {
 const earlier = "earlier ";
 
 /** Renames the secrets and files whose contents differ in the stack. */
-export function withStoredContents(plan: ClusterPlan, { remains, contents }: InStack): ClusterPlan {
-  if (remains === undefined) return plan;
+export function withStoredContents(plan: ClusterPlan, { snapshot, contents }: InStack): ClusterPlan {
+  if (snapshot === undefined) return plan;
   const differs = (name: string, stored: string | undefined): boolean =>
     stored !== undefined && contents[name] !== undefined && stored !== contents[name];
   const containers = plan.containers.map((container) => {
-    const stored = remains.containers.get(logicalName(plan, container));
+    const stored = snapshot.containers.get(logicalName(plan, container));
     return withEarlierUploads(container, (name, path) => differs(name, stored?.uploads.get(path)));
   });
   const apps = plan.apps.map((app) =>
     withRenamedSecrets(app, (name) =>
-      differs(name, remains.appSecrets.get(name)) ? `${name} (earlier)` : name,
+      differs(name, snapshot.appSecrets.get(name)) ? `${name} (earlier)` : name,
     ),
   );
   return { ...plan, containers, apps };

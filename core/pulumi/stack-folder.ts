@@ -106,7 +106,7 @@ export function stackNames(): string[] {
 export function removeStackFolder(name: string): void {
   useBackend(name, undefined);
   const folder = stackFolder(name);
-  forgetSelection(folder);
+  deleteSelection(folder);
   // Delete the cluster's records last. If this process is killed, they tell `gc` to finish the removal.
   const rest = namesIn(folder).filter((file) => !records.includes(file));
   for (const file of rest) rmSync(path.join(folder, file), { recursive: true, force: true });
@@ -117,7 +117,7 @@ export function removeStackFolder(name: string): void {
  * Deletes the file in Pulumi's home that records which stack is selected in this project folder. Source:
  * pulumi/pulumi pkg/workspace/workspace.go.
  */
-function forgetSelection(folder: string): void {
+function deleteSelection(folder: string): void {
   if (!existsSync(folder)) return;
   const { PULUMI_HOME = "" } = environment();
   const home = PULUMI_HOME === "" ? path.join(launchScript("login").accountHome(), ".pulumi") : PULUMI_HOME;

@@ -165,12 +165,12 @@ async function inspectCulprit(
 /** Describes the container that keeps a cluster from being ready. */
 export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
-  const fate = blame.restarts > 0 ? `${state}, ${count(blame.restarts, "restart")}` : state;
+  const status = blame.restarts > 0 ? `${state}, ${count(blame.restarts, "restart")}` : state;
   const distinct = withCounts(blame.lastLines).slice(-culpritLogLines);
   const lines = distinct.length > 0 ? distinct : ["(it wrote nothing)"];
   const why = blame.cause === undefined ? "" : `, because ${blame.cause}`;
   return [
-    `container ${blame.container} ${fate}${why}; its last lines:`,
+    `container ${blame.container} ${status}${why}; its last lines:`,
     ...lines.map((line) => `  | ${line}`),
   ];
 }

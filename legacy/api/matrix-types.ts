@@ -92,7 +92,7 @@ function outcomeOf(tally: TaskTally): ExpectedOutcome {
       name,
       traits: { command: "", name, id: "", settings: "" },
       at: 0,
-      fate: i < finished ? "finished" : "running",
+      status: i < finished ? "finished" : "running",
     })),
   );
   const footprint: Footprint = {

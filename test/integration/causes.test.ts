@@ -98,7 +98,9 @@ describe("likelyCause with faults injected into real containers", function () {
       const ignored = seen.nodes
         .find(({ plan: c }) => c.key === master)
         ?.log.some(({ text }) => text.includes("Ignoring"));
-      return failing.every((node) => (node?.fate?.restarts ?? 0) >= 2) && ignored === true ? seen : undefined;
+      return failing.every((node) => (node?.finalState?.restarts ?? 0) >= 2) && ignored === true
+        ? seen
+        : undefined;
     });
   });
   after(async () => {

@@ -10,7 +10,7 @@ import { HostError, SshLink } from "../../core/engine/ssh/link";
 import type { Reachable } from "../../core/engine/ssh/login";
 import type { CommandResult } from "../../core/engine/ssh/session";
 import type { ClusterObject } from "../../core/inventory/engine-labels";
-import { forgetHosts } from "../../core/inventory/host-record";
+import { removeRecordedHosts } from "../../core/inventory/host-record";
 import { localBackend, useBackend } from "../../core/pulumi/backend-choice";
 import { projectAround } from "../../core/pulumi/backend-search";
 import { stackFolder } from "../../core/pulumi/stack-folder";
@@ -101,7 +101,7 @@ class FakeMachines {
     mock.reset();
     for (const restore of restorations.splice(0)) restore();
     useBackend("c", undefined);
-    forgetHosts("c");
+    removeRecordedHosts("c");
     for (const step of this.#cleanUp) step();
     rmSync(this.folder, { recursive: true });
   }

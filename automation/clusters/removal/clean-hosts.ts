@@ -5,22 +5,22 @@ import { chainOf } from "../../../core/plan/hosts/firewall";
 import { withStdin } from "../../../core/base/shell";
 import { onHosts, type UnreachableHost } from "../../../core/inventory/all-engines";
 import { removeLeftovers } from "../../../core/inventory/engine-labels";
-import type { Proof } from "../../../core/plan/identity";
+import type { OwnIds } from "../../../core/plan/identity";
 import type { SshHostPlan } from "../../../core/plan/types";
 
 /**
- * Removes the objects that `proof` shows to be the cluster's from some hosts, and from the local engine if `here` is set.
+ * Removes the objects that `ownIds` show to be the cluster's from some hosts, and from the local engine if `here` is set.
  * @returns descriptions of what could not be removed, and the hosts on which nothing is left
  */
 export async function removeEverywhere(
   cluster: string,
-  proof: Proof | undefined,
+  ownIds: OwnIds | undefined,
   hosts: readonly SshHostPlan[],
   here: boolean,
 ): Promise<{ readonly left: string[]; readonly cleared: SshHostPlan[] }> {
   const { found, unreachable } = await onHosts(
     hosts,
-    async ({ engine, host }) => ({ host, left: await removeLeftovers(cluster, engine, { proof }) }),
+    async ({ engine, host }) => ({ host, left: await removeLeftovers(cluster, engine, { ownIds }) }),
     here,
   );
   const failures = found.flatMap(({ host, left }) =>

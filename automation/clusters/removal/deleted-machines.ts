@@ -1,7 +1,7 @@
 import { failureMessage } from "../../../core/engine/failure";
 import { belongsTo, COMMAND, typeAndName } from "../../../core/plan/logical-names";
 import { gcpLeftoversMessage, machineUrns } from "../../../core/hosts/gcp/leftovers";
-import { forgetHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { removeRecordedHosts, recordedHosts } from "../../../core/inventory/host-record";
 import { isRefusal } from "../../../core/pulumi/failure";
 import {
   destroyStack,
@@ -19,7 +19,7 @@ import { dropHosts } from "./drop-hosts";
  * reach their Docker engines.
  * @returns the keys of the deleted machines
  */
-export async function forgetDeletedMachines(stack: KnownStack, cluster = stack.name): Promise<string[]> {
+export async function dropDeletedMachines(stack: KnownStack, cluster = stack.name): Promise<string[]> {
   await refreshAndRepair(stack, machineUrns);
   const { resources = [] } = (await exportState(stack.name, stack.program)).deployment;
   const names = new Set(
@@ -30,7 +30,7 @@ export async function forgetDeletedMachines(stack: KnownStack, cluster = stack.n
   );
   const keys = deleted.map(({ key }) => key);
   await dropHosts(stack, deleted, cluster);
-  if (keys.length > 0) forgetHosts(cluster, keys);
+  if (keys.length > 0) removeRecordedHosts(cluster, keys);
   return keys;
 }
 

@@ -12,7 +12,7 @@ import {
 import { holdCluster } from "../../../core/inventory/holds/hold";
 import { keepHosts, recordedHosts } from "../../../core/inventory/host-record";
 import { lookFor } from "../../../core/inventory/sighting";
-import { forgetDeletedMachines } from "./deleted-machines";
+import { dropDeletedMachines } from "./deleted-machines";
 import { dropHosts } from "./drop-hosts";
 import { hostCalled, planForgetting } from "./plan-forgetting";
 import { removeEverywhere, undoHostSetup } from "./clean-hosts";
@@ -51,7 +51,7 @@ export async function forgetHost(name: string, wanted: string, { yes, warn }: Op
     planned: sshHostsOf(stored.plan),
   });
   if (isMade(host)) return { did: await forgetMachine(found, host), host, warnings: [] };
-  const seen = await lookFor(cluster, stored.proof, [host], false);
+  const seen = await lookFor(cluster, stored.ownIds, [host], false);
   const plan = planForgetting({ name, wanted, host, found, seen });
   if ("refusal" in plan) throw new PreconditionError(plan.refusal);
   if (plan.action === "drop") {
@@ -63,7 +63,7 @@ export async function forgetHost(name: string, wanted: string, { yes, warn }: Op
   const losses = await dataOnFormerHost(cluster, stored.plan, host, seen.objects);
   if (losses.length > 0 && !yes) return { did: "refused", host, losses };
   const left = seen.unreachable.map(({ why }) => why);
-  if (left.length === 0) left.push(...(await removeEverywhere(cluster, stored.proof, [host], false)).left);
+  if (left.length === 0) left.push(...(await removeEverywhere(cluster, stored.ownIds, [host], false)).left);
   if (left.length > 0)
     throw new PreconditionError(
       [`${wanted} is not in the stack of ${name}, but could not be cleaned:`, ...left].join("\n"),
@@ -77,6 +77,6 @@ async function forgetMachine(
   { name, cluster, state = {}, program }: FoundCluster,
   { key }: SshHostPlan,
 ): Promise<"forgotten"> {
-  if ((await forgetDeletedMachines({ name, state, program }, cluster)).includes(key)) return "forgotten";
+  if ((await dropDeletedMachines({ name, state, program }, cluster)).includes(key)) return "forgotten";
   throw new PreconditionError(`Google still has the machine ${key} of ${name}\nstart or delete it there`);
 }

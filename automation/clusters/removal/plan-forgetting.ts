@@ -10,7 +10,7 @@ import type { SshHostPlan } from "../../../core/plan/types";
 import { hostId, hostOfResource, isSameHost } from "../../../core/plan/logical-names";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { hostsWithResources } from "../../../core/inventory/reconcile";
-import { type Sighting, withoutStateCommand } from "../../../core/inventory/sighting";
+import { type FoundObjects, withoutStateCommand } from "../../../core/inventory/sighting";
 import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
 
 export interface ForgettingFacts {
@@ -20,7 +20,7 @@ export interface ForgettingFacts {
   readonly host: SshHostPlan;
   readonly found: Pick<StackOfCluster, "cluster" | "state" | "copy">;
   /** The cluster's Docker objects on that host. */
-  readonly seen: Pick<Sighting, "own" | "objects">;
+  readonly seen: Pick<FoundObjects, "own" | "objects">;
 }
 
 type ForgettingPlan =

@@ -4,11 +4,11 @@ import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";
 import { hasCluster, type StackOfCluster } from "../../../core/inventory/find-stack";
 import { isPool } from "../../../core/inventory/cluster-record";
-import { namesakeText, type Sighting, withoutStateCommand } from "../../../core/inventory/sighting";
+import { namesakeText, type FoundObjects, withoutStateCommand } from "../../../core/inventory/sighting";
 import { guardText, type LockFacts } from "../../../core/plan/guards/removal";
 import { unseenText, waysToStack } from "../../../core/plan/guards/unseen";
 import { localHost } from "../../../core/plan/host-choice";
-import type { Proof } from "../../../core/plan/identity";
+import type { OwnIds } from "../../../core/plan/identity";
 import { hostId } from "../../../core/plan/logical-names";
 import type { ReadinessNode, SshHostPlan } from "../../../core/plan/types";
 import { dockerUrnsIn, guardsIn } from "../../../core/pulumi/state";
@@ -44,7 +44,7 @@ export interface RemovalFacts extends StackFacts {
   readonly isPrivate: boolean;
   readonly lastUpdateFailed: boolean;
   /** The Docker objects with the cluster's name. */
-  readonly seen: Sighting;
+  readonly seen: FoundObjects;
   /** Whether the user has attached containers of their own to the network of a lasting cluster. */
   readonly hasAttached: boolean;
 }
@@ -57,7 +57,7 @@ export type RemovalStep =
   | "forget-hosts"
   | "stop-user-containers"
   | "detach-others"
-  | "kill-forgotten-processes"
+  | "kill-untracked-processes"
   | "remove-unrecorded"
   | "delete-machines"
   | "destroy"
@@ -66,14 +66,14 @@ export type RemovalStep =
   | "remove-from-hosts"
   | "record-no-stack"
   | "remove-stack"
-  | "forget-other-name"
-  | "forget-here"
-  | "forget-guests"
+  | "release-other-name"
+  | "delete-local-records"
+  | "abandon-pool-clusters"
   | "remove-namesake";
 
-/** The hosts and containers that a removal affects, and the proof that they are ours. */
+/** The hosts and containers that a removal affects, and the ids that show them to be ours. */
 interface Scope {
-  readonly proof: Proof;
+  readonly ownIds: OwnIds;
   /** The hosts to clean, those that are gone for good, and those on which another stack has the name too. */
   readonly hosts: Record<"own" | "gone" | "shared", readonly SshHostPlan[]>;
   readonly userNodes: readonly ReadinessNode[];
@@ -175,7 +175,7 @@ function scopeOf(facts: RemovalFacts): Scope {
   const recorded = dockerUrnsIn(found.state);
   const local = seen.objects.filter((one) => seen.local.includes(one));
   return {
-    proof: proofOf(facts),
+    ownIds: idsToRemove(facts),
     hosts: {
       own,
       gone: facts.recordedHosts.filter(({ key }) => forget.includes(key)),
@@ -211,9 +211,9 @@ function stepsOf(facts: RemovalFacts, scope: Scope): RemovalStep[] {
     // If this process is killed next, the stack's absence from Pulumi Cloud must not look like a problem with the login.
     ...when(ownsStack && found.record !== undefined && found.inPulumi !== undefined, "record-no-stack"),
     ...when(ownsStack, "remove-stack"),
-    ...when(found.cluster !== name, "forget-other-name"),
-    "forget-here",
-    ...when(isPool(found.record), "forget-guests"),
+    ...when(found.cluster !== name, "release-other-name"),
+    "delete-local-records",
+    ...when(isPool(found.record), "abandon-pool-clusters"),
   ];
   if (!ownsStack || skipsPulumi(facts)) return [...preparation(facts, scope, false), ...lastSteps];
 
@@ -245,7 +245,7 @@ function preparation(
     ...forHosts,
     ...when(userNodes.length > 0, "stop-user-containers"),
     "detach-others",
-    ...when(lastUpdateFailed, "kill-forgotten-processes"),
+    ...when(lastUpdateFailed, "kill-untracked-processes"),
     ...when(usesPulumi, "remove-unrecorded"),
   ];
 }
@@ -274,16 +274,16 @@ export function hasStack({ state, unseen }: StackOfCluster): boolean {
 
 /** Whether the stack has another cluster than the one to remove. */
 export function stackHasAnother({ found, identity }: RemovalRequest): boolean {
-  const { identities } = found.stored.proof;
+  const { identities } = found.stored.ownIds;
   return (
     identity !== undefined && !identities.includes(identity) && (identities.length > 0 || hasCluster(found))
   );
 }
 
-/** The evidence by which the objects to remove are recognised. */
-export function proofOf({ found: { stored }, identity }: RemovalRequest): Proof {
-  const isOfStack = identity === undefined || stored.proof.identities.includes(identity);
-  return isOfStack ? stored.proof : { identities: [identity] };
+/** The ids by which the objects to remove are recognised. */
+export function idsToRemove({ found: { stored }, identity }: RemovalRequest): OwnIds {
+  const isOfStack = identity === undefined || stored.ownIds.identities.includes(identity);
+  return isOfStack ? stored.ownIds : { identities: [identity] };
 }
 
 /** A colleague's update may have cleared a host that is still in this machine's record, and that may be gone by now. */
@@ -296,11 +296,11 @@ export function hostsToClean(facts: StackFacts): SshHostPlan[] {
 }
 
 /**
- * The proof for a cluster without an id is its containers, which are removed before its volumes. So match by identity
+ * A cluster without an id is recognised by its containers, which are removed before its volumes. So match by identity
  * alone, if no other stack can have the name.
  */
-export function proofByLabel({ proof, seen }: RemovalPlan): Proof {
-  return seen.others.length + seen.unreachable.length === 0 ? { identities: proof.identities } : proof;
+export function idsForLabels({ ownIds, seen }: RemovalPlan): OwnIds {
+  return seen.others.length + seen.unreachable.length === 0 ? { identities: ownIds.identities } : ownIds;
 }
 
 /**
@@ -321,11 +321,11 @@ export function knownLeftovers(
  * @param isDestroyed whether Pulumi's destroy has succeeded
  */
 export function remainingSetup(
-  { found: { stored }, proof, hosts, seen }: RemovalPlan,
+  { found: { stored }, ownIds, hosts, seen }: RemovalPlan,
   isDestroyed: boolean,
 ): { readonly id: string | undefined; readonly hosts: readonly SshHostPlan[] } {
   const id = stored.identity?.id ?? seen.own?.id;
-  if (proof.identities.length === 0) return { id, hosts: [] };
+  if (ownIds.identities.length === 0) return { id, hosts: [] };
   const untouched = isDestroyed && !stored.interrupted ? hosts.shared : hosts.own;
   // Two clusters without an id have the same firewall chain.
   const sharesChain = ({ ip }: SshHostPlan): boolean =>

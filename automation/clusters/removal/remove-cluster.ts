@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { programCluster } from "../../../core/inventory/advised-cluster";
 import { PreconditionError, refuseWith } from "../../../core/base/errors";
-import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
 import { expectedFailure, failureMessage } from "../../../core/engine/failure";
 import { removeNodes } from "../../../core/engine/orphans";
 import { withSharedLogins } from "../../../core/engine/ssh/link";
@@ -18,12 +18,12 @@ import {
   requireChangeable,
   stackOf,
 } from "../../../core/inventory/find-cluster";
-import { findStackOf, hasMachines, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
+import { useStackOf, hasMachines, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
 import { type Hold, holdCluster, holdWhenIdle, removeStaleHolds } from "../../../core/inventory/holds/hold";
-import { forgetHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { removeRecordedHosts, recordedHosts } from "../../../core/inventory/host-record";
 import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
-import { forgetProgramPlan } from "../../../core/inventory/program-record";
+import { deleteProgramPlan } from "../../../core/inventory/program-record";
 import {
   lookFor,
   type Namesake,
@@ -31,7 +31,7 @@ import {
   noneIfPool,
   withoutStateCommand,
 } from "../../../core/inventory/sighting";
-import { changeWarm, forgetWarm, readWarm } from "../../../core/inventory/warm-record";
+import { changeWarm, deleteWarm, readWarm } from "../../../core/inventory/warm-record";
 import type { LockFacts } from "../../../core/plan/guards/removal";
 import { localHost } from "../../../core/plan/host-choice";
 import { hostTag, identityOf } from "../../../core/plan/identity";
@@ -71,8 +71,8 @@ import {
   localHostRefusal,
   ownerRefusal,
   planRemoval,
-  proofByLabel,
-  proofOf,
+  idsForLabels,
+  idsToRemove,
   remainingSetup,
   type RemovalFacts,
   type RemovalPlan,
@@ -173,9 +173,9 @@ async function downOnEngine(
 /** `--forget-host local` gives up a local cluster that is out of reach. */
 async function forgetLocalHost(name: string, signal: AbortSignal): Promise<DownOutcome> {
   signal.throwIfAborted();
-  const found = requireKnown(await findStackOf(name, { backend: readRecord(name)?.backend }));
+  const found = requireKnown(await useStackOf(name, { backend: readRecord(name)?.backend }));
   refuseWith(localHostRefusal(name, found));
-  await forgetCluster(name, found);
+  await deleteStackAndRecord(name, found);
   removeStaleHolds(name);
   const note = `only the record and the stack of ${name} were deleted\nif its containers still exist, run on their engine: ${withoutStateCommand(name, false)}`;
   return { existed: true, forgotten: true, left: [], note };
@@ -211,10 +211,10 @@ export async function removeCluster(
  * Deletes a cluster's stack and everything that this machine stores about it, but none of its objects.
  * @throws PreconditionError if the stack is locked or has protected resources
  */
-export async function forgetCluster(name: string, found: StackOfCluster): Promise<void> {
+export async function deleteStackAndRecord(name: string, found: StackOfCluster): Promise<void> {
   await requireUnguarded(name, found);
   if (hasStack(found)) await removeStack({ name, state: found.state ?? {} }, found.copy !== undefined);
-  forgetHere(name);
+  deleteLocalRecords(name);
 }
 
 /** @throws PreconditionError if the stack has protected resources, or a lock that `releaseDeadLocks` cannot release */
@@ -282,10 +282,10 @@ async function beginRemoval(name: string, options: RemoveOptions): Promise<Remov
   const backend = readRecord(name)?.backend ?? pointerTo(defaultBackend());
   const found = options.found
     ? await useStack(name, options.found)
-    : requireKnown(await findStackOf(name, { backend, toCreate: true }));
+    : requireKnown(await useStackOf(name, { backend, toCreate: true }));
   const { identity, isTemporary, forget = [] } = options;
   const request = { found, identity, isTemporary, forget };
-  if (!stackHasAnother(request) || found.stored.proof.identities.length === 0) endLeftoverProcesses(name);
+  if (!stackHasAnother(request) || found.stored.ownIds.identities.length === 0) endLeftoverProcesses(name);
   return request;
 }
 
@@ -318,7 +318,7 @@ export async function gatherStackFacts(name: string, request: RemovalRequest): P
 async function gatherRemovalFacts(facts: StackFacts, lock: LockFacts): Promise<RemovalFacts> {
   const { cluster } = facts.found;
   // This also reads the keys that only the state has, which the removal by label needs after the destroy.
-  const seen = await lookFor(cluster, proofOf(facts), hostsToClean(facts), true);
+  const seen = await lookFor(cluster, idsToRemove(facts), hostsToClean(facts), true);
   return {
     ...facts,
     lock,
@@ -360,12 +360,12 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   "claim-stack": ({ stack }) => claimStack(stack),
   // Pulumi deletes volumes by their names, so it must stay away from the engines on which another stack has those.
   "drop-hosts": ({ stack, hosts }) => dropHosts(stack, [...hosts.gone, ...hosts.shared]),
-  "forget-hosts": ({ cluster, forget }) => forgetHosts(cluster, forget),
+  "forget-hosts": ({ cluster, forget }) => removeRecordedHosts(cluster, forget),
   "stop-user-containers": ({ hosts, userNodes }) =>
     onHosts(hosts.own, ({ engine }) => stopUserContainers(userNodes, engine), true),
   "detach-others": ({ cluster, removeAttached, onProgress, seen }) =>
     detachOthers(cluster, removeAttached, onProgress, seen.local),
-  "kill-forgotten-processes": ({ cluster }) => killForgottenProcesses(cluster),
+  "kill-untracked-processes": ({ cluster }) => killUntrackedProcesses(cluster),
   "remove-unrecorded": ({ unrecorded }) => removeNodes(unrecorded, undefined),
   async "delete-machines"(work) {
     await followMovedHelpers(work.stack);
@@ -396,12 +396,12 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   /** Pulumi reports success even for an interrupted destroy, and does not know leases or a killed update's containers. */
   async "remove-by-label"(work) {
     const listed = knownLeftovers(work, work.destroyed !== undefined);
-    work.left = await removeLeftovers(work.cluster, undefined, { proof: proofByLabel(work), listed }).catch(
+    work.left = await removeLeftovers(work.cluster, undefined, { ownIds: idsForLabels(work), listed }).catch(
       (error: unknown) => noneIfPool(work.name, error),
     );
   },
   async "remove-from-hosts"(work) {
-    work.left = (await removeEverywhere(work.cluster, proofByLabel(work), work.hosts.own, true)).left;
+    work.left = (await removeEverywhere(work.cluster, idsForLabels(work), work.hosts.own, true)).left;
     const { id, hosts } = remainingSetup(work, work.destroyed !== undefined);
     if (work.left.length === 0) await undoHostSetup(hostTag(work.cluster, id), hosts, work.onProgress);
   },
@@ -409,17 +409,17 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   async "remove-stack"({ stack, found, destroyed }) {
     if (destroyed !== "stack") await removeStack(stack, found.copy !== undefined && destroyed === undefined);
   },
-  "forget-other-name": ({ cluster }) => forgetClusterName(cluster),
-  "forget-here": ({ name }) => forgetHere(name),
-  async "forget-guests"(work) {
-    work.left = await forgetGuests(work.name);
+  "release-other-name": ({ cluster }) => releaseClusterName(cluster),
+  "delete-local-records": ({ name }) => deleteLocalRecords(name),
+  async "abandon-pool-clusters"(work) {
+    work.left = await abandonPoolClusters(work.name);
   },
   /** Removes the objects of one identity, and nothing that belongs to the stack. */
   async "remove-namesake"(work) {
-    const { name, proof } = work;
-    work.left = await removeLeftovers(name, undefined, { proof });
+    const { name, ownIds } = work;
+    work.left = await removeLeftovers(name, undefined, { ownIds });
     const recorded = readRecord(name)?.ownership;
-    if (work.left.length === 0 && recorded !== undefined && proof.identities.includes(identityOf(recorded)))
+    if (work.left.length === 0 && recorded !== undefined && ownIds.identities.includes(identityOf(recorded)))
       removeStackFolder(name);
   },
 };
@@ -433,24 +433,24 @@ async function destroyResources(work: Work): Promise<void> {
 }
 
 /** Deletes everything that this machine stores about a cluster. */
-export function forgetHere(name: string): void {
-  forgetClusterName(name);
+export function deleteLocalRecords(name: string): void {
+  releaseClusterName(name);
   removeStackFolder(name);
-  forgetWarm(name);
+  deleteWarm(name);
 }
 
-function forgetClusterName(name: string): void {
-  forgetHosts(name);
-  forgetProgramPlan(name);
+function releaseClusterName(name: string): void {
+  removeRecordedHosts(name);
+  deleteProgramPlan(name);
   releaseAll(name);
   removeUnusedLoginFiles();
 }
 
 /** Deletes the stacks and records of the clusters that ran on a deleted machine pool. */
-async function forgetGuests(pool: string): Promise<string[]> {
+async function abandonPoolClusters(pool: string): Promise<string[]> {
   const left: string[] = [];
-  for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool))
-    left.push(...(await forgetLostCluster(name)));
+  for (const name of stackNames().filter((one) => readRecord(one)?.hostsFrom === pool))
+    left.push(...(await abandonLostCluster(name)));
   return left;
 }
 
@@ -458,13 +458,13 @@ async function forgetGuests(pool: string): Promise<string[]> {
  * Deletes the stack and the record of a cluster whose machine is gone.
  * @returns a description of what could not be deleted
  */
-export async function forgetLostCluster(name: string): Promise<string[]> {
+export async function abandonLostCluster(name: string): Promise<string[]> {
   endLeftoverProcesses(name);
-  const found = await findStackOf(name, { backend: readRecord(name)?.backend });
+  const found = await useStackOf(name, { backend: readRecord(name)?.backend });
   if (found.kind !== "read") return [];
   try {
-    if (found.record === undefined) forgetHere(name);
-    else await forgetCluster(name, found);
+    if (found.record === undefined) deleteLocalRecords(name);
+    else await deleteStackAndRecord(name, found);
     removeStaleHolds(name);
     return [];
   } catch (error) {
@@ -472,8 +472,8 @@ export async function forgetLostCluster(name: string): Promise<string[]> {
   }
 }
 
-/** Removes a run's forgotten clusters from a machine that has come back. Returns whether nothing is left. */
-export async function removeForgottenClusters(
+/** Removes a run's abandoned clusters from a machine that has come back. Returns whether nothing is left. */
+export async function removeAbandonedClusters(
   names: readonly string[],
   machine: ConnectedMachine,
 ): Promise<boolean> {

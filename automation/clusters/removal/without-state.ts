@@ -6,7 +6,7 @@ import type { SshHostPlan } from "../../../core/plan/types";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
 import { logIn } from "../../../core/hosts/log-in";
 import { readRecord } from "../../../core/inventory/cluster-record";
-import { findStackOf, hasCluster, hasMachines } from "../../../core/inventory/find-stack";
+import { useStackOf, hasCluster, hasMachines } from "../../../core/inventory/find-stack";
 import { recordedHosts } from "../../../core/inventory/host-record";
 import { lookFor } from "../../../core/inventory/sighting";
 import { removeStack } from "../../../core/pulumi/stack-state";
@@ -15,7 +15,7 @@ import { removeEverywhere, undoHostSetup } from "./clean-hosts";
 import {
   type DownOptions,
   type DownOutcome,
-  forgetHere,
+  deleteLocalRecords,
   holdForUser,
   requireUnguarded,
 } from "./remove-cluster";
@@ -41,10 +41,10 @@ export async function downWithoutState(
   const all = spec === undefined ? recorded : await hostsOf(spec, skipped, onProgress);
   const hosts = all.filter(({ key }) => !skipped.includes(key));
   const here = all.length === 0 && skipped.length === 0;
-  const answer = await findStackOf(name, { inPrograms: true });
+  const answer = await useStackOf(name, { inPrograms: true });
   const stack = answer.kind === "read" ? answer : undefined;
-  const proof = stack !== undefined && hasCluster(stack) ? stack.stored.proof : { identities: [] };
-  const { own, others } = await lookFor(name, proof, hosts, here);
+  const ownIds = stack !== undefined && hasCluster(stack) ? stack.stored.ownIds : { identities: [] };
+  const { own, others } = await lookFor(name, ownIds, hosts, here);
 
   // The user's own cluster has not lost its state. It is the other one that is in its way, for example on a new host.
   if (own !== undefined && others.length > 0) {
@@ -78,7 +78,7 @@ export async function downWithoutState(
     // A damaged state without a usable copy would keep the name from being used again.
     if (stack?.copy !== undefined && stack.stored.applied === undefined)
       await removeStack({ name, state: {} }, true);
-    forgetHere(name);
+    deleteLocalRecords(name);
   }
   return { existed: own !== undefined || others.length > 0, left, ...machines };
 }

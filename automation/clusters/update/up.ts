@@ -25,7 +25,7 @@ import { failure, unreachableHostsOutcome } from "./up-failure";
 import type { HostPlan } from "../../../core/plan/types";
 import { fromRecord, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
 import { reserveName, hasUniqueName, releaseName } from "../../../core/inventory/name-reservation";
-import { remainsInState } from "../../../core/inventory/stack-remains";
+import { snapshotInState } from "../../../core/inventory/stack-remains";
 import { deletionRefusal } from "../../../core/plan/guards/deletions";
 import { planDigest } from "../../../core/inventory/reconcile";
 import { open, reportFile, update, updateExisting } from "./update-stack";
@@ -81,7 +81,7 @@ async function holdAndApply(change: ClusterChange, options: AttemptOptions): Pro
     if (found.record !== undefined) await requireOwnEngine(name);
     const { plan, accepted } = change.after;
     if (accepted !== undefined)
-      refuseWith(deletionRefusal(plan, accepted, remainsInState(found.state ?? {}, name)));
+      refuseWith(deletionRefusal(plan, accepted, snapshotInState(found.state ?? {}, name)));
     if (!hasUniqueName(change.after)) reserved = await reserveName(change);
   } catch (error) {
     hold?.release();

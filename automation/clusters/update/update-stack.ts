@@ -16,7 +16,7 @@ import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { dockerIdsIn, type StackState } from "../../../core/pulumi/state";
-import { forgetDeletedMachines } from "../removal/deleted-machines";
+import { dropDeletedMachines } from "../removal/deleted-machines";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
 import { requireSafeMoves } from "../../../core/change/leaving-hosts";
 import { machinesFor } from "../../../components/cluster-args";
@@ -110,7 +110,7 @@ export async function update(
   const existed = state !== undefined;
   const silent = existed && spec.target.kind === "gcp" ? await unreachableHostLines(located(plan)) : [];
   if (existed && silent.length > 0) {
-    const deleted = await forgetDeletedMachines({ name: spec.name, state });
+    const deleted = await dropDeletedMachines({ name: spec.name, state });
     const hosts = sshHostsOf(before?.applied).flatMap(({ key, ip }) => (deleted.includes(key) ? [] : ip));
     if (before !== undefined && deleted.length > 0) requireSafeMoves({ ...before, hosts }, plan, undefined);
     for (const key of deleted)
@@ -189,7 +189,7 @@ export async function updateExisting(
  */
 async function recoverStack(
   found: StackOfCluster,
-  { after: { spec, plan }, proof }: ClusterChange,
+  { after: { spec, plan }, ownIds }: ClusterChange,
   say: (line: string) => void,
 ): Promise<void> {
   const stack = { name: spec.name, state: found.state ?? {} };
@@ -208,7 +208,7 @@ async function recoverStack(
   const recorded = dockerIdsIn((await exportState(spec.name)).deployment);
   await onEngines(plan.cluster, async ({ engine }) => {
     const seen = await listObjects(plan.cluster, engine);
-    const orphans = orphansAmong(seen, proof, recorded).filter(({ id }) => candidates.has(id));
+    const orphans = orphansAmong(seen, ownIds, recorded).filter(({ id }) => candidates.has(id));
     await removeNodes(
       orphans.filter(({ kind }) => kind === "container"),
       engine,

@@ -107,8 +107,8 @@ export async function buildFrom(
     const archive = files.get(container.name);
     if (archive !== undefined) await engineRequest("PUT", `/containers/${Id}/archive?path=/`, archive);
     if (container.role !== "user") await engineRequest("POST", `/containers/${Id}/start`, undefined);
-    const guests = plan.containers.filter(({ networkOf }) => networkOf === container.key);
-    await allWhenSettled(guests.map((guest) => start(guest, Id)));
+    const joiners = plan.containers.filter(({ networkOf }) => networkOf === container.key);
+    await allWhenSettled(joiners.map((joiner) => start(joiner, Id)));
   };
   await allWhenSettled(
     plan.containers.filter(({ networkOf }) => networkOf === undefined).map((one) => start(one)),

@@ -3,7 +3,7 @@ import { copyRole, LABEL } from "../../../core/plan/labels";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { proveReady } from "../../../core/readiness/prove";
 import { detachOthers } from "../removal/attached";
-import { forgetDrills, intendedFaults } from "../../../core/inventory/fault-log";
+import { deleteDrillJournal, intendedFaults } from "../../../core/inventory/fault-log";
 import { localPlan } from "../../../core/inventory/deployed";
 import { listObjects, removeLeftovers, type ClusterObject } from "../../../core/inventory/engine-labels";
 import { holdCluster } from "../../../core/inventory/holds/hold";
@@ -84,7 +84,7 @@ async function replaceContainers(
   const spared = await removeUsed(plan, last, options);
   // Discard the journal of injected faults that a killed drill may have left behind. The faults ended with the
   // old containers, so they must not be rolled back in the new ones.
-  forgetDrills(name);
+  deleteDrillJournal(name);
 
   options.signal?.throwIfAborted();
   const containers = plan.containers.filter((one) => !spared.includes(one.name));

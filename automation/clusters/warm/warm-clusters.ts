@@ -11,7 +11,7 @@ import { newOwnership } from "../../../core/inventory/ownership";
 import {
   allWarm,
   changeWarm,
-  forgetWarm,
+  deleteWarm,
   readWarm,
   warmEngine,
   warmStatus,
@@ -231,7 +231,7 @@ export class WarmClusters {
     const endWatch = watchZookeeper(change.after.plan, leader !== undefined);
     const end: Checkout["end"] = (outcome) => {
       const isUntouched = endWatch();
-      if (outcome.kept) forgetWarm(name);
+      if (outcome.kept) deleteWarm(name);
       if (outcome.warm === true) {
         endLeftoverProcesses(name);
         const now = new Date();

@@ -1,6 +1,6 @@
 // Decides whether a framework that is connected after a fault can also act. Pure.
 import { count } from "../../../core/base/text";
-import { type Conduct, declinesOffers, type OfferFate, promptMilliseconds } from "./conduct";
+import { type Conduct, declinesOffers, type TrackedOffer, promptMilliseconds } from "./conduct";
 import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed, shown } from "./facts";
 import type { FrameworkHistory } from "./history";
 import { isOverdue } from "./updates";
@@ -62,7 +62,7 @@ export function silentFrameworks(facts: Facts): { readonly id: string; readonly 
 }
 
 /** Returns the open offers since the fault, unless the framework has answered anything that was sent since then. */
-function unanswered(id: string, facts: Facts): OfferFate[] {
+function unanswered(id: string, facts: Facts): TrackedOffer[] {
   const { conduct } = silentFrameworks(facts).find((one) => one.id === id) ?? {};
   if (conduct === undefined) return [];
   const since = sinceWhen(conduct, facts);

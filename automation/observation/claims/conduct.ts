@@ -4,7 +4,7 @@ import { isActive } from "./history";
 
 /** What a framework did with the offers and updates that Mesos sent it. Times are in epoch milliseconds. */
 export interface Conduct {
-  readonly offers: readonly OfferFate[];
+  readonly offers: readonly TrackedOffer[];
   readonly launches: readonly number[];
   /** When it last got SUBSCRIBED, or 0 if that was before the record began. */
   readonly subscribed: number;
@@ -18,7 +18,7 @@ export interface Conduct {
   readonly pid: string | undefined;
 }
 
-export interface OfferFate {
+export interface TrackedOffer {
   readonly master: string;
   readonly sent: number;
   /** When it was answered, rescinded, or made void by a new subscription. */
@@ -27,8 +27,8 @@ export interface OfferFate {
 }
 
 interface Tracked {
-  readonly offers: Map<string, OfferFate>;
-  readonly open: Set<OfferFate>;
+  readonly offers: Map<string, TrackedOffer>;
+  readonly open: Set<TrackedOffer>;
   readonly launches: number[];
   subscribed: number;
   lastAnswered: number;
@@ -65,7 +65,7 @@ export class ConductReader {
   #follow(own: Tracked, message: Message): void {
     const { type, master } = message;
     const at = Date.parse(message.at);
-    const end = (offer: OfferFate): void => {
+    const end = (offer: TrackedOffer): void => {
       offer.ended ??= at;
       own.open.delete(offer);
     };

@@ -14,7 +14,7 @@ export interface LogLine {
 }
 
 /** A container's state after a failure. */
-export interface ContainerFate {
+export interface ContainerStatus {
   /** The container's status in Docker, such as `running`, `exited` or `created`. */
   readonly status: string;
   readonly exitCode: number;
@@ -86,7 +86,7 @@ export interface NodeEvidence {
   /** The requested Mesos tag. */
   readonly version: string | undefined;
   /** The container's final state, or undefined if the container does not exist. */
-  readonly fate: ContainerFate | undefined;
+  readonly finalState: ContainerStatus | undefined;
   /** The container's actual arguments. */
   readonly argv: readonly string[];
   /** The container's actual environment, as `NAME=value`. */
@@ -179,6 +179,6 @@ export function moment(stamp: string): string {
 }
 
 /** Whether the container is stopped or missing. */
-export function isDown({ fate }: NodeEvidence): boolean {
-  return fate?.status !== "running";
+export function isDown({ finalState }: NodeEvidence): boolean {
+  return finalState?.status !== "running";
 }

@@ -122,7 +122,9 @@ async function finalLogs(
   { hosts }: ClusterPlan,
   nodes: readonly NodeEvidence[],
 ): Promise<Map<NodeEvidence, LogLine[]>> {
-  const stopped = nodes.filter(({ plan, fate }) => plan.role === "user" && fate?.status === "running");
+  const stopped = nodes.filter(
+    ({ plan, finalState }) => plan.role === "user" && finalState?.status === "running",
+  );
   const own = hosts.filter(({ key }) => key === stopped[0]?.plan.host);
   const read = async (node: NodeEvidence, links: HostLinks): Promise<[NodeEvidence, LogLine[]]> => [
     node,
@@ -199,7 +201,7 @@ async function inspectNode(
   return {
     plan: container,
     version: about?.version,
-    fate: described === undefined ? undefined : containerStatusOf(described),
+    finalState: described === undefined ? undefined : containerStatusOf(described),
     argv: described?.Args ?? [],
     env: described?.Config.Env ?? [],
     log,

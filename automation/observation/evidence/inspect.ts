@@ -1,7 +1,10 @@
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import type { ContainerFate } from "./evidence";
+import type { ContainerStatus } from "./evidence";
 
-export function containerStatusOf({ State: state, RestartCount: restarts }: DockerContainer): ContainerFate {
+export function containerStatusOf({
+  State: state,
+  RestartCount: restarts,
+}: DockerContainer): ContainerStatus {
   return {
     status: state.Status,
     exitCode: state.ExitCode,

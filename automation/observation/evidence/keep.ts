@@ -119,7 +119,7 @@ function evidenceFiles(
 ): Map<string, string> {
   return new Map([
     ...evidence.nodes
-      .filter(({ fate }) => fate !== undefined)
+      .filter(({ finalState }) => finalState !== undefined)
       .map(({ plan, log }): [string, string] => [
         `${plan.name}.log`,
         log.map(({ at, text }) => `${at} ${text}\n`).join(""),
@@ -139,11 +139,11 @@ function evidenceFiles(
 
 function exitCodes({ nodes }: Evidence): string {
   return nodes
-    .map(({ plan, fate }) => {
+    .map(({ plan, finalState }) => {
       const state =
-        fate === undefined
+        finalState === undefined
           ? "does not exist"
-          : `${fate.status}, exit code ${fate.exitCode}, ${count(fate.restarts, "restart")}${fate.outOfMemory ? ", out of memory" : ""}${fate.error === "" ? "" : `, ${fate.error}`}`;
+          : `${finalState.status}, exit code ${finalState.exitCode}, ${count(finalState.restarts, "restart")}${finalState.outOfMemory ? ", out of memory" : ""}${finalState.error === "" ? "" : `, ${finalState.error}`}`;
       return `${plan.name}: ${state}\n`;
     })
     .join("");

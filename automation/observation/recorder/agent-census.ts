@@ -5,7 +5,7 @@ import type { CellAgent } from "../../report/run-report";
 import { groupBy, sum } from "../../../core/base/collections";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../exchange/message";
 
-interface Sighting {
+interface AgentDetails {
   /** As `ip:port`. */
   readonly address?: string | undefined;
   readonly version?: string | undefined;
@@ -18,7 +18,7 @@ const hasRun = /^TASK_(?:STARTING|RUNNING|KILLING|FINISHED|FAILED|KILLED)$/;
 export class AgentCensus {
   readonly #plan: Pick<ClusterPlan, "readiness" | "network">;
   /** By agent id. */
-  readonly #agents = new Map<string, Sighting>();
+  readonly #agents = new Map<string, AgentDetails>();
   /** The agent's id for each task, whose key has that id too, because a retry may reuse a task's id. */
   readonly #tasks = new Map<string, string>();
   /** The versions of the cluster's own agents, before and after any upgrade. */

@@ -84,7 +84,7 @@ async function planAndRun(attempt: Attempt): Promise<Ended | LostAttempt> {
   const counts = await check.counts(outcome.judged);
   if (outcome.left.length > 0) await machine.connection.answers();
   if (!machine.connection.lost.aborted) return ended;
-  await machine.forget(checkout?.change.after.spec.name ?? attempt.about.name);
+  await machine.abandon(checkout?.change.after.spec.name ?? attempt.about.name);
   if (!counts || outcome.judged.verdict === "interrupted") return { lostMachine: machine.name };
   return { ...ended, outcome: { ...outcome, kept: false, left: [], engineStop: undefined } };
 }
@@ -202,7 +202,7 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | L
   if (!decided.aborted) reportProgress(attempt, "turn", "");
   await aborted(decided);
   if (machine?.connection.lost.aborted === true) {
-    await machine.forget(about.name);
+    await machine.abandon(about.name);
     return { lostMachine: machine.name };
   }
   if (turn.skipped.aborted) {

@@ -10,7 +10,7 @@ import type { CellOutcome } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";
 import type { LostAttempt } from "../scheduling/schedule";
 import type { Attempt } from "./context";
-import { findLostHosts, noteLoss, poolOf } from "./usable-hosts";
+import { markLostHosts, noteLoss, poolOf } from "./usable-hosts";
 
 /**
  * Checks whether a host of `cluster.target` stopped answering under a cell. If so, it removes the cluster from the other
@@ -34,7 +34,7 @@ export async function lostHostOf(
   const { engineStop, up } = outcome.facts;
   const wasCutShort = engineStop !== undefined || up.kind === "precondition";
   if (!wasCutShort && outcome.left.length === 0) return outcome;
-  const lost = await findLostHosts(attempt, spec.target.hosts);
+  const lost = await markLostHosts(attempt, spec.target.hosts);
   const [first] = lost;
   if (first === undefined) return afterRestart(outcome, spec.target.hosts);
   if (!(await canGoOn(attempt, target))) return outcome;

@@ -13,7 +13,7 @@ import type { ClusterPlan } from "../../../core/plan/types";
 import { releaseAll } from "../../../core/system/reservation";
 import { type Attempt, reportProgress } from "./context";
 import { PortWait } from "./port-wait";
-import { findLostHosts, usableHosts } from "./usable-hosts";
+import { markLostHosts, usableHosts } from "./usable-hosts";
 
 export interface SpreadCell {
   readonly change: ClusterChange;
@@ -105,7 +105,7 @@ async function withoutLostHosts(
   error: unknown,
 ): Promise<readonly SshHostSpec[]> {
   const hosts = tried.map(({ host }) => host);
-  if (!isPrecondition(error) || (await findLostHosts(attempt, hosts)).length === 0) throw error;
+  if (!isPrecondition(error) || (await markLostHosts(attempt, hosts)).length === 0) throw error;
   const usable = await usableHosts(attempt, target);
   if (usable.some((host) => attempt.run.targetHosts.isLost(host))) throw error;
   return usable;

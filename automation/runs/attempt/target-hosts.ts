@@ -36,7 +36,7 @@ export class TargetHosts {
     return state;
   }
 
-  forget(host: SshHostSpec): void {
+  invalidate(host: SshHostSpec): void {
     this.#states.delete(idOf(host));
   }
 

@@ -42,7 +42,7 @@ export async function usableHosts(attempt: Attempt, target: SshTarget): Promise<
 }
 
 /** Checks some hosts after a failure. Returns those that do not answer, which count as lost from now on. */
-export async function findLostHosts(attempt: Attempt, hosts: readonly SshHostSpec[]): Promise<SshHostSpec[]> {
+export async function markLostHosts(attempt: Attempt, hosts: readonly SshHostSpec[]): Promise<SshHostSpec[]> {
   const { run, cell } = attempt;
   const lost = hosts.map(async (host) => {
     const answer = await measureLoad(host, cell.cluster, run.options.signal);
@@ -88,7 +88,7 @@ function replaceOnce({ run }: Attempt, pool: Pool, host: SshHostSpec): Promise<s
       return `${host.name} was lost again after ${maxReplacements} replacements`;
     targetHosts.replaced.push(machine);
     const failure = await run.cloud.replace(pool, host.name, poolOptions(run)).catch(errorMessage);
-    if (failure === undefined) targetHosts.forget(host);
+    if (failure === undefined) targetHosts.invalidate(host);
     else if (!options.signal.aborted) note(`${host.name} could not be replaced: ${failure}`);
     return failure;
   };

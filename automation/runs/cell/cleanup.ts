@@ -10,9 +10,12 @@ import { isPass } from "../results/verdicts";
 import type { Cell } from "./cell";
 
 /** After its cell, a cluster is kept for the user, reused by another cell or run, removed, or abandoned to `gc`. */
-type Fate = "keep" | "reuse" | "remove" | "abandon";
+type CleanupChoice = "keep" | "reuse" | "remove" | "abandon";
 
-export function fateOf({ job, up, signal, isUnused }: Cell, { facts, judged }: Judgement): Fate {
+export function chooseCleanup(
+  { job, up, signal, isUnused }: Cell,
+  { facts, judged }: Judgement,
+): CleanupChoice {
   const { engineStop, upgrade } = facts;
   const isIntact = up.kind === "ready" && engineStop === undefined && upgrade?.replaced !== true;
   const unlessKept = job.warm !== undefined && isIntact ? "reuse" : "remove";
@@ -24,14 +27,14 @@ export function fateOf({ job, up, signal, isUnused }: Cell, { facts, judged }: J
   return (isPass(judged) ? job.keep.passed : job.keep.failed) ? "keep" : unlessKept;
 }
 
-/** Keeps, releases or removes a judged cell's cluster, as `fateOf` decides. */
+/** Keeps, releases or removes a judged cell's cluster, as `chooseCleanup` decides. */
 export async function cleanUp(
   cell: Cell,
   attempt: JudgedAttempt,
   companions: AsyncDisposable,
 ): Promise<Cleanup> {
   const { job, plan } = cell;
-  switch (fateOf(cell, attempt)) {
+  switch (chooseCleanup(cell, attempt)) {
     case "abandon":
       return { kept: false, left: [] };
     case "keep": {

@@ -13,7 +13,7 @@ import { runTest } from "../test/test";
 import { hasUserContainers, stopContainersOf } from "../test/user-containers";
 import { asFailure, type Cell, faultsSoFar, type TestFacts } from "./cell";
 import { CellFilter } from "./cell-filter";
-import { cleanUp, fateOf } from "./cleanup";
+import { cleanUp, chooseCleanup } from "./cleanup";
 import { getCluster } from "./cluster";
 import { type Companions, companionsOf } from "./companions/companions";
 import { CellRecorder } from "./companions/recorder";
@@ -103,7 +103,8 @@ async function saveEvidence(
 ): Promise<KeptEvidence | undefined> {
   const { job, plan, secrets } = cell;
   const { up, engineStop, drill, upgrade } = judgement.facts;
-  const stops = hasUserContainers(plan) && engineStop === undefined && fateOf(cell, judgement) !== "keep";
+  const stops =
+    hasUserContainers(plan) && engineStop === undefined && chooseCleanup(cell, judgement) !== "keep";
   const stopContainers = stops ? () => stopContainersOf(plan) : undefined;
   if (!needsEvidence(cell, judgement.judged)) return stopContainers?.().then(() => undefined);
 

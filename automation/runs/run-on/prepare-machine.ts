@@ -5,7 +5,7 @@ import type { TestSpec } from "../../../core/config/spec";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { onMachine } from "../../../core/engine/remote/selection";
 import type { MachineConnection } from "../../../core/hosts/machines/connection";
-import { forgetLostCluster } from "../../clusters/removal/remove-cluster";
+import { abandonLostCluster } from "../../clusters/removal/remove-cluster";
 import { removeInWorker } from "../attempt/removal";
 import { prepareEngine, type PreparedEngine } from "../prepare-engine";
 import { steadyClock } from "../results/timeline";
@@ -19,9 +19,9 @@ export interface PreparedMachine extends PreparedEngine, SchedulableMachine {
   readonly name: string;
   readonly connection: MachineConnection;
   /** Deletes what this machine stores about a cluster that went with the other one. */
-  readonly forget: (cluster: string) => Promise<void>;
+  readonly abandon: (cluster: string) => Promise<void>;
   /** The names of those clusters that may still be there. */
-  readonly forgotten: Set<string>;
+  readonly abandoned: Set<string>;
 }
 
 /** Checks the run's cells against a machine's engine, and gets what the first of them needs. */
@@ -31,10 +31,10 @@ export function prepareMachine(
   options: WorkOptions & { readonly test: TestSpec; readonly reuse: boolean },
 ): Promise<PreparedMachine> {
   const { machine, lost } = connection;
-  const forgotten = new Set<string>();
-  const forget = async (cluster: string): Promise<void> => {
-    forgotten.add(cluster);
-    for (const text of await forgetLostCluster(cluster)) run.note(`could not be removed: ${text}`);
+  const abandoned = new Set<string>();
+  const abandon = async (cluster: string): Promise<void> => {
+    abandoned.add(cluster);
+    for (const text of await abandonLostCluster(cluster)) run.note(`could not be removed: ${text}`);
   };
   const remove = async (cluster: string): Promise<readonly string[]> => {
     const giveUp = AbortSignal.any([run.options.giveUp, lost]);
@@ -42,7 +42,7 @@ export function prepareMachine(
       removeInWorker({ ...run, options: { ...run.options, giveUp } }, cluster),
     );
     if (left.length === 0 || (await connection.answers())) return left;
-    await forget(cluster);
+    await abandon(cluster);
     return [];
   };
   return onMachine(machine, async () => {
@@ -52,7 +52,7 @@ export function prepareMachine(
     const { slots, engineMemory } = capacityOfMachines([facts], clustersOf(run.cells));
     const room = { slots: Math.min(slots, engine.clusters), engineMemory, clusters: engine.clusters };
     const load = watchMachine(connection, facts.cpus ?? 1, run.options);
-    return { ...engine, name: machine.name, connection, room, load, forget, forgotten };
+    return { ...engine, name: machine.name, connection, room, load, abandon, abandoned };
   });
 }
 

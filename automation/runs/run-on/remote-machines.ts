@@ -14,7 +14,7 @@ import { HostError } from "../../../core/engine/ssh/link";
 import { connectMachine, type ListedMachine, listMachines } from "../../../core/hosts/machines/connect";
 import type { MachineConnection } from "../../../core/hosts/machines/connection";
 import { billingNote } from "../../../core/plan/hosts/gcp";
-import { removeForgottenClusters } from "../../clusters/removal/remove-cluster";
+import { removeAbandonedClusters } from "../../clusters/removal/remove-cluster";
 import type { Pool, PoolOptions } from "../machines";
 import type { Run } from "../run-context";
 import type { Machines } from "../scheduling/schedule";
@@ -105,10 +105,10 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     await this.stopJoining();
     await Promise.all(this.#connections.map((connection) => connection[Symbol.asyncDispose]()));
     if (this.setting.cloud !== undefined) return;
-    for (const { name, forgotten, connection } of this.all) {
-      if (forgotten.size === 0) continue;
+    for (const { name, abandoned, connection } of this.all) {
+      if (abandoned.size === 0) continue;
       this.setting.run.note(
-        `${name} may still have ${count(forgotten.size, "cluster")} of this run\nwhen it is back, run: ${gcCommand(connection)}`,
+        `${name} may still have ${count(abandoned.size, "cluster")} of this run\nwhen it is back, run: ${gcCommand(connection)}`,
       );
     }
   }
@@ -149,11 +149,11 @@ export class RemoteMachines implements Machines<PreparedMachine> {
         this.#toRecover.push(listed);
     });
     // A cell that runs here again needs the names of its earlier containers.
-    for (const { shared, forgotten } of this.all.filter((one) => one.name === name)) {
+    for (const { shared, abandoned } of this.all.filter((one) => one.name === name)) {
       run.record.leave(await shared.close());
-      const clusters = [...forgotten];
-      if (await removeForgottenClusters(clusters, connection.machine))
-        for (const cluster of clusters) forgotten.delete(cluster);
+      const clusters = [...abandoned];
+      if (await removeAbandonedClusters(clusters, connection.machine))
+        for (const cluster of clusters) abandoned.delete(cluster);
     }
     const signal = AbortSignal.any([this.#signal, connection.lost]);
     const reuse = run.options.reuse && cloud === undefined;

@@ -37,7 +37,7 @@ export async function prepareTest(
       `there is no program ${show(program)} for the test on this machine\n${where(program)}`,
     );
   }
-  const found = await findTestImage(test.image, {
+  const found = await provideTestImage(test.image, {
     ...options,
     platform,
     registry: undefined,
@@ -69,7 +69,7 @@ function refuseLocalFile(program: string, folder: string): void {
   throw new PreconditionError(`the test's program ${show(program)} ${why}\n${steps.join(", and ")}`);
 }
 
-async function findTestImage(
+async function provideTestImage(
   image: NonNullable<TestSpec["image"]>,
   options: ImageOptions,
 ): Promise<FoundImage> {

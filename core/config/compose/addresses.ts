@@ -188,8 +188,8 @@ function besideMaster(
 ): Target | undefined {
   if (port === Number(master.flags.port ?? nodePorts.masters)) return undefined;
   if (port === nodePorts.zookeeper) return { role: "zookeeper", port };
-  const guest = all.find(({ keys }) => keys.network_mode === `service:${master.service}`);
-  if (guest !== undefined) return { service: guest, role: guest.role, port };
+  const joiner = all.find(({ keys }) => keys.network_mode === `service:${master.service}`);
+  if (joiner !== undefined) return { service: joiner, role: joiner.role, port };
   if (all.some(({ role }) => role === "agents") || /master/i.test(hint + master.service)) return undefined;
   return port === nodePorts.agents ? { role: "agents", port } : { port };
 }

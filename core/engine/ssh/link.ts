@@ -13,7 +13,7 @@ import { type SshSettings, sshSettings } from "./settings";
 import { SharedLogins } from "./shared-logins";
 import {
   readLoginFiles,
-  forgetFiles,
+  invalidateFiles,
   type LoginFiles,
   withLoginFiles,
   withRecordedFiles,
@@ -94,7 +94,7 @@ export class SshLink {
       if (!isDenial(error)) throw error;
     }
     return open(login, await readLoginFiles(host)).catch((error: unknown) => {
-      forgetFiles(login);
+      invalidateFiles(login);
       throw error;
     });
   }

@@ -107,7 +107,7 @@ export function knownFiles(login: HostLogin): LoginFiles | undefined {
 }
 
 /** Makes the next `readLoginFiles` read the state again, because another machine may have stored a new key. */
-export function forgetFiles(login: HostLogin): void {
+export function invalidateFiles(login: HostLogin): void {
   known.delete(keyOf(login));
 }
 

@@ -4,7 +4,7 @@ import { list, plural } from "../../base/text";
 import { same } from "../../base/same";
 import type { ClusterChange, Deletions } from "../cluster-change";
 import { logicalName } from "../logical-names";
-import type { Remains } from "../recovered-plan";
+import type { Snapshot } from "../recovered-plan";
 import type { ClusterPlan } from "../types";
 
 /** Lists what the user lets an update delete by going ahead with it. */
@@ -31,17 +31,17 @@ export function deletionsOf({
 /**
  * Returns the reason to refuse a plan that would delete another volume. It reads only the state and the plan, and so
  * depends on none of the rules that found the losses.
- * @param remains the stack's resources, read while the cluster is held
+ * @param snapshot the stack's resources, read while the cluster is held
  */
 export function deletionRefusal(
   plan: ClusterPlan,
   accepted: Deletions,
-  remains: Pick<Remains, "volumes" | "labels"> | undefined,
+  snapshot: Pick<Snapshot, "volumes" | "labels"> | undefined,
 ): string | undefined {
   const stays = (resource: string, name: string): boolean =>
-    same(remains?.labels, plan.labels) &&
+    same(snapshot?.labels, plan.labels) &&
     plan.volumes.some((volume) => logicalName(plan, volume) === resource && volume.name === name);
-  const others = [...(remains?.volumes ?? [])].flatMap(([resource, name]) =>
+  const others = [...(snapshot?.volumes ?? [])].flatMap(([resource, name]) =>
     stays(resource, name) || accepted.volumes.includes(resource) ? [] : name,
   );
   if (others.length === 0) return undefined;

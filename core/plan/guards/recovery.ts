@@ -1,4 +1,4 @@
-import { byOwner, type Labelled, type Proof } from "../identity";
+import { byOwner, type Labelled, type OwnIds } from "../identity";
 import { LABEL } from "../labels";
 
 /** A container, network or volume that has the cluster's name. */
@@ -46,10 +46,10 @@ export function restoreObjection({ copy, seen, unseen }: RestoreFacts): string |
  */
 export function orphansAmong<Seen extends SeenObject>(
   seen: readonly Seen[],
-  proof: Proof,
+  ownIds: OwnIds,
   recorded: readonly string[],
 ): Seen[] {
-  return byOwner(seen, proof).own.filter(
+  return byOwner(seen, ownIds).own.filter(
     (one) => one.kind !== "volume" && isPlanned(one) && !recorded.includes(one.id),
   );
 }

@@ -1,4 +1,4 @@
-import { byOwner, type Labelled, type Proof } from "../identity";
+import { byOwner, type Labelled, type OwnIds } from "../identity";
 import type { StartedPulumi } from "./locks";
 
 /** The label that names the process which made a reservation. */
@@ -10,7 +10,7 @@ export const untilLabel = "mesos-matrix.reserved-until";
 export interface NameFacts<Seen> {
   /** The objects with this cluster name on one engine. */
   readonly seen: readonly Seen[];
-  readonly proof: Proof;
+  readonly ownIds: OwnIds;
   /** Whether an ISO time has passed. */
   readonly isPast: (time: string) => boolean;
   readonly life: (process: string) => StartedPulumi["life"];
@@ -26,7 +26,7 @@ export interface NameDecision<Seen> {
 
 export function judgeName<Seen extends Labelled>({
   seen,
-  proof,
+  ownIds,
   isPast,
   life,
 }: NameFacts<Seen>): NameDecision<Seen> {
@@ -36,7 +36,7 @@ export function judgeName<Seen extends Labelled>({
     const state = life(reserver);
     return state === "dead" || (state === "elsewhere" && isPast(labels[untilLabel] ?? ""));
   };
-  const { own, others } = byOwner(seen, proof);
+  const { own, others } = byOwner(seen, ownIds);
   const takenBy = others.filter((one) => !isAbandoned(one));
   return {
     takenBy,

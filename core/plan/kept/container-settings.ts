@@ -4,7 +4,7 @@ import { logToStderr } from "../containers/mesos-dns";
 import type { PlanInputs } from "../inputs";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
 import { changesInPlace, differences } from "../changes/differences";
-import { asCreated, withLivingContainers } from "../living-containers";
+import { asCreated, withSurvivingContainers } from "../living-containers";
 import { passesVarRun } from "../var-run";
 import { withPreviousCertificate } from "./certificate-names";
 import { withoutUnmountedVolumes, withPreviousDisks } from "./disks";
@@ -163,7 +163,7 @@ export function keepingVarRun(
 
 /** Keys of the deployed containers that this plan does not replace. */
 export function retainedContainers(plan: ClusterPlan, deployed: ClusterPlan): string[] {
-  const { containers } = withLivingContainers(plan, deployed);
+  const { containers } = withSurvivingContainers(plan, deployed);
   const unchanged = deployed.containers.filter((old) =>
     containers.some((next) => next.key === old.key && needsNoReplacement(old, next)),
   );

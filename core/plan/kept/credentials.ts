@@ -4,7 +4,7 @@ import { same } from "../../base/same";
 import { flagFiles } from "../containers/user-flags";
 import { logicalName } from "../logical-names";
 import type { PreparedCluster } from "../cluster-change";
-import type { Remains } from "../recovered-plan";
+import type { Snapshot } from "../recovered-plan";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -12,12 +12,12 @@ type Texts = Readonly<Record<string, string>>;
  * Returns the user's credentials files that the running program's containers have in another form than we write now.
  * Earlier mesos-matrix releases wrote a flag's file in plain text, and a variable's as the user gave it. Rewriting the
  * same credentials would replace those containers, so a file stays for as long as its version of Mesos reads it.
- * @param remains the containers in the stack's state
+ * @param snapshot the containers in the stack's state
  */
 export function earlierCredentials(
   { spec, plan }: Pick<PreparedCluster, "spec" | "plan">,
   secrets: Texts,
-  remains: Pick<Remains, "containers"> | undefined,
+  snapshot: Pick<Snapshot, "containers"> | undefined,
 ): Texts {
   const files = flagFiles(spec).flatMap((file) => {
     const count = credentialsIn(file.flag);
@@ -27,7 +27,7 @@ export function earlierCredentials(
     files.flatMap(({ name, path, version, count }) => {
       const stored = plan.containers
         .filter(({ uploads }) => uploads.some((upload) => "secret" in upload && upload.secret === name))
-        .flatMap((one) => remains?.containers.get(logicalName(plan, one))?.uploads.get(path) ?? [])
+        .flatMap((one) => snapshot?.containers.get(logicalName(plan, one))?.uploads.get(path) ?? [])
         .find((text) => readsCredentials(version, count, text) && haveSameLogins(text, secrets[name] ?? ""));
       return stored === undefined ? [] : [[name, stored]];
     }),

@@ -3,14 +3,14 @@ import { planDigest, reconcile } from "../../../core/inventory/reconcile";
 import type { StackState } from "../../../core/pulumi/state";
 import { labelList } from "../../../components/hosts/docker-host";
 import { planCluster } from "../../../core/plan/cluster";
-import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
+import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(version: string, before?: ClusterPlan): ClusterPlan {
   const spec = cluster(clusterFile(`mesos: { version: "${version}", image: apache }`));
-  return withLivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
+  return withSurvivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
 }
 
 /**

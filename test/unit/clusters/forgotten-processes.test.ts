@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
 import { withEnv } from "../../helpers/with-env";
 import { engineWith, FakeDocker } from "../fake-docker";
 
-describe("killForgottenProcesses", () => {
+describe("killUntrackedProcesses", () => {
   it("uses the shell of a Mesos image for a stopped container of the user's", async () => {
     const engine = engineWith([
       { key: "migrate", role: "user", exitCode: 0 },
@@ -14,7 +14,7 @@ describe("killForgottenProcesses", () => {
     ]);
     using docker = new FakeDocker(`case "$*" in run*) echo "$*" >"$0.run" ;; ${engine} esac`);
     using _state = withEnv({ XDG_STATE_HOME: docker.folder });
-    await docker.here(() => killForgottenProcesses("c"));
+    await docker.here(() => killUntrackedProcesses("c"));
     assert.match(
       readFileSync(path.join(docker.folder, "docker.run"), "utf8"),
       /--entrypoint sh image-of-master-1 -c [^]* sh c-migrate\n$/,

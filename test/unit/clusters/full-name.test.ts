@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readRecord } from "../../../core/inventory/cluster-record";
-import { findStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { useStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
 import { locateStack } from "../../../core/pulumi/locate-stack";
 import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";
 import { pulumiCommandLine, stackFolder } from "../../../core/pulumi/stack-folder";
@@ -60,7 +60,7 @@ describe("a stack's full name", () => {
   }
 
   async function found(cluster = name): Promise<StackOfCluster> {
-    const answer = await findStackOf(cluster);
+    const answer = await useStackOf(cluster);
     assert.ok(answer.kind === "read", JSON.stringify(answer));
     return answer;
   }

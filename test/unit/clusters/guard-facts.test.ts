@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { gzipSync } from "node:zlib";
 import {
-  forgetCluster,
+  deleteStackAndRecord,
   gatherStackFacts,
   requireUnguarded,
 } from "../../../automation/clusters/removal/remove-cluster";
@@ -92,7 +92,7 @@ describe("the facts about a stack", () => {
       const file = write(lockFile(), "");
       noteHolder(ended);
       assert.match(JSON.stringify(await clearLocks(name)), /another update .* cancel --yes/);
-      await assert.rejects(forgetCluster(name, fromRecord(name)), /cancel --yes/);
+      await assert.rejects(deleteStackAndRecord(name, fromRecord(name)), /cancel --yes/);
       assert.ok(existsSync(file));
       assert.equal(await clearLocks(name, undefined, () => true), "free");
     });

@@ -115,7 +115,7 @@ describe("a stack's locks", () => {
 });
 
 const [own, other] = ["0a1b2c3d", "ffffffff"];
-const proof = { identities: [own] };
+const ownIds = { identities: [own] };
 
 function object(kind: SeenObject["kind"], n: number, id: string, isHelper = false): SeenObject {
   const planned = isHelper
@@ -182,7 +182,7 @@ describe("a recovery", () => {
         ({ kind, id, labels, isHelper }) =>
           kind !== "volume" && !isHelper && labels[LABEL.id] === own && !recorded.includes(id),
       );
-      assert.deepEqual(orphansAmong(all, proof, recorded), expected);
+      assert.deepEqual(orphansAmong(all, ownIds, recorded), expected);
     });
     fc.assert(property, many);
   });
@@ -236,7 +236,7 @@ describe("a cluster's name", () => {
       const seen = [reservation, ...(hasVolume ? [object("volume", 1, other)] : [])];
       const decision = judgeName({
         seen,
-        proof,
+        ownIds,
         life: () => life,
         isPast: (time) => time === "noon" && isOver,
       });

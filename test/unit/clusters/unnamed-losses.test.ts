@@ -4,7 +4,7 @@ import { marathonOf } from "../../../core/apps/client";
 import { readyToChange } from "../../../core/change/before-change";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
-import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
 import { copyImageVolumes } from "../../../core/change/image-volumes";
 import { resumeNodes } from "../../../core/change/resume";
 import { dropStaleCheckpoints } from "../../../core/change/stale-checkpoints";
@@ -13,7 +13,7 @@ import { emptyAmong } from "../../../core/checks/empty-volumes";
 import { inspectEngines } from "../../../core/checks/on-engines";
 import { downNodes } from "../../../core/checks/stopped-nodes";
 import { anonymousVolumes } from "../../../core/engine/container-files";
-import { remainsOfCli } from "../../../core/inventory/stack-remains";
+import { snapshotOfCli } from "../../../core/inventory/stack-remains";
 import { impactsOf } from "../../../core/plan/changes/losses/impacts";
 import type { Loss } from "../../../core/plan/changes/losses/types";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
@@ -22,7 +22,7 @@ import { queryLeader } from "../../../core/readiness/ask";
 import { restoreFunctions, standIn } from "../../helpers/stand-in";
 import { SimulatedMarathon } from "../components/simulated-marathon";
 import { planOf, specOf } from "../plan/edits";
-import { dangerIds, remainsOf } from "../plan/in-stack";
+import { dangerIds, snapshotOf } from "../plan/in-stack";
 import { deployedWith, ownership } from "../plan/requests";
 import { machine } from "./planning-machine";
 
@@ -36,7 +36,7 @@ function plan(settings: object, options: Partial<ChangeOptions>): Promise<Cluste
 describe("what an update deletes beyond the edits of its file", () => {
   beforeEach(() => {
     machine({ inspects: true });
-    standIn(remainsOfCli, () => undefined);
+    standIn(snapshotOfCli, () => undefined);
     standIn(queryLeader, () => Promise.resolve(undefined));
     standIn(anonymousVolumes, () => new Map());
     standIn(emptyAmong, () => []);
@@ -46,7 +46,7 @@ describe("what an update deletes beyond the edits of its file", () => {
   const withDb = { containers: { db: { image: "postgres:16", volumes: ["rows:/data"] } } };
   const before = planOf(withDb);
   const guard = (change: ClusterChange): string | undefined =>
-    deletionRefusal(change.after.plan, deletionsOf(change), remainsOf(before));
+    deletionRefusal(change.after.plan, deletionsOf(change), snapshotOf(before));
   const engineHas = (...names: string[]): void => {
     const volumes = new Map(names.map((name) => [name, {}]));
     standIn(inspectEngines, () => new Map([["local", { containers: new Map(), volumes }]]));
@@ -127,7 +127,7 @@ describe("what an update deletes beyond the edits of its file", () => {
         dangerWarning(
           await plan(settings, {
             deployed: deployedWith(shop),
-            remains: { ...remainsOf(shop), isUnfinished },
+            snapshot: { ...snapshotOf(shop), isUnfinished },
           }),
         );
       assert.match(
@@ -151,7 +151,7 @@ describe("what an update deletes beyond the edits of its file", () => {
       standIn(marathonOf, () => ({ ask: () => Promise.resolve({ status: 503, body: {} }) }));
       const change = await plan(settings, { deployed: deployedWith(shop, ofCli) });
       assert.deepEqual(dangerIds(change), []);
-      for (const step of [killForgottenProcesses, dropStaleCheckpoints, copyImageVolumes])
+      for (const step of [killUntrackedProcesses, dropStaleCheckpoints, copyImageVolumes])
         standIn(step, () => undefined);
       const later = standIn(vacateHosts, () => undefined);
       standIn(downNodes, () => [{}]);

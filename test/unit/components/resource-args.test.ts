@@ -6,7 +6,7 @@ import { resourceArgs } from "../../../components/cluster-args";
 import { connections, ownStack } from "../../../components/hosts/connections";
 import { withKeyRemoval } from "../../../components/removal-commands";
 import { adoptsRemoteCommands } from "../../../core/inventory/declarations";
-import { readRemains } from "../../../core/inventory/deployed";
+import { readSnapshot } from "../../../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../../../core/inventory/host-record";
 import { refuseProtectedRemoval } from "../../../core/inventory/resource-history";
 import { earlierCredentials } from "../../../core/plan/kept/credentials";
@@ -27,9 +27,9 @@ async function argsOf(settings: object, { isOwn = false, isPreview = false, secr
   standIn(connections, () => ({ h1: { engine: "ssh://h1" } }));
   standIn(adoptsRemoteCommands, () => false);
   standIn(readContents, () => ({ secrets, files: { acls: "{}" } }));
-  standIn(readRemains, () => (steps.push("readRemains"), "the state"));
-  standIn(earlierCredentials, (_, __, remains: unknown) =>
-    remains === undefined ? {} : { credentials: "as deployed" },
+  standIn(readSnapshot, () => (steps.push("readSnapshot"), "the state"));
+  standIn(earlierCredentials, (_, __, snapshot: unknown) =>
+    snapshot === undefined ? {} : { credentials: "as deployed" },
   );
   standIn(generatedInProgram, () => ({ secrets: { key: "generated" }, values: { ca: "kept" } }));
   const args = await resourceArgs(

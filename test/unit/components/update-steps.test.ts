@@ -9,8 +9,8 @@ import {
   removeOrphanedNetwork,
   removeOrphans,
 } from "../../../core/engine/orphans";
-import { readRemains, readUpdates } from "../../../core/inventory/deployed";
-import { forgetDrills } from "../../../core/inventory/fault-log";
+import { readSnapshot, readUpdates } from "../../../core/inventory/deployed";
+import { deleteDrillJournal } from "../../../core/inventory/fault-log";
 import { releaseName, reserveName } from "../../../core/inventory/name-reservation";
 import { recordProgramPlan } from "../../../core/inventory/program-record";
 import { diffWithStack } from "../../../core/plan/assessment";
@@ -29,7 +29,7 @@ async function updating(before: Deployed | undefined, settings: object, updates 
   const said: string[] = [];
   const effects = [
     recordProgramPlan,
-    forgetDrills,
+    deleteDrillJournal,
     readyToChange,
     removeOrphanedNetwork,
     beginCreation,
@@ -40,7 +40,7 @@ async function updating(before: Deployed | undefined, settings: object, updates 
   for (const step of effects) standIn(step, () => Promise.resolve(steps.push(step.name)));
   for (const step of [reserveName, removeOrphans])
     standIn(step, () => (steps.push(step.name), Promise.resolve([])));
-  standIn(readRemains, () => undefined);
+  standIn(readSnapshot, () => undefined);
   standIn(readUpdates, () => ({ ...updates, dockerIds: [] }));
   const plan = before?.plan ? planAfter(before.plan, settings) : planOf(settings);
   const after = { spec: specOf(settings), ownership, plan, ...(lost && { lost }) };
@@ -103,7 +103,7 @@ describe("a program's part in an update", () => {
       "records a new cluster before it creates anything",
       undefined,
       true,
-      ["reserveName", "recordProgramPlan", "forgetDrills", ...clearing],
+      ["reserveName", "recordProgramPlan", "deleteDrillJournal", ...clearing],
     ],
     [
       "prepares and finishes a change of an existing one",

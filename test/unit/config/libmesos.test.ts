@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { planCluster } from "../../../core/plan/cluster";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { assertRefused, cluster, matrix } from "./problems";
 
@@ -62,7 +62,7 @@ describe('the "libmesos" key', () => {
 describe('the "java" key', () => {
   const withJava = (version: string): string => `${apache(version)}, agents: [{ java: true }]`;
   const agentStays = (before: string, after: string): boolean =>
-    withLivingContainers(planOf(after), planOf(before)).containers.find(({ role }) => role === "agent")
+    withSurvivingContainers(planOf(after), planOf(before)).containers.find(({ role }) => role === "agent")
       ?.madeWith !== undefined;
 
   it("changes the agent image only if it is set to true", () => {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readEarlier, saveEarlier } from "../../../automation/drills/earlier";
 import { viewOf } from "../../../automation/drills/leader-view";
-import { busiestAgent, isMomentReached, sightingsIn } from "../../../automation/drills/moment";
+import { busiestAgent, isMomentReached, momentsIn } from "../../../automation/drills/moment";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
@@ -104,7 +104,7 @@ describe("the record, as a drill waits for its moment", () => {
         return Promise.resolve();
       },
     };
-    using sightings = sightingsIn(recording as unknown as Recording);
+    using sightings = momentsIn(recording as unknown as Recording);
     return [await sightings.mayHaveCome("framework", subject), await sightings.mayHaveCome("task", subject)];
   }
 

@@ -182,7 +182,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     evidence({
       nodes: {
         "agent-1": {
-          fate: exited,
+          finalState: exited,
           log: logLines(
             "E0412 09:12:01.100000     1 main.cpp:468] EXIT with status 1: Failed to create a containerizer: Could not create DockerContainerizer: Failed to create docker: Timed out getting docker version",
           ),
@@ -197,7 +197,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     evidence({
       nodes: {
         "agent-1": {
-          fate: exited,
+          finalState: exited,
           log: logLines(
             "Failed to create a containerizer: Could not create DockerContainerizer: Failed to create docker: Failed to find a mounted cgroups hierarchy for the 'cpu' subsystem; you probably need to mount cgroups manually",
           ),
@@ -212,7 +212,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     evidence({
       nodes: {
         "agent-1": {
-          fate: exited,
+          finalState: exited,
           log: logLines(
             "Failed to check if cgroup2 filesystem is mounted: Found cgroups2 mount at an unexpected location '/sys/fs/cgroup/unified'",
           ),
@@ -241,7 +241,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     evidence({
       nodes: {
         "agent-1": {
-          fate: exited,
+          finalState: exited,
           log: logLines("Failed to perform recovery: Incompatible slave info detected."),
         },
       },
@@ -254,7 +254,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     evidence({
       nodes: {
         "agent-1": {
-          fate: exited,
+          finalState: exited,
           log: logLines(
             "Failed to perform recovery: Checkpointed resources disk(db):64 are incompatible with agent resources disk:32",
           ),
@@ -279,7 +279,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     "killed",
     "a container that ran out of memory",
     evidence({
-      nodes: { "master-1": { fate: { ...exited, exitCode: 137, outOfMemory: true } } },
+      nodes: { "master-1": { finalState: { ...exited, exitCode: 137, outOfMemory: true } } },
     }),
     /master-1 ran out of memory and was killed \(exit code 137\)/,
   ],
@@ -311,7 +311,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     "killed",
     "an agent that was killed during the test and did not restart",
     evidence({
-      nodes: { "agent-1": { fate: { ...exited, exitCode: 137 } } },
+      nodes: { "agent-1": { finalState: { ...exited, exitCode: 137 } } },
       engine: [{ at: at(15), node: "agent-1", action: "die", exitCode: 137, signal: undefined }],
     }),
     /agent-1 was killed from outside \(exit code 137, SIGKILL\) while the test ran/,
@@ -364,7 +364,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
       test: undefined,
       nodes: {
         "master-1": {
-          fate: {
+          finalState: {
             ...exited,
             status: "created",
             exitCode: 127,
@@ -621,14 +621,14 @@ describe("likelyCause", () => {
   }
 
   it("does not blame a ZooKeeper server that the engine could not start", () => {
-    const fate = { ...exited, status: "created", exitCode: 0, restarts: 0 };
+    const finalState = { ...exited, status: "created", exitCode: 0, restarts: 0 };
     const scene = evidence({
       test: undefined,
       up: {
         kind: "error",
         message: "zookeeper-1: Unable to start container: setting up Pasta: pasta failed",
       },
-      nodes: { "zookeeper-1": { fate }, "master-1": { fate }, "agent-1": { fate } },
+      nodes: { "zookeeper-1": { finalState }, "master-1": { finalState }, "agent-1": { finalState } },
     });
     assert.equal(likelyCause(scene).id, "unknown");
   });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
-import type { ContainerFate } from "../../../automation/observation/evidence/evidence";
+import type { ContainerStatus } from "../../../automation/observation/evidence/evidence";
 import type { LikelyCause } from "../../../automation/observation/evidence/facts";
 import { evidence, logLines } from "./fixtures";
 
 function causeWith(
-  change: Partial<ContainerFate>,
+  change: Partial<ContainerStatus>,
   plain = evidence(),
   log = ["starting", "FATAL: no space"],
 ): LikelyCause {
@@ -19,7 +19,7 @@ function causeWith(
       role: "user" as const,
       hostMounts: [{ source: "/project/data", path: "/data", readOnly: true }],
     },
-    fate: { ...node.fate!, lived: 1, ...change },
+    finalState: { ...node.finalState!, lived: 1, ...change },
     log: logLines(...log),
   };
   return likelyCause({ ...plain, nodes: [...plain.nodes, own] });

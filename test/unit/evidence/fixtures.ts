@@ -39,7 +39,7 @@ export function evidence(
     nodes: plan.containers.map((container) => ({
       plan: container,
       version: container.role === "zookeeper" ? undefined : "1.11.0",
-      fate: { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" },
+      finalState: { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" },
       argv: container.argv,
       env: [],
       log: [],

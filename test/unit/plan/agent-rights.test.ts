@@ -4,7 +4,7 @@ import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { earlierAgentNotes } from "../../../core/plan/kept/agent-rights";
 import type { PlanInputs } from "../../../core/plan/inputs";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { taskRemovalPlan } from "../../../core/plan/removals";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
@@ -121,7 +121,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
   const flags = { ...docker, ...linux };
   const deployed = planCluster(spec({ flags }), inputs("agent0", { earlierAgents: ["agent-1", "agent-2"] }));
   const again = (group: Partial<AgentGroupSpec>, given = inputs(), before = deployed): ClusterPlan =>
-    withLivingContainers(preparedCluster(spec({ flags, ...group }), given, before).plan, before);
+    withSurvivingContainers(preparedCluster(spec({ flags, ...group }), given, before).plan, before);
   const renewed = (plan: ClusterPlan): boolean[] =>
     agents(plan).map((one) => rootOf(one) !== undefined && one.sharesMounts === true);
 

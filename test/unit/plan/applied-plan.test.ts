@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { appliedPlan, withReplacements } from "../../../core/plan/applied-plan";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
-import { recoveredPlan, type Remains, type StoredContainer } from "../../../core/plan/recovered-plan";
+import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
+import { recoveredPlan, type Snapshot, type StoredContainer } from "../../../core/plan/recovered-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(version: string, agents: string, before?: ClusterPlan): ClusterPlan {
   const spec = cluster(clusterFile(`mesos: { version: "${version}", image: apache }\nagents: [${agents}]`));
-  return withLivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
+  return withSurvivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
 }
 
 function stored(container: ContainerPlan, id: string): StoredContainer {
@@ -19,7 +19,7 @@ function stored(container: ContainerPlan, id: string): StoredContainer {
 }
 
 /** The state of a cluster whose containers have their keys as ids, except those that `replaced` has created since. */
-function remainsOf(plan: ClusterPlan, replaced: readonly ContainerPlan[] = []): Remains {
+function snapshotOf(plan: ClusterPlan, replaced: readonly ContainerPlan[] = []): Snapshot {
   return {
     containers: new Map([
       ...plan.containers.map((one) => [one.key, stored(one, one.key)] as const),
@@ -39,8 +39,8 @@ describe("the plan that a Pulumi program stores", () => {
   const old = planOf("1.8.1", "{ count: 2 }");
   const changed = planOf("1.8.1", "{ count: 2, env: { RACK: b } }", old);
   const upgraded = planOf("1.11.0", "{ count: 2 }", old);
-  const after = (plan: ClusterPlan, ids: object, { checked = plan, remains = remainsOf(old) } = {}) =>
-    appliedPlan(plan, changesBetween(old, plan).operations, remains, {
+  const after = (plan: ClusterPlan, ids: object, { checked = plan, snapshot = snapshotOf(old) } = {}) =>
+    appliedPlan(plan, changesBetween(old, plan).operations, snapshot, {
       containerIds: { ...idsOf(old), ...ids },
       checked: checked.readiness.nodes,
     });
@@ -51,8 +51,8 @@ describe("the plan that a Pulumi program stores", () => {
   });
 
   it("counts a replacement by an earlier update", () => {
-    const remains = remainsOf(old, [only(changed, "agent-1")]);
-    assert.deepEqual(after(changed, { "agent-1": "new", "agent-2": "newer" }, { remains })?.plan, changed);
+    const snapshot = snapshotOf(old, [only(changed, "agent-1")]);
+    assert.deepEqual(after(changed, { "agent-1": "new", "agent-2": "newer" }, { snapshot })?.plan, changed);
   });
 
   it("stays if a container was not created, or an upgrade was not rolled out", () => {
@@ -68,8 +68,8 @@ describe("the plan that a Pulumi program stores", () => {
   });
 
   it("is corrected for a container that an unfinished update has replaced", () => {
-    const remains = remainsOf(old, [only(changed, "agent-1")]);
-    const running = withReplacements({ plan: old, containerIds: idsOf(old) }, remains);
+    const snapshot = snapshotOf(old, [only(changed, "agent-1")]);
+    const running = withReplacements({ plan: old, containerIds: idsOf(old) }, snapshot);
     const replaced = (plan: ClusterPlan): string[] =>
       changesBetween(running, plan).operations.flatMap(({ kind, key }) =>
         kind === "container" ? [key] : [],
@@ -85,7 +85,7 @@ describe("the plan that is rebuilt from a stack's resources", () => {
     const wanted = planOf("1.11.0", `{ resources: [${disk}] }`);
     const earlier = { ...wanted, volumes: wanted.volumes.filter((volume) => volume.disk === undefined) };
     assert.deepEqual(
-      [wanted, earlier].map((plan) => only(recoveredPlan(wanted, remainsOf(plan)), "agent-1").mounts.length),
+      [wanted, earlier].map((plan) => only(recoveredPlan(wanted, snapshotOf(plan)), "agent-1").mounts.length),
       [2, 1],
     );
   });

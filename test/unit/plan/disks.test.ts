@@ -6,7 +6,7 @@ import { lossLines } from "../../../core/plan/changes/losses/text";
 import { holdingBack } from "../../../core/plan/changes/stages";
 import { isDiskVolume } from "../../../core/plan/containers/disks";
 import { faultsOf } from "../../../core/plan/drills/faults";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { taskRemovalPlan } from "../../../core/plan/removals";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -30,7 +30,7 @@ const agentIn = ({ containers }: ClusterPlan) => containers.find(({ key }) => ke
 function updated(before: ClusterPlan, settings: object, more: object = {}): ClusterPlan {
   const spec = specOf(settings);
   const { plan } = preparedCluster(spec, { ...unresolvedInputs(spec, undefined, before), ...more }, before);
-  return withLivingContainers(plan, before);
+  return withSurvivingContainers(plan, before);
 }
 
 describe("a disk in an agent's resources", () => {

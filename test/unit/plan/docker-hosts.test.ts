@@ -12,7 +12,7 @@ import { deployedLibrary } from "../../../core/plan/containers/preload";
 import { dockerWrapper } from "../../../core/plan/containers/docker-wrapper";
 import { unwrappedAgentNotes } from "../../../core/plan/kept/container-settings";
 import type { DockerInputs, PlanInputs } from "../../../core/plan/inputs";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
@@ -153,7 +153,7 @@ for (const release of ["51ae3a4", "24683eb"]) {
           images: deployed.images,
           remote: remote && { ...remote, ports: { ...remote.ports, ...Object.fromEntries(ports) } },
         } as PlanInputs;
-        return withLivingContainers(preparedCluster(wanted, inputs, deployed).plan, deployed);
+        return withSurvivingContainers(preparedCluster(wanted, inputs, deployed).plan, deployed);
       };
       const withAgents = (change: Partial<AgentGroupSpec>): ClusterPlan =>
         planAgain({ ...spec, agents: [{ ...spec.agents[0]!, ...change }] });

@@ -6,7 +6,7 @@ import { type OnEngine, repairs } from "../../../core/plan/changes/unplanned";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
 import { plainReasons, planAfter, planOf } from "./edits";
-import { assessedIn, dangerIds, remainsOf } from "./in-stack";
+import { assessedIn, dangerIds, snapshotOf } from "./in-stack";
 import { deployedWith, onHosts } from "./requests";
 
 const lossesOf = ({ diff }: ClusterChange): string[] =>
@@ -23,7 +23,7 @@ describe("the losses after a failed update", () => {
     const applied = planOf(from);
     const attempted = planAfter(applied, failed);
     const deployed = deployedWith(applied, hasRecord ? { plan: attempted, attempted } : {});
-    return assessedIn({ remains: remainsOf(applied, attempted), contents: {} }, deployed, to);
+    return assessedIn({ snapshot: snapshotOf(applied, attempted), contents: {} }, deployed, to);
   }
 
   for (const hasRecord of [true, false])
@@ -84,16 +84,16 @@ describe("the losses after a failed update", () => {
 
   it("include an app that it did not get to remove, although it stored its plan", () => {
     const marathon = { marathon: "1.8.244" };
-    const remains = remainsOf(planOf({ ...marathon, apps: [{ id: "/web", cmd: "sleep 1" }] }));
-    const change = assessedIn({ remains, contents: {} }, deployedWith(planOf(marathon)), marathon);
+    const snapshot = snapshotOf(planOf({ ...marathon, apps: [{ id: "/web", cmd: "sleep 1" }] }));
+    const change = assessedIn({ snapshot, contents: {} }, deployedWith(planOf(marathon)), marathon);
     assert.deepEqual(deletionsOf(change).apps, ["/web"]);
   });
 
   it("include the volumes that it recreated with other labels, if that is undone", () => {
     const plan = planOf(withDb());
-    const remains = { ...remainsOf(plan, plan), labels: { ...plan.labels, "mesos-matrix.run": "other" } };
+    const snapshot = { ...snapshotOf(plan, plan), labels: { ...plan.labels, "mesos-matrix.run": "other" } };
     assert.ok(
-      lossesOf(assessedIn({ remains, contents: {} }, deployedWith(plan), withDb())).includes(
+      lossesOf(assessedIn({ snapshot, contents: {} }, deployedWith(plan), withDb())).includes(
         "volume db rows",
       ),
     );
@@ -109,7 +109,7 @@ describe("the losses after a failed update", () => {
 
   it("need consent only for data if the cluster was never ready", () => {
     const attempted = planOf(withDb());
-    const inStack = { remains: remainsOf(attempted), contents: {} };
+    const inStack = { snapshot: snapshotOf(attempted), contents: {} };
     const edit = { masters: { env: { GLOG_v: "1" } }, agents: [{ env: { GLOG_v: "1" } }] };
     for (const deployed of [deployedWith(attempted, { applied: undefined, attempted }), undefined]) {
       const change = assessedIn(inStack, deployed, edit);
@@ -123,7 +123,7 @@ describe("a file or secret whose content has changed", () => {
   const acls = { flags: { acls: { file: "acls.json" } } };
   const changed = (settings: object, contents: Record<string, string>, to = settings): ClusterChange => {
     const plan = planOf(settings);
-    return assessedIn({ remains: remainsOf(plan), contents }, deployedWith(plan), to);
+    return assessedIn({ snapshot: snapshotOf(plan), contents }, deployedWith(plan), to);
   };
 
   it("replaces its agent like any other setting, and is named without its content", () => {
@@ -150,7 +150,7 @@ describe("a file or secret whose content has changed", () => {
     const settings = { agents: [{ ...acls, attributes: { rack: "b" } }] };
     const plan = planAfter(planOf({ agents: [{ ...acls, attributes: { rack: "a" } }] }), settings);
     const contents = { "agents[0].flags.acls": "new" };
-    const change = assessedIn({ remains: remainsOf(plan), contents }, deployedWith(plan), settings);
+    const change = assessedIn({ snapshot: snapshotOf(plan), contents }, deployedWith(plan), settings);
     assert.ok(plan.containers.some(idResetOf));
     assert.ok(
       !change.after.plan.containers.some(idResetOf) && !lossesOf(change).includes("agent-id agent-1"),
@@ -165,8 +165,8 @@ describe("a file or secret whose content has changed", () => {
     const settings = { marathon: "1.8.244", apps };
     const plan = planOf(settings);
     const name = "app /shop.apps[0].env.KEY";
-    const remains = { ...remainsOf(plan), appSecrets: new Map([[name, "old"]]) };
-    const { diff } = assessedIn({ remains, contents: { [name]: "new" } }, deployedWith(plan), settings);
+    const snapshot = { ...snapshotOf(plan), appSecrets: new Map([[name, "old"]]) };
+    const { diff } = assessedIn({ snapshot, contents: { [name]: "new" } }, deployedWith(plan), settings);
     assert.match(diff.changes[0]!.reasons[0]!.what, /env\.KEY changed$/);
     const certain = diff.changes.flatMap(({ losses }) =>
       losses.filter(({ certainty }) => certainty === "certain"),
@@ -290,14 +290,14 @@ describe("what an update repairs after a refresh", () => {
 
 describe("the last guard of the volumes", () => {
   const plan = planOf(withDb());
-  const remains = remainsOf(plan);
-  const removal = assessedIn({ remains, contents: {} }, deployedWith(plan), {});
+  const snapshot = snapshotOf(plan);
+  const removal = assessedIn({ snapshot, contents: {} }, deployedWith(plan), {});
   const none = { volumes: [], apps: [] };
 
   it("lets an update delete what it has announced", () => {
     assert.deepEqual(deletionsOf(removal), { volumes: ["volume-rows"], apps: [] });
-    assert.equal(deletionRefusal(removal.after.plan, deletionsOf(removal), remains), undefined);
-    assert.equal(deletionRefusal(plan, none, remains), undefined);
+    assert.equal(deletionRefusal(removal.after.plan, deletionsOf(removal), snapshot), undefined);
+    assert.equal(deletionRefusal(plan, none, snapshot), undefined);
     assert.equal(deletionRefusal(plan, none, undefined), undefined);
   });
 
@@ -319,20 +319,20 @@ describe("the last guard of the volumes", () => {
     ] as const) {
       const old = planOf(from);
       assert.ok(old.volumes.some((one) => one.disk !== undefined));
-      const stored = { ...remainsOf(old, old), ...(labels && { labels }) };
-      const change = assessedIn({ remains: stored, contents: {} }, deployedWith(old), to);
+      const stored = { ...snapshotOf(old, old), ...(labels && { labels }) };
+      const change = assessedIn({ snapshot: stored, contents: {} }, deployedWith(old), to);
       assert.notDeepEqual(deletionsOf(change).volumes, []);
       assert.equal(deletionRefusal(change.after.plan, deletionsOf(change), stored), undefined);
     }
   });
 
   it("refuses to delete a volume that has appeared since, or to replace one", () => {
-    const renamed = { ...remains, volumes: new Map([["volume-rows", "earlier-name"]]) };
+    const renamed = { ...snapshot, volumes: new Map([["volume-rows", "earlier-name"]]) };
     assert.match(
-      deletionRefusal(removal.after.plan, none, remains) ?? "",
+      deletionRefusal(removal.after.plan, none, snapshot) ?? "",
       /would delete the volume test-volume-rows,/,
     );
     assert.match(deletionRefusal(plan, none, renamed) ?? "", /the volume earlier-name,/);
-    assert.match(deletionRefusal(plan, none, { ...remains, labels: {} }) ?? "", /the volumes /);
+    assert.match(deletionRefusal(plan, none, { ...snapshot, labels: {} }) ?? "", /the volumes /);
   });
 });

@@ -12,7 +12,7 @@ import { crowdingNotes } from "../../../core/plan/hosts/crowding";
 import { firewallRules } from "../../../core/plan/hosts/firewall";
 import { moveRefusal, movesBetween, sshHostsOf } from "../../../core/plan/hosts/moves";
 import { recognizeHosts, type SeenHost } from "../../../core/plan/hosts/recognition";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { hostId, hostOfResource, logicalName } from "../../../core/plan/logical-names";
 import { onEmptyHosts } from "../../../core/plan/ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -45,7 +45,7 @@ function planOf(spec: ClusterSpec, before?: ClusterPlan, known: readonly number[
   const hosts = inputs.remote!.hosts.map((host, i) => ({ ...host, ...(known[i] && { id: at(known[i]) }) }));
   const remote = onEmptyHosts(spec, { hosts, callerIp: "" }, before);
   const plan = planCluster(spec, { ...inputs, remote, ...(before && { workDirs: workDirsOf(before) }) });
-  return before === undefined ? plan : withIdResets(withLivingContainers(plan, before), before);
+  return before === undefined ? plan : withIdResets(withSurvivingContainers(plan, before), before);
 }
 
 const first = planOf(specOn([1, 2, 3]));

@@ -8,7 +8,7 @@ import { changesBetween } from "../../../core/plan/changes/changes";
 import type { PlanChanges } from "../../../core/plan/changes/types";
 import { planCluster } from "../../../core/plan/cluster";
 import { moveRefusal } from "../../../core/plan/hosts/moves";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/plan/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
@@ -54,7 +54,7 @@ function specOf({ hosts, zookeeper, masters, agents, version, servers }: Setting
 
 function planOf(settings: Settings, before?: ClusterPlan, from = base): ClusterPlan {
   const spec = specOf(settings, from);
-  return withLivingContainers(planCluster(spec, unresolvedInputs(spec, undefined, before)), before);
+  return withSurvivingContainers(planCluster(spec, unresolvedInputs(spec, undefined, before)), before);
 }
 
 const placesIn = (plan: ClusterPlan): string[] =>

@@ -7,7 +7,7 @@ import {
   idVariable,
   isUnique,
   ownershipIn,
-  proofWith,
+  ownIdsWith,
   withIdentity,
 } from "../../../core/plan/identity";
 import { LABEL } from "../../../core/plan/labels";
@@ -216,7 +216,7 @@ describe("a cluster's identity", () => {
   ] as const)
     it(`${identity} is ${expected ? "" : "not "}unique`, () => assert.equal(isUnique(identity), expected));
 
-  for (const [what, proof, ownership, expected] of [
+  for (const [what, ownIds, ownership, expected] of [
     [
       "needs no Docker ids if it is unique",
       { identities: [id] },
@@ -236,7 +236,7 @@ describe("a cluster's identity", () => {
       { identities: ["stack-dev"], dockerIds: ["a"] },
     ],
   ] as const)
-    it(what, () => assert.deepEqual(proofWith(proof, ownership), expected));
+    it(what, () => assert.deepEqual(ownIdsWith(ownIds, ownership), expected));
 
   it("is read from a plan's labels", () => {
     const values = { run: "r", cell: "one", owner: "o", expires: "e", id, creator: "me" };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { byOwner, type Labelled, type Proof, proofWith } from "../../../core/plan/identity";
+import { byOwner, type Labelled, type OwnIds, ownIdsWith } from "../../../core/plan/identity";
 import { LABEL } from "../../../core/plan/labels";
 
 const [mine, theirs] = ["1111111111111111", "2222222222222222"];
@@ -9,11 +9,11 @@ const volume = (name: string, id?: string, more = {}): Labelled => ({
 });
 const node = (name: string, id?: string): Labelled => volume(name, id, { [LABEL.node]: "master-1" });
 const helper: Labelled = { id: "helper", labels: {} };
-const withId: Proof = { identities: [mine] };
-const released: Proof = { identities: ["stack-dev"], dockerIds: ["known"] };
+const withId: OwnIds = { identities: [mine] };
+const released: OwnIds = { identities: ["stack-dev"], dockerIds: ["known"] };
 
 describe("the owner of objects that have one cluster name", () => {
-  const cases: [string, Proof, Labelled[], own: string, others: string][] = [
+  const cases: [string, OwnIds, Labelled[], own: string, others: string][] = [
     ["goes by the id, although the run labels agree", withId, [node("a", mine), node("b", theirs)], "a", "b"],
     ["is not a new stack, if they have no id", withId, [node("a")], "", "a"],
     ["is not a released stack, if they have an id", released, [node("a", theirs)], "", "a"],
@@ -38,15 +38,15 @@ describe("the owner of objects that have one cluster name", () => {
     ],
     [
       "is not a stack that merely plans the same run label",
-      proofWith({ identities: [] }, { run: "stack-dev", cell: "dev", expires: undefined }),
+      ownIdsWith({ identities: [] }, { run: "stack-dev", cell: "dev", expires: undefined }),
       [node("a")],
       "",
       "a",
     ],
   ];
-  for (const [title, proof, objects, ...expected] of cases)
+  for (const [title, ownIds, objects, ...expected] of cases)
     it(title, () => {
-      const { own, others } = byOwner(objects, proof);
+      const { own, others } = byOwner(objects, ownIds);
       assert.deepEqual(
         [own, others].map((some) => some.map(({ id }) => id).join(" ")),
         expected,

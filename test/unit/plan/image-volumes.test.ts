@@ -8,7 +8,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { withStackContents } from "../../../core/plan/request";
 import { specOf } from "./edits";
-import { remainsOf } from "./in-stack";
+import { snapshotOf } from "./in-stack";
 import { deployedWith, requestOf } from "./requests";
 
 /** Plans a database whose image declares these volumes. */
@@ -56,9 +56,9 @@ describe("a volume that an image declares", () => {
   it("keeps its name once a failed update has created it, whether that is tried again or undone", () => {
     const released = planned({}, undefined);
     const attempted = planned(debug, ["/data"], released);
-    const remains = remainsOf(released, { ...attempted, containers: [] });
+    const snapshot = snapshotOf(released, { ...attempted, containers: [] });
     for (const deployed of [deployedWith(released), deployedWith(released, { plan: attempted, attempted })]) {
-      const seen = withStackContents(requestOf({}, { deployed }), { remains, contents: {} }).deployed!.plan;
+      const seen = withStackContents(requestOf({}, { deployed }), { snapshot, contents: {} }).deployed!.plan;
       for (const db of [{}, debug]) assert.deepEqual(paths(planned(db, ["/data"], seen)), ["/data"]);
     }
   });

@@ -5,7 +5,7 @@ import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change"
 import { existingCluster } from "../../../core/plan/existing";
 import { asCreated } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/plan/logical-names";
-import type { Remains, StoredContainer } from "../../../core/plan/recovered-plan";
+import type { Snapshot, StoredContainer } from "../../../core/plan/recovered-plan";
 import { withStackContents } from "../../../core/plan/request";
 import type { InStack } from "../../../core/plan/stored-contents";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
@@ -16,7 +16,7 @@ import { ownership, requestOf } from "./requests";
  * The resources that these plans leave in a stack if nothing is deleted, as after updates that failed. Every secret and
  * file has the content `old`.
  */
-export function remainsOf(...plans: [ClusterPlan, ...ClusterPlan[]]): Remains {
+export function snapshotOf(...plans: [ClusterPlan, ...ClusterPlan[]]): Snapshot {
   const stored = (container: ContainerPlan): StoredContainer => ({
     ...asCreated(container),
     id: container.key,

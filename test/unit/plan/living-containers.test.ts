@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { majorityOf } from "../../../core/mesos/majority";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { asCreated, hasFixedEnsemble, withLivingContainers } from "../../../core/plan/living-containers";
+import { asCreated, hasFixedEnsemble, withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import type { ClusterSpec } from "../../../core/config/spec";
@@ -34,7 +34,7 @@ function only(plan: ClusterPlan, key: string): ContainerPlan {
 
 describe("in-place upgrade planning", () => {
   const old = planOf(specOf("1.4.3"));
-  const next = withLivingContainers(planOf(specOf("1.11.0")), old);
+  const next = withSurvivingContainers(planOf(specOf("1.11.0")), old);
 
   it("records the new release in the plan without recreating any container", () => {
     for (const key of ["master-1", "master-3", "agent-1", "agent-2"]) {
@@ -52,14 +52,14 @@ describe("in-place upgrade planning", () => {
     };
     const { operations } = changesBetween(
       withDocker("1.4.3"),
-      withLivingContainers(withDocker("1.11.0"), withDocker("1.4.3")),
+      withSurvivingContainers(withDocker("1.11.0"), withDocker("1.4.3")),
     );
     assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
   });
 
   it("says why a downgrade has no danger", () => {
     const newer = planOf(specOf("1.11.0"));
-    const { changes } = changesBetween(newer, withLivingContainers(planOf(specOf("1.8.1")), newer));
+    const { changes } = changesBetween(newer, withSurvivingContainers(planOf(specOf("1.8.1")), newer));
     assert.deepEqual(
       changes.flatMap(({ dangers }) => dangers),
       [],
@@ -68,10 +68,10 @@ describe("in-place upgrade planning", () => {
   });
 
   it("finds nothing to change once an upgrade has been applied", () => {
-    const again = withLivingContainers(planOf(specOf("1.11.0")), next);
+    const again = withSurvivingContainers(planOf(specOf("1.11.0")), next);
     assert.deepEqual(again, next);
     assert.deepEqual(changesBetween(next, again).operations, []);
-    assert.deepEqual(withLivingContainers(planOf(specOf("1.4.3")), next), old);
+    assert.deepEqual(withSurvivingContainers(planOf(specOf("1.4.3")), next), old);
   });
 
   it("describes a rolling upgrade during which tasks keep running", () => {
@@ -93,12 +93,12 @@ describe("in-place upgrade planning", () => {
   });
 
   it("changes the agents first in a downgrade", () => {
-    const { steps } = changesBetween(next, withLivingContainers(old, next));
+    const { steps } = changesBetween(next, withSurvivingContainers(old, next));
     assert.match(steps[0] ?? "", /: agent-1, agent-2, master-1, master-2 and master-3$/);
   });
 
   it("replaces a container that cannot be upgraded in place", () => {
-    const moved = withLivingContainers(
+    const moved = withSurvivingContainers(
       planOf(
         specOf("1.11.0", {
           agents: [agentGroup({ version: "1.11.0", image: apache, attributes: { rack: "b" } })],
@@ -114,12 +114,12 @@ describe("in-place upgrade planning", () => {
     });
     const released = { ...old, containers: old.containers.map(without) };
     const plain = planOf(specOf("1.11.0"));
-    assert.deepEqual(withLivingContainers(plain, released), plain);
+    assert.deepEqual(withSurvivingContainers(plain, released), plain);
   });
 
   it("waits to start new masters until the running masters use the new quorum size", () => {
     const five = specOf("1.4.3");
-    const grown = withLivingContainers(planOf({ ...five, masters: { ...five.masters, count: 5 } }), old);
+    const grown = withSurvivingContainers(planOf({ ...five, masters: { ...five.masters, count: 5 } }), old);
     assert.deepEqual(asCreated(only(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
     assert.ok(only(grown, "master-4").argv.includes("--quorum=3"));
     assert.deepEqual(asCreated(only(grown, "master-1")), only(old, "master-1"));
@@ -147,7 +147,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
 
   it("starts new servers as observers without replacing the existing servers", () => {
     const one = sized(1);
-    const three = withLivingContainers(sized(3), one);
+    const three = withSurvivingContainers(sized(3), one);
     assert.deepEqual(only(three, "zookeeper-1"), only(one, "zookeeper-1"));
     assert.deepEqual(firstMembers(three, "zookeeper-3"), ["1 participant", "3 observer"]);
     const { changes, operations } = changesBetween(one, three);
@@ -159,8 +159,8 @@ describe("resizing a running ZooKeeper ensemble", () => {
       changes.flatMap(({ dangers }) => dangers),
       [],
     );
-    assert.deepEqual(withLivingContainers(sized(3), three), three);
-    const back = withLivingContainers(sized(1), three);
+    assert.deepEqual(withSurvivingContainers(sized(3), three), three);
+    const back = withSurvivingContainers(sized(1), three);
     assert.deepEqual(only(back, "zookeeper-1"), only(one, "zookeeper-1"));
   });
 
@@ -169,7 +169,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
       ClusterPlan,
       ClusterPlan,
     ];
-    const { changes } = changesBetween(one, withLivingContainers(three, one));
+    const { changes } = changesBetween(one, withSurvivingContainers(three, one));
     assert.ok(changes.some(({ dangers }) => dangers.includes("quorum-loss")));
   });
 

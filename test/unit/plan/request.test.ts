@@ -7,9 +7,9 @@ import { deployedWith, onHosts, ownership, requestOf } from "./requests";
 describe("the request for a cluster", () => {
   const plan = planOf({});
   const wanted = { ...ownership, id: "0000aaaa", creator: "me" };
-  const known = { identity: { id: "0000bbbb", creator: "jane" }, proof: { identities: ["0000bbbb"] } };
-  const inStack = { identity: { id: "0000cccc" }, proof: { identities: ["0000cccc"] } };
-  const earlier = { identity: {}, proof: { identities: ["stack-dev"], dockerIds: ["c1"] } };
+  const known = { identity: { id: "0000bbbb", creator: "jane" }, ownIds: { identities: ["0000bbbb"] } };
+  const inStack = { identity: { id: "0000cccc" }, ownIds: { identities: ["0000cccc"] } };
+  const earlier = { identity: {}, ownIds: { identities: ["stack-dev"], dockerIds: ["c1"] } };
 
   const identities = [
     ["a new cluster gets the caller's identity", {}, "0000aaaa", ["0000aaaa"]],
@@ -30,7 +30,7 @@ describe("the request for a cluster", () => {
   for (const [title, options, id, proven] of identities)
     it(title, () => {
       const request = requestOf({}, { ...options, ownership: wanted });
-      assert.deepEqual([request.ownership.id, request.proof.identities], [id, proven]);
+      assert.deepEqual([request.ownership.id, request.ownIds.identities], [id, proven]);
     });
 
   it("counts a cluster as running only while some of its resources exist", () => {

@@ -4,7 +4,7 @@ import type { ClusterSpec, Flags } from "../../../core/config/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
 import { hideInArgument, learnPlan } from "../../../core/plan/hidden/in-cluster";
-import { asCreated, withLivingContainers } from "../../../core/plan/living-containers";
+import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { matrix } from "../config/problems";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
@@ -63,7 +63,7 @@ describe("the plan of a secured cluster", () => {
 
   it("keeps every container in an upgrade from the oldest release to the newest", () => {
     const before = planOf(secured, { version: "1.4.3" });
-    const after = withLivingContainers(planOf(secured), before);
+    const after = withSurvivingContainers(planOf(secured), before);
     assert.deepEqual(after.containers.map(asCreated), before.containers);
   });
 

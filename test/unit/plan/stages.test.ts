@@ -3,7 +3,7 @@ import { parseCluster } from "../../../core/config/cluster-file";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { holdingBack, stagesOf, type StageOrder } from "../../../core/plan/changes/stages";
 import { planCluster } from "../../../core/plan/cluster";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { clusterFile } from "../config/problems";
@@ -16,7 +16,7 @@ const three = "masters: { count: 3 }\nagents: [{ count: 2 }]";
 function plans(image: string, keys = three, laterKeys = keys): [ClusterPlan, ClusterPlan] {
   const [old, now] = [specOf(release, keys), specOf(`{ version: "1.12.0-rc1", image: ${image} }`, laterKeys)];
   const before = planCluster(old, unresolvedInputs(old));
-  return [before, withLivingContainers(planCluster(now, unresolvedInputs(now, old)), before)];
+  return [before, withSurvivingContainers(planCluster(now, unresolvedInputs(now, old)), before)];
 }
 
 const stages = ([before, after]: [ClusterPlan, ClusterPlan], order?: StageOrder): string[] =>

@@ -3,7 +3,7 @@ import { changesBetween } from "../../../core/plan/changes/changes";
 import { dangersOf } from "../../../core/plan/changes/dangers";
 import { planCluster } from "../../../core/plan/cluster";
 import { libmesosMountPoint, withEarlierLibmesos } from "../../../core/plan/kept/libmesos";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
@@ -21,7 +21,7 @@ const libraries = ({ containers }: ClusterPlan): string[] =>
     .filter(({ role }) => role === "user")
     .map(({ key, hostMounts }) => `${key} ${hostMounts[0]?.source}`);
 const dangers = (before: ClusterPlan, after: ClusterPlan): string[] =>
-  dangersOf(changesBetween(before, withLivingContainers(after, before)).changes).map(
+  dangersOf(changesBetween(before, withSurvivingContainers(after, before)).changes).map(
     ({ id, title }) => `${id}: ${title}`,
   );
 

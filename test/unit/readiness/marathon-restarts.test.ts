@@ -162,7 +162,7 @@ describe("likelyCause when Marathon restarted during a failed test", () => {
     const own = {
       ...base.nodes[0]!,
       plan: plan.containers.find(({ role }) => role === "marathon")!,
-      fate: { ...containerState, lived: status === "running" ? undefined : 3 },
+      finalState: { ...containerState, lived: status === "running" ? undefined : 3 },
       version,
     };
     return likelyCause({

@@ -2,7 +2,7 @@ import type { ClusterRecord } from "../../../core/inventory/cluster-record";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { describeCluster } from "../../../core/inventory/labelled-clusters";
-import type { Namesake, Sighting } from "../../../core/inventory/sighting";
+import type { Namesake, FoundObjects } from "../../../core/inventory/sighting";
 import type { RemovalFacts } from "../../../automation/clusters/removal/plan-removal";
 import { LABEL } from "../../../core/plan/labels";
 import type { SshHostPlan } from "../../../core/plan/types";
@@ -41,7 +41,10 @@ export function namesake(on?: SshHostPlan, id: string | undefined = otherId): Na
 }
 
 /** An engine that has these objects of the stack's own. */
-export function sighting(objects: readonly ClusterObject[], more: Partial<Sighting> = {}): Sighting {
+export function objectsFound(
+  objects: readonly ClusterObject[],
+  more: Partial<FoundObjects> = {},
+): FoundObjects {
   const own = objects.length === 0 ? undefined : describeCluster(objects);
   return { own, objects, local: objects, others: [], unreachable: [], ...more };
 }
@@ -63,7 +66,7 @@ export function stack(
   more: Partial<StackOfCluster> = {},
   stored: Partial<StackOfCluster["stored"]> = {},
 ): StackOfCluster {
-  const usual = { proof: { identities: [ownId] }, doubts: [], interrupted: false, backend: "file:///state" };
+  const usual = { ownIds: { identities: [ownId] }, doubts: [], interrupted: false, backend: "file:///state" };
   return {
     kind: "read",
     cluster: "c",
@@ -86,7 +89,7 @@ export function facts(more: Partial<RemovalFacts> = {}): RemovalFacts {
     isDiskFull: false,
     restoreRefusal: undefined,
     lastUpdateFailed: false,
-    seen: sighting([object("container", "master-1")]),
+    seen: objectsFound([object("container", "master-1")]),
     hasAttached: false,
     pulumi: (args) => `pulumi ${args}`,
     ...more,

@@ -9,7 +9,7 @@ import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import { COMMAND } from "../../../core/plan/logical-names";
 import type { SshHostPlan } from "../../../core/plan/types";
 import type { StateResource } from "../../../core/pulumi/state";
-import { host, object, resource, sighting, stack } from "./fixtures";
+import { host, object, resource, objectsFound, stack } from "./fixtures";
 
 const master = "master-1@192.0.2.1";
 const agent = "agent-1@192.0.2.2";
@@ -20,7 +20,9 @@ describe("forget-host", () => {
   const having = (...more: StateResource[]): Partial<ForgettingFacts> => ({
     found: stack({ state: { resources: [...nodes, ...more] } }),
   });
-  const answering = (...objects: ClusterObject[]): Partial<ForgettingFacts> => ({ seen: sighting(objects) });
+  const answering = (...objects: ClusterObject[]): Partial<ForgettingFacts> => ({
+    seen: objectsFound(objects),
+  });
   const former = { host: host(3) };
   const drop = { action: "drop", staying: ["192.0.2.1"] };
   const inUse = /^nothing changed: lab answers, and c still uses it/;
@@ -77,7 +79,7 @@ describe("forget-host", () => {
         wanted: "lab",
         host: host(2),
         found: stack({ state: { resources: nodes } }),
-        seen: sighting([]),
+        seen: objectsFound([]),
       };
       const plan = planForgetting({ ...usual, ...change });
       if (expected instanceof RegExp) assert.match("refusal" in plan ? plan.refusal : "", expected);

@@ -5,7 +5,7 @@ import {
   localHostRefusal,
   ownerRefusal,
   planRemoval,
-  proofByLabel,
+  idsForLabels,
   remainingSetup,
   type RemovalFacts,
   type RemovalPlan,
@@ -16,7 +16,18 @@ import type { FoundCluster } from "../../../core/inventory/find-cluster";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import type { ProgramStack } from "../../../core/pulumi/stack-folder";
-import { facts, host, namesake, object, otherId, ownId, record, resource, sighting, stack } from "./fixtures";
+import {
+  facts,
+  host,
+  namesake,
+  object,
+  otherId,
+  ownId,
+  record,
+  resource,
+  objectsFound,
+  stack,
+} from "./fixtures";
 
 type Change = Partial<RemovalFacts>;
 
@@ -27,7 +38,7 @@ const damaged = stack({ copy: { file: "copy.json" } });
 const onHosts: Change = {
   place: "hosts",
   recordedHosts: [host(1), host(2)],
-  seen: sighting([master], { local: [] }),
+  seen: objectsFound([master], { local: [] }),
 };
 const withNodes = (...nodes: object[]): StackOfCluster =>
   stack({}, { plan: { readiness: { nodes } } as unknown as ClusterPlan });
@@ -86,7 +97,7 @@ describe("a removal is refused", () => {
     ],
     [
       "the stack of machines may be hidden",
-      { found: unseen(true), place: "machines", seen: sighting([]) },
+      { found: unseen(true), place: "machines", seen: objectsFound([]) },
       /^c may still run/,
     ],
     [
@@ -106,7 +117,7 @@ describe("a removal is refused", () => {
 
 describe("the checks before a removal", () => {
   const named = (more: object): FoundCluster =>
-    ({ ...stack(), ...sighting([master]), kind: "found", isOfProgram: false, ...more }) as FoundCluster;
+    ({ ...stack(), ...objectsFound([master]), kind: "found", isOfProgram: false, ...more }) as FoundCluster;
   const owners: readonly [string, object, RegExp][] = [
     ["accept the user's cluster", {}, /^$/],
     ["accept a name that nothing has", { kind: "absent", record: undefined }, /^$/],
@@ -153,12 +164,12 @@ describe("a removal is allowed", () => {
     ["the lock is that of another cluster's stack", { identity: otherId, lock: { refusal: "jane has it" } }],
     [
       "the protected resources are in an empty stack elsewhere",
-      { found: unseen(false, { state: guarded("protect").state }), seen: sighting([]) },
+      { found: unseen(false, { state: guarded("protect").state }), seen: objectsFound([]) },
     ],
-    ["nothing is left of a hidden stack's cluster", { found: unseen(true), seen: sighting([]) }],
+    ["nothing is left of a hidden stack's cluster", { found: unseen(true), seen: objectsFound([]) }],
     [
       "the stack of machines has gone from their recorded backend",
-      { found: unseen(false), place: "machines", seen: sighting([]) },
+      { found: unseen(false), place: "machines", seen: objectsFound([]) },
     ],
     ["nothing is known of some machines", { found: { ...noStack, record: undefined }, place: "machines" }],
     ["an old record's local cluster has no stack", { found: { ...noStack, record: oldRecord } }],
@@ -167,8 +178,8 @@ describe("a removal is allowed", () => {
 });
 
 describe("the steps of a removal", () => {
-  const end = "remove-by-label remove-stack forget-here";
-  const endOnHosts = "remove-from-hosts remove-stack forget-here";
+  const end = "remove-by-label remove-stack delete-local-records";
+  const endOnHosts = "remove-from-hosts remove-stack delete-local-records";
   const claim = "claim-stack drop-hosts";
   const colleagues = stack({ record: undefined });
   const table: readonly [string, Change, string][] = [
@@ -186,32 +197,36 @@ describe("the steps of a removal", () => {
     ],
     [
       "one with an unrecorded container",
-      { seen: sighting([object("container", "new")]) },
+      { seen: objectsFound([object("container", "new")]) },
       `${claim} detach-others remove-unrecorded destroy ${end}`,
     ],
     [
       "one whose update failed",
       { lastUpdateFailed: true },
-      `${claim} detach-others kill-forgotten-processes remove-unrecorded destroy ${end}`,
+      `${claim} detach-others kill-untracked-processes remove-unrecorded destroy ${end}`,
     ],
     [
       "a local one, if only a host has a namesake",
-      { seen: sighting([master], { others: [namesake(host(1))] }) },
+      { seen: objectsFound([master], { others: [namesake(host(1))] }) },
       `destroy ${end}`,
     ],
     ["one with a damaged state", { found: damaged }, `restore-state destroy ${end}`],
     [
       "one with a namesake",
-      { seen: sighting([master], { others: [namesake(host(1)), namesake()] }) },
+      { seen: objectsFound([master], { others: [namesake(host(1)), namesake()] }) },
       `claim-stack ${end}`,
     ],
     [
       "one with a namesake and a damaged state",
-      { found: damaged, seen: sighting([master], { others: [namesake()] }) },
+      { found: damaged, seen: objectsFound([master], { others: [namesake()] }) },
       `restore-state claim-stack ${end}`,
     ],
-    ["one of which nothing is left", { seen: sighting([]) }, end],
-    ["a colleague's, of which nothing is here", { found: colleagues, seen: sighting([]) }, `destroy ${end}`],
+    ["one of which nothing is left", { seen: objectsFound([]) }, end],
+    [
+      "a colleague's, of which nothing is here",
+      { found: colleagues, seen: objectsFound([]) },
+      `destroy ${end}`,
+    ],
     [
       "one on a full disk",
       { isDiskFull: true, found: damaged, restoreRefusal: "no" },
@@ -220,13 +235,13 @@ describe("the steps of a removal", () => {
     [
       "one in Pulumi Cloud",
       { found: stack({ inPulumi: "acme/p/c" }), lock: "unseen" },
-      "destroy remove-by-label record-no-stack remove-stack forget-here",
+      "destroy remove-by-label record-no-stack remove-stack delete-local-records",
     ],
     ["a colleague's in Pulumi Cloud", { found: { ...colleagues, inPulumi: "acme/p/c" } }, `destroy ${end}`],
     [
       "one whose stack has another name",
       { name: "dev" },
-      "destroy remove-by-label remove-stack forget-other-name forget-here",
+      "destroy remove-by-label remove-stack release-other-name delete-local-records",
     ],
     ["a test's cluster", { isTemporary: true }, `detach-others ${end}`],
     [
@@ -238,11 +253,15 @@ describe("the steps of a removal", () => {
     [
       "a test's cluster whose stack has gone",
       { isTemporary: true, found: unseen(false, { inPulumi: "acme/p/c" }) },
-      "detach-others remove-by-label forget-here",
+      "detach-others remove-by-label delete-local-records",
     ],
-    ["a program's cluster", { found: stack({ program }) }, "detach-others remove-by-label forget-here"],
+    [
+      "a program's cluster",
+      { found: stack({ program }) },
+      "detach-others remove-by-label delete-local-records",
+    ],
     ["a cluster on hosts", onHosts, `destroy ${endOnHosts}`],
-    ["one whose hosts have nothing of it", { ...onHosts, seen: sighting([]) }, `destroy ${endOnHosts}`],
+    ["one whose hosts have nothing of it", { ...onHosts, seen: objectsFound([]) }, `destroy ${endOnHosts}`],
     [
       "one with a host that is gone",
       { ...onHosts, forget: ["h2"] },
@@ -250,12 +269,12 @@ describe("the steps of a removal", () => {
     ],
     [
       "one with a namesake on a host",
-      { ...onHosts, seen: sighting([master], { others: [namesake(host(2))] }) },
+      { ...onHosts, seen: objectsFound([master], { others: [namesake(host(2))] }) },
       `${claim} destroy ${endOnHosts}`,
     ],
     [
       "one on hosts with a local namesake",
-      { ...onHosts, seen: sighting([master], { others: [namesake()] }) },
+      { ...onHosts, seen: objectsFound([master], { others: [namesake()] }) },
       `destroy ${endOnHosts}`,
     ],
     ["a test's cluster on hosts", { ...onHosts, isTemporary: true }, `try-destroy ${endOnHosts}`],
@@ -272,19 +291,23 @@ describe("the steps of a removal", () => {
     [
       "a pool",
       { place: "machines", found: stack({ record: poolRecord }) },
-      `delete-machines ${end} forget-guests`,
+      `delete-machines ${end} abandon-pool-clusters`,
     ],
     ["another cluster than the stack's", { identity: otherId }, "remove-namesake"],
     [
       "another cluster than that of a stack without labels",
-      { identity: otherId, found: stack({}, { proof: { identities: [] } }) },
+      { identity: otherId, found: stack({}, { ownIds: { identities: [] } }) },
       "remove-namesake",
     ],
     ["another cluster than the recorded one", { identity: otherId, found: noStack }, "remove-namesake"],
     ["the stack's own cluster, by its identity", { identity: ownId }, `destroy ${end}`],
     [
       "a cluster whose stack is empty",
-      { identity: otherId, found: stack({ state: {} }, { proof: { identities: [] } }), seen: sighting([]) },
+      {
+        identity: otherId,
+        found: stack({ state: {} }, { ownIds: { identities: [] } }),
+        seen: objectsFound([]),
+      },
       end,
     ],
   ];
@@ -294,12 +317,9 @@ describe("the steps of a removal", () => {
 
 describe("a removal covers", () => {
   it("only the requested identity's objects, unless that is one of the stack's", () => {
-    const proof = { identities: [ownId, "earlier"], dockerIds: ["master-1"] };
-    const proofFor = (identity?: string) => planned({ found: stack({}, { proof }), identity }).proof;
-    assert.deepEqual(
-      [proofFor(), proofFor(ownId), proofFor(otherId)],
-      [proof, proof, { identities: [otherId] }],
-    );
+    const ownIds = { identities: [ownId, "earlier"], dockerIds: ["master-1"] };
+    const idsFor = (identity?: string) => planned({ found: stack({}, { ownIds }), identity }).ownIds;
+    assert.deepEqual([idsFor(), idsFor(ownId), idsFor(otherId)], [ownIds, ownIds, { identities: [otherId] }]);
   });
 
   const hostTable: readonly [string, Change, own: string, gone: string, shared: string][] = [
@@ -315,7 +335,7 @@ describe("a removal covers", () => {
     ],
     [
       "a namesake's host only by label",
-      { seen: sighting([master], { others: [namesake(), namesake(host(2))] }) },
+      { seen: objectsFound([master], { others: [namesake(), namesake(host(2))] }) },
       "h1,h2",
       "",
       "h2",
@@ -331,17 +351,17 @@ describe("a removal covers", () => {
 
   it("as unrecorded only the local containers that the state lacks", () => {
     const local = [master, object("container", "new"), object("volume", "data")];
-    const seen = sighting([...local, object("container", "on-a-host")], { local });
+    const seen = objectsFound([...local, object("container", "on-a-host")], { local });
     assert.deepEqual(planned({ seen }).unrecorded, [local[1]]);
   });
 
   it("by label whatever has the identity, unless a namesake may have it too", () => {
-    const proof = { identities: ["stack-dev"], dockerIds: ["master-1"] };
+    const ownIds = { identities: ["stack-dev"], dockerIds: ["master-1"] };
     const unreachable = [{ host: host(1), why: "timed out" }];
     const proofs = [{}, { others: [namesake()] }, { unreachable }, { others: [namesake()], unreachable }].map(
-      (more) => proofByLabel(planned({ found: stack({}, { proof }), seen: sighting([master], more) })),
+      (more) => idsForLabels(planned({ found: stack({}, { ownIds }), seen: objectsFound([master], more) })),
     );
-    assert.deepEqual(proofs, [{ identities: ["stack-dev"] }, proof, proof, proof]);
+    assert.deepEqual(proofs, [{ identities: ["stack-dev"] }, ownIds, ownIds, ownIds]);
   });
 
   it("the objects that it saw, unless Pulumi may have changed them", () => {
@@ -362,7 +382,7 @@ describe("a removal covers", () => {
     const lasting: Change = {
       isPrivate: true,
       found: stack({ state: { resources: [...recorded, resource("Volume", "unlabelled")] } }),
-      seen: sighting([master, network, volume, object("volume", "unrecorded")]),
+      seen: objectsFound([master, network, volume, object("volume", "unrecorded")]),
     };
 
     it("the network and volumes that both the private state and the engine have", () => {
@@ -381,7 +401,7 @@ describe("a removal covers", () => {
   });
 
   const shared = (id: string): Change => ({
-    seen: sighting([master], { others: [namesake(), namesake(host(2), id)] }),
+    seen: objectsFound([master], { others: [namesake(), namesake(host(2), id)] }),
   });
   const firewallTable: readonly [string, Change, isDestroyed: boolean, string][] = [
     ["every host without a destroy", {}, false, "h1,h2"],
@@ -391,7 +411,7 @@ describe("a removal covers", () => {
     ["no host on which a namesake has the same chain", shared(ownId), false, "h1"],
     [
       "no host if nothing proves a cluster to be ours",
-      { found: stack({}, { proof: { identities: [] } }) },
+      { found: stack({}, { ownIds: { identities: [] } }) },
       false,
       "",
     ],
@@ -406,7 +426,7 @@ describe("a removal covers", () => {
     const ids = [
       idOf({ found: stack({}, { identity: { id: "stored" } }) }),
       idOf({}),
-      idOf({ seen: sighting([]) }),
+      idOf({ seen: objectsFound([]) }),
     ];
     assert.deepEqual(ids, ["stored", ownId, undefined]);
   });

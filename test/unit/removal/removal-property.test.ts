@@ -39,7 +39,7 @@ function factsOf(situation: Situation): RemovalFacts {
     }),
     identity: stack === "another" ? usual.otherId : undefined,
     restoreRefusal: damage === "beyond repair" ? damage : undefined,
-    seen: usual.sighting(situation.hasObjects ? [usual.object("container", "master-1")] : [], {
+    seen: usual.objectsFound(situation.hasObjects ? [usual.object("container", "master-1")] : [], {
       others: situation.hasLocalNamesake ? [usual.namesake()] : [],
     }),
     recordedHosts: place === "local" ? [] : [usual.host(1)],
@@ -128,7 +128,7 @@ describe("the plan of any removal", () => {
   it("prepares a cluster that needs it, and forgets it last", () => {
     forEachPlan(({ stack, isOfProgram, hasAttached, hasObjects, hasLocalNamesake }, steps) => {
       if (stack === "another") return;
-      assert.match(steps, /remove-by-label.*,forget-here$/);
+      assert.match(steps, /remove-by-label.*,delete-local-records$/);
       if (hasAttached && hasObjects && !hasLocalNamesake) assert.match(steps, /detach-others/);
       assert.equal(steps.includes("remove-stack"), stack === "found" && !isOfProgram);
     });

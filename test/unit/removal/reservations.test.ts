@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { forgetHere } from "../../../automation/clusters/removal/remove-cluster";
+import { deleteLocalRecords } from "../../../automation/clusters/removal/remove-cluster";
 import { reserve } from "../../../core/system/reservation";
 import { useStateFolder } from "../drills/state-folder";
 
@@ -12,7 +12,7 @@ describe("a removed cluster's reservations", () => {
       reserve(kind, "first", "removed");
       reserve(kind, "second", "other");
     }
-    forgetHere("removed");
+    deleteLocalRecords("removed");
     for (const kind of kinds)
       assert.deepEqual(
         [reserve(kind, "first", "next"), reserve(kind, "second", "next")],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { forgetDeletedMachines } from "../../../automation/clusters/removal/deleted-machines";
+import { dropDeletedMachines } from "../../../automation/clusters/removal/deleted-machines";
 import { forgetHost } from "../../../automation/clusters/removal/forget-host";
 import { down, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
@@ -99,7 +99,7 @@ describe("on a cluster whose hosts do not answer,", () => {
     const type = "gcp:compute/instance:Instance";
     setState([{ type, urn: `urn:pulumi:${name}::p::${type}::${name}/h1` }, ...prepared, agent]);
     recordHosts({ cluster: name, hosts: [host(3)] });
-    assert.deepEqual(await forgetDeletedMachines({ name, state: {} }), ["h2"]);
+    assert.deepEqual(await dropDeletedMachines({ name, state: {} }), ["h2"]);
     assert.deepEqual(
       [machine.calls()[0], imported(), keys().sort()],
       ["pulumi refresh", ["imports h1", "imports h1-prepared"], ["h1", "h3"]],

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type Cluster, plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../core/plan/cluster";
 import { withFixedPorts } from "../../../core/plan/fixed-ports";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
@@ -328,7 +328,7 @@ describe("a planned Cluster after a change in place", () => {
   const planOf = (version: string, count: number, before?: ClusterPlan): ClusterPlan => {
     const masters = { ...clusterSpec().masters, version, count, image: { kind: "apache" } } as const;
     const own = clusterSpec({ masters });
-    return withLivingContainers(planCluster(own, unresolvedInputs(own)), before);
+    return withSurvivingContainers(planCluster(own, unresolvedInputs(own)), before);
   };
   const master = async (key: string, planned: ClusterPlan): Promise<Registered> => {
     const graph = await graphOf(() => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { recovered, recoveryRefusal } from "../../../core/plan/lost-plan";
 import { reconcile } from "../../../core/inventory/reconcile";
 import { ownershipIn } from "../../../core/plan/identity";
-import { remainsIn } from "../../../core/inventory/remains";
+import { snapshotIn } from "../../../core/inventory/remains";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { StackState } from "../../../core/pulumi/state";
 import type { ClusterSpec } from "../../../core/config/spec";
@@ -23,8 +23,8 @@ function recover(state: StackState, spec: ClusterSpec, real: ClusterPlan, failin
   const { images, network } = real;
   const docker = { roots: { local: "/var/lib/docker" }, clients: {} };
   const inputs = { images, docker, subnet: network?.subnet, remote: undefined, ownership: ownershipIn(real) };
-  const remains = remainsIn(state.resources ?? [], spec.name)!;
-  const deployed = recovered(preparedCluster(spec, inputs).plan, remains);
+  const snapshot = snapshotIn(state.resources ?? [], spec.name)!;
+  const deployed = recovered(preparedCluster(spec, inputs).plan, snapshot);
   const before = deployed?.plan ?? real;
   const after = planAgain(spec, before);
   const diff = changesBetween(before, after.plan);
@@ -32,7 +32,7 @@ function recover(state: StackState, spec: ClusterSpec, real: ClusterPlan, failin
     deployed,
     after: after.plan,
     diff,
-    refusal: recoveryRefusal({ after, diff }, remains, new Set(failing)),
+    refusal: recoveryRefusal({ after, diff }, snapshot, new Set(failing)),
   };
 }
 
@@ -126,7 +126,7 @@ describe("a stack whose plan a failed update at commit 8f4ca927 has dropped", ()
   });
 
   it("does not take the containers of another cluster in the stack", () => {
-    assert.equal(remainsIn(state.resources!, "other"), undefined);
+    assert.equal(snapshotIn(state.resources!, "other"), undefined);
   });
 });
 

@@ -25,9 +25,9 @@ import { appDefinitions } from "../../../core/config/services/app-definition";
 import { anonymousVolumes, firstEntry, hasWrittenFiles } from "../../../core/engine/container-files";
 import { containerStates } from "../../../core/engine/container-state";
 import { readDeclarations } from "../../../core/inventory/declarations";
-import { readDeployed, readIdentity, readRemains } from "../../../core/inventory/deployed";
+import { readDeployed, readIdentity, readSnapshot } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
-import { remainsOfCli } from "../../../core/inventory/stack-remains";
+import { snapshotOfCli } from "../../../core/inventory/stack-remains";
 import { rowLines } from "../../../core/plan/changes/rows/text";
 import { previewRows } from "../../../automation/preview/formats/summary";
 import type { Content } from "../../../core/plan/contents";
@@ -39,7 +39,7 @@ import { readContents } from "../../../core/system/secrets";
 import { restoreFunctions, standIn } from "../../helpers/stand-in";
 import { machine } from "../clusters/planning-machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
-import { remainsOf } from "../plan/in-stack";
+import { snapshotOf } from "../plan/in-stack";
 import { deployedWith, ownership } from "../plan/requests";
 
 const some = <T>(...values: T[]) => fc.constantFrom(...values);
@@ -103,13 +103,13 @@ function written({ services, ...rest }: Settings): object {
 function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (isCli: boolean) => void {
   const applied = planOf(written(first));
   const attempted = failed === null ? undefined : planAfter(applied, written(edited(first, failed)));
-  const remains = attempted === undefined ? remainsOf(applied) : remainsOf(applied, attempted);
+  const snapshot = attempted === undefined ? snapshotOf(applied) : snapshotOf(applied, attempted);
   const newest: ClusterPlan = attempted ?? applied;
   let deployed = deployedWith(applied, { plan: newest, attempted });
 
   machine({ inspects: true });
   for (const read of [readDeployed, deployedUnlessAbandoned]) standIn(read, () => deployed);
-  for (const read of [readRemains, remainsOfCli]) standIn(read, () => remains);
+  for (const read of [readSnapshot, snapshotOfCli]) standIn(read, () => snapshot);
   standIn(readContents, (contents: Content[]) => ({
     secrets: {},
     files: Object.fromEntries(
@@ -138,7 +138,7 @@ function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (is
   standIn(containerStates, () => new Map());
   standIn(compareWithPulumi, () => ({ more: [], disagreements: [] }));
   standIn(ownStack, () => "org/project/dev");
-  standIn(readIdentity, () => ({ identity: {}, proof: { identities: [] } }));
+  standIn(readIdentity, () => ({ identity: {}, ownIds: { identities: [] } }));
   for (const step of [readDeclarations, resourceArgs, programUpdate]) standIn(step, () => ({}));
   for (const step of [requireHoldable, noteCluster]) standIn(step, () => undefined);
   mock.method(pulumi.runtime, "isDryRun", () => true);

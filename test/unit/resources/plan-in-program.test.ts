@@ -8,14 +8,14 @@ import { programUpdate } from "../../../components/program/update-steps";
 import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { downWarning } from "../../../core/change/drift";
-import { killForgottenProcesses } from "../../../core/change/forgotten-processes";
+import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
 import { restoreImages } from "../../../core/change/restore-images";
 import { failingNodes } from "../../../core/checks/failing-nodes";
 import { inspectRemoval } from "../../../core/checks/holdings";
 import type { ClusterSpec, RuleNote } from "../../../core/config/spec";
 import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
 import { readDeclarations } from "../../../core/inventory/declarations";
-import { readApps, readDeployed, readIdentity, readRemains } from "../../../core/inventory/deployed";
+import { readApps, readDeployed, readIdentity, readSnapshot } from "../../../core/inventory/deployed";
 import { plannedExpiry } from "../../../core/inventory/planned-expiry";
 import { recordProgramPlan, recordProgramRegistry } from "../../../core/inventory/program-record";
 import { recordOwnPlace } from "../../../core/inventory/program-stack";
@@ -64,9 +64,9 @@ async function inProgram(
   mock.method(pulumi.runtime, "isDryRun", () => stack.isPreview === true);
   standIn(ownStack, () => "org/project/dev");
   const sources = standIn(readDeployed, () => stack.deployed);
-  standIn(readRemains, () => stack.labels && { labels: stack.labels, containers: new Map() });
+  standIn(readSnapshot, () => stack.labels && { labels: stack.labels, containers: new Map() });
   standIn(readApps, () => []);
-  standIn(readIdentity, () => ({ identity: undefined, proof: { identities: [] } }));
+  standIn(readIdentity, () => ({ identity: undefined, ownIds: { identities: [] } }));
   standIn(readDeclarations, () => stack.declarations ?? {});
   standIn(plannedExpiry, ({ ttl }: ClusterSpec) => (ttl === undefined ? undefined : "from the ttl"));
   standIn(displacedClusters, () => stack.displaced ?? []);
@@ -83,7 +83,7 @@ async function inProgram(
     restoreImages,
     pullOnHosts,
     restartOutdatedApps,
-    killForgottenProcesses,
+    killUntrackedProcesses,
     recordProgramPlan,
     recordProgramRegistry,
   ];
@@ -184,7 +184,7 @@ describe("planning in a Pulumi program", () => {
       "the end of forgotten processes, if the update has no steps of its own",
       { deployed },
       "",
-      [...first, "killForgottenProcesses", ...last],
+      [...first, "killUntrackedProcesses", ...last],
     ],
     ["no such end if it has", { deployed, hasSteps: true }, "", [...first, ...last]],
     [

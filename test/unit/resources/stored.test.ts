@@ -9,7 +9,7 @@ import { imageRequestKeys } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/inventory/cluster-record";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
-import { remainsInState } from "../../../core/inventory/stack-remains";
+import { snapshotInState } from "../../../core/inventory/stack-remains";
 import { existingCluster } from "../../../core/plan/existing";
 import { deletionRefusal } from "../../../core/plan/guards/deletions";
 import { deployedWith } from "../plan/requests";
@@ -20,7 +20,7 @@ import { loadClusterFile } from "../../../core/config/load";
 import { portablePlan } from "../../../core/plan/hosts/logins";
 import { withDeployedHosts } from "../../../core/plan/hosts/placement";
 import { ownershipIn } from "../../../core/plan/identity";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
@@ -48,11 +48,11 @@ for (const stored of storedStacks) {
 
     it("has resources that agree with its plan, so that a failed update makes none seem changed", () => {
       const { plan } = planAgain(stored.spec(), applied!);
-      const remains = remainsInState(stateOf(stored).deployment as object, plan.cluster)!;
+      const snapshot = snapshotInState(stateOf(stored).deployment as object, plan.cluster)!;
       const deployed = deployedWith(applied!, { doubts: ["an update was interrupted"] });
-      const existing = existingCluster(deployed, plan, { remains, contents: {} });
+      const existing = existingCluster(deployed, plan, { snapshot, contents: {} });
       assert.deepEqual([existing.uncertain, changesBetween(existing.plan, plan).operations], [[], []]);
-      assert.equal(deletionRefusal(plan, { volumes: [], apps: [] }, remains), undefined);
+      assert.equal(deletionRefusal(plan, { volumes: [], apps: [] }, snapshot), undefined);
     });
   });
 }
@@ -84,7 +84,7 @@ describe("a stack whose hosts were changed at commit 2c877740", () => {
   });
 
   it("keeps its nodes on their hosts, although a new cluster would place them differently", () => {
-    const again = withLivingContainers(planOn(applied), applied);
+    const again = withSurvivingContainers(planOn(applied), applied);
     assert.deepEqual(addresses(again), {
       "zookeeper-1": "10.77.87.1",
       "master-1": "10.77.87.1",

@@ -5,7 +5,7 @@ import * as removal from "../../../automation/clusters/removal/remove-cluster";
 import * as engineStops from "../../../automation/observation/evidence/engine-stop";
 import * as evidence from "../../../automation/observation/evidence/keep";
 import type { Cell } from "../../../automation/runs/cell/cell";
-import { cleanUp, fateOf } from "../../../automation/runs/cell/cleanup";
+import { cleanUp, chooseCleanup } from "../../../automation/runs/cell/cleanup";
 import * as clusters from "../../../automation/runs/cell/cluster";
 import * as companions from "../../../automation/runs/cell/companions/companions";
 import { outcomeOf } from "../../../automation/runs/cell/judge";
@@ -28,10 +28,10 @@ const notReady = { up: { kind: "not-ready", message: "no leader" }, isTestable: 
 const upgrade = { to: "1.11.0", steps: [], over: true, failure: undefined };
 const name = bare.plan.cluster;
 
-describe("the fate of a cell's cluster", () => {
+describe("the cleanup of a cell's cluster", () => {
   useCells();
   const orphaned = { signal: AbortSignal.abort(runnerDiedReason) };
-  for (const [what, cell, job, facts, fate] of [
+  for (const [what, cell, job, facts, finalState] of [
     ["it passed", {}, keepsFailed, passed, "remove"],
     ["it failed", {}, {}, failed, "remove"],
     ["it failed, and failures are kept", {}, keepsFailed, failed, "keep"],
@@ -59,8 +59,8 @@ describe("the fate of a cell's cluster", () => {
     ["the runner died", orphaned, warm, failed, "abandon"],
     ["it was never tested", { ...orphaned, isUnused: true }, keepsAll, failed, "remove"],
   ] as const)
-    it(`is ${fate} if ${what}`, () => {
-      assert.equal(fateOf(cellWith(cell, job), outcomeOf(facts, plain)), fate);
+    it(`is ${finalState} if ${what}`, () => {
+      assert.equal(chooseCleanup(cellWith(cell, job), outcomeOf(facts, plain)), finalState);
     });
 
   for (const [what, cell, facts, expected] of [

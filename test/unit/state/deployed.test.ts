@@ -41,7 +41,7 @@ describe("how a stack knows its cluster", () => {
   const machine = c.resource("gcp:compute/instance:Instance", "c-hosts/h1", {
     outputs: { labels: { "mesos-matrix-id": c.ourId } },
   });
-  const cases: [what: string, StateResource[], id: string | undefined, proof: object][] = [
+  const cases: [what: string, StateResource[], id: string | undefined, ownIds: object][] = [
     ["its objects", [...resources], c.ourId, { identities: [c.ourId] }],
     [
       "a command that ran before them",
@@ -76,10 +76,13 @@ describe("how a stack knows its cluster", () => {
       { identities: [] },
     ],
   ];
-  for (const [what, state, id, proof] of cases)
+  for (const [what, state, id, ownIds] of cases)
     it(`is by ${what}`, () => {
       const stored = storedIdentity(state, "c");
-      assert.deepEqual([stored.identity !== undefined, stored.identity?.id, stored.proof], [true, id, proof]);
+      assert.deepEqual(
+        [stored.identity !== undefined, stored.identity?.id, stored.ownIds],
+        [true, id, ownIds],
+      );
     });
 
   it("is by its plan's labels, and never by another cluster's resources", () => {
@@ -88,10 +91,10 @@ describe("how a stack knows its cluster", () => {
       command("b/orphans", { environment: { [idVariable]: c.theirId } }),
       command("c/ready", {}),
     ];
-    assert.deepEqual(storedIdentity(others, "c"), { identity: undefined, proof: { identities: [] } });
+    assert.deepEqual(storedIdentity(others, "c"), { identity: undefined, ownIds: { identities: [] } });
     assert.deepEqual(storedIdentity(others, "c", ours.labels), {
       identity: { id: c.ourId, creator: "jane@laptop" },
-      proof: { identities: [c.ourId] },
+      ownIds: { identities: [c.ourId] },
     });
   });
 });
@@ -342,8 +345,8 @@ describe("what the CLI reads of a deployed cluster", () => {
     machines.silent = ["h1", "h2"];
     const dead = await deployed.visibleDeployment("c");
     assert.throws(() => deployed.reachablePart(dead), /h1 does not answer\nh2 does not answer/);
-    assert.deepEqual(keys(deployed.livingPlan({ plan: remote, hosts: ["192.0.2.2"] })), ["h2"]);
-    assert.deepEqual(keys(deployed.livingPlan({ plan: remote })), ["h1", "h2"]);
+    assert.deepEqual(keys(deployed.remainingPlan({ plan: remote, hosts: ["192.0.2.2"] })), ["h2"]);
+    assert.deepEqual(keys(deployed.remainingPlan({ plan: remote })), ["h1", "h2"]);
   });
 
   it("says that the last update failed only if the record does", () => {

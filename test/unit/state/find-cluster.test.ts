@@ -11,7 +11,7 @@ import {
   stackOf,
   usable,
 } from "../../../core/inventory/find-cluster";
-import { describeStack, findStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { describeStack, useStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
 import type { LabelledCluster } from "../../../core/inventory/labelled-clusters";
 import { requireOwnEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
 import { recordProgramPlan } from "../../../core/inventory/program-record";
@@ -132,7 +132,7 @@ describe("finding a cluster by its name", () => {
     const cluster = await found();
     assert.deepEqual([cluster.own?.id, cluster.objects.length], [c.ourId, machines.engines.h1!.length]);
     assert.deepEqual(cluster.local, []);
-    assert.deepEqual(stackOf(cluster), { program: undefined, ...(await findStackOf("c")) });
+    assert.deepEqual(stackOf(cluster), { program: undefined, ...(await useStackOf("c")) });
     await assert.rejects(
       use(),
       /c on h2 belongs to another stack\nit was created by joe@desk on 2026-01-31\n.*--backend/,
@@ -157,7 +157,7 @@ describe("finding a cluster by its name", () => {
     machines.addStack("dev", c.stateOf(ours), undefined, "infra");
     recordProgramPlan(theirs);
     const { isOfProgram, program, stored } = await found();
-    assert.deepEqual([isOfProgram, program?.stack, stored.proof.identities], [true, "dev", [c.ourId]]);
+    assert.deepEqual([isOfProgram, program?.stack, stored.ownIds.identities], [true, "dev", [c.ourId]]);
   });
 
   it("lists the hosts that refuse a login or whose engine is down", async () => {

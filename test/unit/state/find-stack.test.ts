@@ -3,7 +3,7 @@ import { type ClusterRecord, readRecord } from "../../../core/inventory/cluster-
 import {
   describeStack,
   type FindOptions,
-  findStackOf,
+  useStackOf,
   hasCluster,
   hasMachines,
   type StackOfCluster,
@@ -57,11 +57,11 @@ describe("a stack and this machine's record", () => {
     const record = c.recordOf(ours);
     for (const state of [undefined, c.emptyStack, c.stateOf(ours)]) {
       const { record: kept, stored } = described(state, record);
-      assert.deepEqual([kept, stored.identity?.id, stored.proof.identities], [record, c.ourId, [c.ourId]]);
+      assert.deepEqual([kept, stored.identity?.id, stored.ownIds.identities], [record, c.ourId, [c.ourId]]);
       assert.equal(stored.plan?.labels["mesos-matrix.id"], c.ourId);
     }
     const { record: dropped, stored } = described(c.stateOf(theirs, { withPlan: false }), record);
-    assert.deepEqual([dropped, stored.plan, stored.proof.identities], [undefined, undefined, [c.theirId]]);
+    assert.deepEqual([dropped, stored.plan, stored.ownIds.identities], [undefined, undefined, [c.theirId]]);
   });
 
   it("take the cluster's name from the plan, or else from the labels", () => {
@@ -74,7 +74,7 @@ describe("a stack and this machine's record", () => {
 
   it("recognise a cluster by the resources that an interrupted update left pending", () => {
     const pending = c.stateOf(theirs, { withPlan: false }).resources.map((resource) => ({ resource }));
-    assert.deepEqual(described({ pending_operations: [...pending, {}] }).stored.proof.identities, [
+    assert.deepEqual(described({ pending_operations: [...pending, {}] }).stored.ownIds.identities, [
       c.theirId,
     ]);
   });
@@ -89,9 +89,9 @@ describe("a stack and this machine's record", () => {
       undefined,
       undefined,
     );
-    assert.equal(described(state).stored.proof.dockerIds?.length, 3);
-    assert.equal(described(pending).stored.proof.dockerIds, undefined);
-    assert.equal(copied.stored.proof.dockerIds, undefined);
+    assert.equal(described(state).stored.ownIds.dockerIds?.length, 3);
+    assert.equal(described(pending).stored.ownIds.dockerIds, undefined);
+    assert.equal(copied.stored.ownIds.dockerIds, undefined);
   });
 
   it("treat the copy of a damaged state like an interrupted update", () => {
@@ -137,7 +137,7 @@ describe("the search for a cluster's stack", () => {
 
   /** Returns the backend and whether it has the cluster, or else the reason. */
   async function search(options: FindOptions = {}): Promise<string> {
-    const found = await findStackOf("c", options);
+    const found = await useStackOf("c", options);
     if (found.kind === "unknown") return found.why;
     const other = found.otherBackend === undefined ? "" : `, not ${found.otherBackend}`;
     return `${hasCluster(found) ? "in" : "absent from"} ${found.stored.backend}${other}`;
@@ -158,7 +158,7 @@ describe("the search for a cluster's stack", () => {
       machines.addStack("c", c.emptyStack, c.team);
       assert.equal(await search(), "absent from local");
       machines.addStack("c", c.emptyStack);
-      assert.deepEqual(((await findStackOf("c")) as StackOfCluster).state, c.emptyStack);
+      assert.deepEqual(((await useStackOf("c")) as StackOfCluster).state, c.emptyStack);
     });
 
     it("refuses to choose between two clusters, unless it is given a backend", async () => {
@@ -201,7 +201,7 @@ describe("the search for a cluster's stack", () => {
 
     it("lets this process reach the hosts of a colleague's cluster, whatever its stack is called", async () => {
       machines.addStack("dev", c.stateOf(c.planOf({}, c.onHostsSpec())), c.team);
-      await findStackOf("dev");
+      await useStackOf("dev");
       useBackend("dev", undefined);
       assert.deepEqual([recordedHosts("c").map(({ key }) => key), backendOf("c")], [["h1", "h2"], c.team]);
     });
@@ -333,7 +333,7 @@ describe("the search for a cluster's stack", () => {
 
   it("goes on among a program's stacks only if the CLI has neither a cluster nor a record", async () => {
     const owner = async (): Promise<string> => {
-      const { program, stored } = (await findStackOf("c", { inPrograms: true })) as StackOfCluster;
+      const { program, stored } = (await useStackOf("c", { inPrograms: true })) as StackOfCluster;
       return `${program?.stack ?? "CLI"} ${stored.identity?.id}`;
     };
     machines.enterProject("infra");

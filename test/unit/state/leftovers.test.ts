@@ -21,7 +21,7 @@ import { namesakesAmong, namesakeText } from "../../../core/inventory/sighting";
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });
 const simulatorImage = "mesos-matrix/simulator:1";
-const proof = { identities: [c.ourId] };
+const ownIds = { identities: [c.ourId] };
 const namesOf = (objects: readonly FakeObject[]): string[] => objects.map(({ name }) => name).sort();
 
 function volume(name: string, labels: Record<string, string>): FakeObject {
@@ -66,7 +66,7 @@ describe("removing what is left of a cluster", () => {
 
   it("leaves a namesake its objects, and the tasks and agents' volumes that may be its own", async () => {
     machines.engines.local = [...c.objectsOf(ours), task, ...namesake];
-    assert.deepEqual(await removeLeftovers("c", undefined, { proof }), []);
+    assert.deepEqual(await removeLeftovers("c", undefined, { ownIds }), []);
     assert.deepEqual(machines.namesOn("local"), namesOf([task, ...namesake]));
     assert.deepEqual(cleaned, [[[`${c.ourId}-c-agent-1`], 0]]);
   });
@@ -256,7 +256,7 @@ describe("reserving a cluster's name", () => {
   const reservation = (process: string, until: string): FakeObject =>
     volume("c-reservation", { ...theirs.labels, [reserverLabel]: process, [untilLabel]: until });
   const reserve = async (plan: ClusterPlan, before?: object): Promise<string[]> =>
-    (await reserveName({ before, after: { plan }, proof } as unknown as ClusterChange))
+    (await reserveName({ before, after: { plan }, ownIds } as unknown as ClusterChange))
       .map(({ key }) => key)
       .sort();
 
@@ -299,12 +299,12 @@ describe("reserving a cluster's name", () => {
   it("takes over another machine's reservation only once that has run out", async () => {
     machines.engines.local = [reservation("1.1@elsewhere", c.future)];
     await assert.rejects(
-      requireFreeName("c", proof, ours.hosts),
+      requireFreeName("c", ownIds, ours.hosts),
       /on this Docker engine[^]*--without-state$/,
     );
     await assert.rejects(reserve(ours), /belongs to another stack/);
     machines.engines.local = [reservation("1.1@elsewhere", c.past)];
-    await requireFreeName("c", proof, ours.hosts);
+    await requireFreeName("c", ownIds, ours.hosts);
     assert.deepEqual(await reserve(ours), ["local"]);
     assert.equal(machines.engines.local[0]?.labels[LABEL.id], c.ourId);
   });
@@ -312,12 +312,12 @@ describe("reserving a cluster's name", () => {
   it("asks this engine and the hosts together if it is given both", async () => {
     machines.engines = { local: c.objectsOf(theirs), h1: c.objectsOf(theirs) };
     await assert.rejects(
-      requireFreeName("c", proof, [...ours.hosts, ...remote.hosts]),
+      requireFreeName("c", ownIds, [...ours.hosts, ...remote.hosts]),
       /\nchoose another name.*\n.*--file FILE$/,
     );
     machines.engines.h1 = [];
     await assert.rejects(
-      requireFreeName("c", proof, [...ours.hosts, ...remote.hosts]),
+      requireFreeName("c", ownIds, [...ours.hosts, ...remote.hosts]),
       /on this Docker engine/,
     );
   });

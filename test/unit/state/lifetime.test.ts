@@ -13,7 +13,7 @@ import { recordProgramPlace, recordProgramPlan } from "../../../core/inventory/p
 import {
   allWarm,
   changeWarm,
-  forgetWarm,
+  deleteWarm,
   type WarmRecord,
   type WarmState,
   warmStatus,
@@ -491,7 +491,7 @@ describe("a warm cluster's status", () => {
     writeWarm(ready);
     changeWarm("c", { state: "used" });
     assert.deepEqual(allWarm(), [warmRecord("used")]);
-    for (const _ of [1, 2]) forgetWarm("c");
+    for (const _ of [1, 2]) deleteWarm("c");
     assert.deepEqual([warmStatus("c"), warmStatus("../c")], [undefined, undefined]);
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
-import { findStackOf } from "../../../core/inventory/find-stack";
+import { useStackOf } from "../../../core/inventory/find-stack";
 import * as record from "../../../core/inventory/program-record";
 import {
   clusterInStack,
@@ -137,8 +137,8 @@ describe("the search among a project's stacks", () => {
       assert.match(await search(), /^cannot read the stack.*access denied/, unreadable);
     }
     machines.unreadable = ["prod"];
-    assert.equal((await findStackOf("c", { inPrograms: true })).kind, "unknown");
-    assert.equal((await findStackOf("c")).kind, "read");
+    assert.equal((await useStackOf("c", { inPrograms: true })).kind, "unknown");
+    assert.equal((await useStackOf("c")).kind, "read");
   });
 
   it("prefers PULUMI_STACK, then the recorded stack, then the one with the cluster's name", async () => {
@@ -169,7 +169,7 @@ describe("the search among a project's stacks", () => {
     for (const backend of [c.cloud, undefined]) {
       record.recordProgramPlace("c", { folder, stack: "acme/infra/dev", backend });
       const where = backend === undefined ? "Pulumi Cloud" : `the backend ${backend}`;
-      const found = await findStackOf("c", { inPrograms: true });
+      const found = await useStackOf("c", { inPrograms: true });
       assert.deepEqual(found.kind === "read" && found.unseen, {
         stack: "acme/infra/dev",
         backend: where,
@@ -206,7 +206,7 @@ describe("this machine's record of a program's cluster", () => {
     assert.deepEqual(read(), [["c"], "c", place, "registry.invalid"]);
     for (const _ of [1, 2]) record.recordProgramRegistry("c", undefined);
     assert.equal(record.programRegistry("c"), undefined);
-    for (const _ of [1, 2]) record.forgetProgramPlan("c");
+    for (const _ of [1, 2]) record.deleteProgramPlan("c");
     assert.deepEqual(read(), [[], undefined, undefined, undefined]);
   });
 
@@ -220,7 +220,7 @@ describe("this machine's record of a program's cluster", () => {
   it("neither reads nor deletes anything for a name that leads out of its folder", () => {
     const file = machines.write("mesos-matrix/x/plan.json", plan);
     assert.equal(record.programPlan("../x"), undefined);
-    record.forgetProgramPlan("../x");
+    record.deleteProgramPlan("../x");
     assert.ok(existsSync(file));
   });
 

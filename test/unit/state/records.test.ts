@@ -176,9 +176,9 @@ describe("a cluster's recorded hosts", () => {
     assert.equal(keys(), "h1,h2,h3");
     hosts.keepHosts("c", [h1.ip, h2.ip]);
     assert.equal(keys(), "h1,h2");
-    hosts.forgetHosts("c", ["h1"]);
+    hosts.removeRecordedHosts("c", ["h1"]);
     assert.equal(keys(), "h2");
-    hosts.forgetHosts("c");
+    hosts.removeRecordedHosts("c");
     assert.deepEqual([keys(), isOnDisk()], ["", false]);
   });
 
@@ -200,7 +200,7 @@ describe("a cluster's recorded hosts", () => {
 
   it("can be forgotten or dropped before an update has written them down", () => {
     inState(h1, h2, h3);
-    hosts.forgetHosts("c", ["h1"]);
+    hosts.removeRecordedHosts("c", ["h1"]);
     assert.equal(keys(), "h2,h3");
     inState(h1, h2, h3);
     hosts.keepHosts("c", [h2.ip]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ensureCaretaker, caretakerLock } from "../../../automation/clusters/warm/caretaker";
 import { withFaults } from "../../../automation/drills/with-faults";
-import { forgetWarm, writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
+import { deleteWarm, writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
 import { leftoverProcessesOf, workerVariable } from "../../../core/system/leftover-processes";
 import { lockHolderOf } from "../../../core/system/lock-file";
 import { Scratch, uniqueName } from "../../helpers/harness";
@@ -35,7 +35,7 @@ needsLinux.describe("the leftover processes of a cell", function () {
       await until("the caretaker", caretaker);
       assert.deepEqual(leftoverProcessesOf(cell), []);
     } finally {
-      forgetWarm(warm.name);
+      deleteWarm(warm.name);
       await until("the caretaker's exit", () => caretaker() === undefined || undefined);
     }
   });

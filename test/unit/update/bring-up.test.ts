@@ -17,7 +17,7 @@ describe("bringing up a test's cluster", () => {
     before: undefined,
     after,
     diff: { operations: [] },
-    proof: { identities: [ownership.run] },
+    ownIds: { identities: [ownership.run] },
   } as unknown as ClusterChange;
   let machine: ScriptedMachine;
   beforeEach(() => (machine = new ScriptedMachine()));

@@ -14,7 +14,7 @@ import { buildHost } from "../../../core/config/targets/target";
 import { planCluster } from "../../../core/plan/cluster";
 import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
 import { LABEL } from "../../../core/plan/labels";
-import { withLivingContainers } from "../../../core/plan/living-containers";
+import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/plan/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
@@ -223,7 +223,7 @@ describe("before an update,", () => {
   ] as const)
     it(`[${going}] hand over if ${from} masters become ${to}`, () => {
       const before = planOn([1, 2, 3, 4, 5], undefined, from);
-      const after = withLivingContainers(planOn([1, 2, 3, 4, 5], before, to), before);
+      const after = withSurvivingContainers(planOn([1, 2, 3, 4, 5], before, to), before);
       assert.equal([...leavingMasters(before, after)].join(" "), going);
     });
 });

@@ -137,7 +137,7 @@ describe("an update of a stack", () => {
         before,
         after: prepared,
         needsRefresh: false,
-        proof: { identities: [ownId] },
+        ownIds: { identities: [ownId] },
         ...more,
       } as unknown as ClusterChange;
       await updateExisting(opened, { ...fromRecord("c"), state }, change, { ...progress, begin, errors: [] });

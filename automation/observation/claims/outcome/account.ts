@@ -109,7 +109,7 @@ function remediesFor(
     ];
   const named = (part: readonly Message[], type: string): Set<string> =>
     new Set(part.filter((one) => one.type === type).flatMap(tasksIn));
-  const ids = (fate: string): string[] => launches.flatMap((one) => (one.fate === fate ? one.id : []));
+  const ids = (status: string): string[] => launches.flatMap((one) => (one.status === status ? one.id : []));
   const asked = named(after, "RECONCILE");
   if (kind === "omissions") {
     const [sent, told] = [named(before, "ACCEPT"), named(after, "UPDATE")];

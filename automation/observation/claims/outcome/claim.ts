@@ -128,8 +128,8 @@ export function outcomeClaim(
 /** Whether a difference cannot come from a test's stopping early: work ran twice, or a launch or a kill was lost. */
 function isBeyondDoubt({ kind, nature, launches = [] }: StepDifference): boolean {
   if (kind === "repeats") return nature === "final";
-  return launches.some(({ fate, isKillLost }) =>
-    kind === "omissions" ? fate === "dropped" : isKillLost === true,
+  return launches.some(({ status, isKillLost }) =>
+    kind === "omissions" ? status === "dropped" : isKillLost === true,
   );
 }
 

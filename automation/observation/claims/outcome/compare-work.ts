@@ -11,7 +11,7 @@ import { type Pair, quoted, type Work, workName } from "./work";
 type Tally = Readonly<Record<"ran" | "running" | "finished" | "failed" | "killed", number>>;
 
 export function tallyOf(launches: readonly Launch[]): Tally {
-  const of = (wanted: Launch["fate"]): number => launches.filter(({ fate }) => fate === wanted).length;
+  const of = (wanted: Launch["status"]): number => launches.filter(({ status }) => status === wanted).length;
   const ran = launches.filter(hasRun).length;
   return {
     ran,
@@ -57,12 +57,12 @@ export function compareWork(all: Work, runs: Pair<Run>, about: Circumstances): P
   const [first, second] = work.baselines;
   const usual = lasting(first) >= lasting(second) ? first : second;
   const watched = work.baselines.flatMap((launches, run) =>
-    launches.filter(({ fate }) => fate === "running").map(({ at }) => (runs[run]?.taken ?? at) - at),
+    launches.filter(({ status }) => status === "running").map(({ at }) => (runs[run]?.taken ?? at) - at),
   );
   const shortest = watched.reduce((least, time) => Math.min(least, time), Infinity);
   const mayFinish = one.finished === other.finished ? shortest - timerMargin : 0;
   const found = [...tooMuch(usual, work.step, about), ...tooLittle(usual, work.step, mayFinish, about)];
-  const lost = work.step.filter(({ fate }) => fate === "lost");
+  const lost = work.step.filter(({ status }) => status === "lost");
   return {
     differences: found
       .filter((each) => typeof each !== "string")
@@ -74,8 +74,8 @@ export function compareWork(all: Work, runs: Pair<Run>, about: Circumstances): P
       })),
     excused: [
       ...lost.map(({ id }) => `the cluster lost ${quoted(id)} before its end`),
-      ...work.step.flatMap(({ id, fate, neverStarted }) =>
-        fate === "dropped" && neverStarted ? `${quoted(id)} was killed before it had started` : [],
+      ...work.step.flatMap(({ id, status, neverStarted }) =>
+        status === "dropped" && neverStarted ? `${quoted(id)} was killed before it had started` : [],
       ),
       ...found.filter((each) => typeof each === "string").map((text) => `${name} ${text}`),
     ],
@@ -98,7 +98,7 @@ function commonPart(
     second
       .filter(({ at }) => at <= time)
       .map(({ ended, ...launch }) =>
-        ended !== undefined && ended <= time ? { ...launch, ended } : { ...launch, fate: "running" },
+        ended !== undefined && ended <= time ? { ...launch, ended } : { ...launch, status: "running" },
       );
   return [end, end - timerMargin, end + timerMargin]
     .map((time) => [first, until(time)] as const)
@@ -110,14 +110,15 @@ function commonPart(
  * only if the baselines have as many kills: a framework that cancels a task may be quick enough in one run and not in another.
  */
 function withoutIdleKills(work: Work): Work {
-  const killsIn = (launches: readonly Launch[]): Launch[] => launches.filter(({ fate }) => fate === "killed");
+  const killsIn = (launches: readonly Launch[]): Launch[] =>
+    launches.filter(({ status }) => status === "killed");
   const [one, other] = [killsIn(work.baselines[0]), killsIn(work.baselines[1])];
   const most = (kills: readonly Launch[]): number => kills.filter(({ neverStarted }) => !neverStarted).length;
   const usual = Math.max(Math.min(one.length, other.length), most(one), most(other));
   const trimmed = (launches: readonly Launch[]): Launch[] => {
     const kills = killsIn(launches);
     const idle = kills.filter(({ neverStarted }) => neverStarted).slice(0, Math.max(0, kills.length - usual));
-    return launches.map((launch) => (idle.includes(launch) ? { ...launch, fate: "dropped" } : launch));
+    return launches.map((launch) => (idle.includes(launch) ? { ...launch, status: "dropped" } : launch));
   };
   return {
     ...work,
@@ -131,7 +132,7 @@ type Found = StepDifference | string;
 
 /** Counts the tasks of a baseline that were not seen to end. */
 function lasting(launches: readonly Launch[]): number {
-  return launches.filter(({ fate, shutdown }) => fate === "running" && shutdown !== "awaited").length;
+  return launches.filter(({ status, shutdown }) => status === "running" && shutdown !== "awaited").length;
 }
 
 function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Circumstances): Found[] {
@@ -139,10 +140,12 @@ function tooMuch(baseline: readonly Launch[], all: readonly Launch[], about: Cir
   const step = all.filter(hasRun).filter(({ at }, i) => i < usual.ran || at <= about.horizon);
   const now = tallyOf(step);
   const givenUp = tallyOf(step.filter(({ wasGivenUp }) => wasGivenUp));
-  const killed = step.filter(({ fate, ended = 0 }) => fate === "killed" && ended <= about.horizon);
+  const killed = step.filter(({ status, ended = 0 }) => status === "killed" && ended <= about.horizon);
   const kills = Math.max(0, killed.length - usual.killed);
   const mayRun = lasting(baseline);
-  const stillRun = step.filter(({ fate, shutdown }) => fate === "running" && shutdown === undefined).length;
+  const stillRun = step.filter(
+    ({ status, shutdown }) => status === "running" && shutdown === undefined,
+  ).length;
   const unfinished = Math.max(0, usual.finished + usual.failed - now.finished - now.failed);
   const isJob = usual.running + usual.killed === 0 && usual.ran > 0;
   const leftovers = isJob ? 0 : Math.max(0, stillRun - mayRun - unfinished);
@@ -186,11 +189,11 @@ function missedKills(
   { downtime }: Circumstances,
 ): Found[] {
   const [usual, now] = [tallyOf(baseline), tallyOf(step)];
-  const ends = step.filter(({ fate }) => fate === "finished" || fate === "failed");
+  const ends = step.filter(({ status }) => status === "finished" || status === "failed");
   const missed = Math.min(usual.killed - now.killed, ends.length - usual.finished - usual.failed);
   if (missed <= 0) return [];
   const killedAfter = baseline.reduce(
-    (most, { fate, at, ended = at }) => (fate === "killed" ? Math.max(most, ended - at) : most),
+    (most, { status, at, ended = at }) => (status === "killed" ? Math.max(most, ended - at) : most),
     0,
   );
   // The first period is the fault itself, and any other is a time without a subscription.
@@ -229,7 +232,8 @@ function tooLittle(
   // A launch that was only sent twice is no loss.
   const started = new Set(step.filter(hasRun).map(({ id }) => id));
   const taken = step.filter(
-    ({ id, fate }) => fate === "lost" || (fate === "dropped" && struck.includes(id) && !started.has(id)),
+    ({ id, status }) =>
+      status === "lost" || (status === "dropped" && struck.includes(id) && !started.has(id)),
   ).length;
   // No guarantee allows a service to stay down.
   if (now.running + outlasted < usual.running)
@@ -240,7 +244,7 @@ function tooLittle(
   ];
   if (now.finished < usual.finished)
     return missing(usual.finished - now.finished, versus(now.ran === 0 ? "ran" : "finished", now, usual));
-  const idleKills = baseline.filter(({ fate, neverStarted }) => fate === "killed" && neverStarted).length;
+  const idleKills = baseline.filter(({ status, neverStarted }) => status === "killed" && neverStarted).length;
   const absent = usual.ran - now.ran - Math.min(idleKills, Math.max(0, usual.killed - now.killed));
   if (absent > Math.min(usual.killed - now.killed, taken) && absent > 0)
     return missing(absent, versus("ran", now, usual));

@@ -97,7 +97,7 @@ export function combined(first: Comparison, last: Comparison): Comparison {
     .map((one) => ({ ...one, text: `${one.text}, in the part of the test after the drill` }));
   // A test need not wait for a task that it starts after the drill. But nothing shows why one was never started.
   const isUnderWay = ({ launches = [] }: StepDifference): boolean =>
-    launches.some(({ fate }) => fate === "running");
+    launches.some(({ status }) => status === "running");
   const isLeftOutEarlier = among(first.leftOut.filter((one) => !isCountedLater(one)));
   return {
     differences: [...kept, ...added.filter((one) => !isUnawaited(one))],

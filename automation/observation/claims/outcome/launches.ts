@@ -1,4 +1,4 @@
-// Derives the fate of each launched task from Mesos' updates and state, never from what the framework believes.
+// Derives the status of each launched task from Mesos' updates and state, never from what the framework believes.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../core/readiness/operator-state";
 import { groupBy } from "../../../../core/base/collections";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../../exchange/message";
@@ -14,7 +14,7 @@ export interface Launch {
   readonly traits: Traits;
   readonly at: number;
   /** `dropped`: it never started. `lost`: it started, and the cluster lost it. */
-  readonly fate: "dropped" | "lost" | "running" | "finished" | "failed" | "killed";
+  readonly status: "dropped" | "lost" | "running" | "finished" | "failed" | "killed";
   /** When it ended, or Mesos first got a KILL for it. */
   readonly ended?: number;
   /** When the framework first acknowledged that it runs. */
@@ -69,8 +69,8 @@ export function launchesOf(
 }
 
 /** Whether Mesos ran the task, and did not lose it. */
-export function hasRun({ fate }: Launch): boolean {
-  return fate !== "dropped" && fate !== "lost";
+export function hasRun({ status }: Launch): boolean {
+  return status !== "dropped" && status !== "lost";
 }
 
 /** A master forgets completed tasks when it fails over or has too many, but their last updates are in the record. */
@@ -96,7 +96,7 @@ function fromRecord(
           name,
           traits: traitsOf(info, hostnames),
           at,
-          fate: "dropped",
+          status: "dropped",
           ...(waiting.has(message) && { hasWaited: true }),
         },
       ]);
@@ -105,7 +105,7 @@ function fromRecord(
     if (draft === undefined) continue;
     if (type === "KILL" && isDelivered(message)) {
       draft.killed ??= at;
-      draft.isStoppable ||= draft.fate === "running";
+      draft.isStoppable ||= draft.status === "running";
     } else if (type === "KILL") draft.isKillLost = true;
     if (type === "ACKNOWLEDGE" && stateByUuid.get(textAt(detailsOf(message), "uuid")) === "TASK_RUNNING")
       draft.confirmed ??= at;
@@ -133,10 +133,10 @@ function fromRecord(
 
 /** Adds what the framework has not been told yet, and may never be. */
 function addState(same: readonly Draft[], listed: readonly OperatorTask[]): void {
-  const told = same.filter(hasEnded).map(({ fate }) => fate);
+  const told = same.filter(hasEnded).map(({ status }) => status);
   const open = same.filter((draft) => !hasEnded(draft));
   for (const task of listed.filter((one) => !isLost(one))) {
-    const known = told.indexOf(fateOf(task));
+    const known = told.indexOf(launchStatusOf(task));
     const draft = current(open);
     if (known >= 0) told.splice(known, 1);
     else if (draft !== undefined) {
@@ -144,23 +144,23 @@ function addState(same: readonly Draft[], listed: readonly OperatorTask[]): void
       apply(draft, task);
     }
   }
-  for (const draft of open) if (draft.fate === "running") draft.fate = "lost";
+  for (const draft of open) if (draft.status === "running") draft.status = "lost";
 }
 
 /** Finds the launch that an id stands for. Mesos refuses an id that is in use, so a later launch may have been void. */
 function current(same: readonly Draft[]): Draft | undefined {
   const open = same.filter((draft) => !hasEnded(draft));
-  const running = open.find(({ fate, wasGivenUp }) => fate === "running" && wasGivenUp !== true);
+  const running = open.find(({ status, wasGivenUp }) => status === "running" && wasGivenUp !== true);
   return running ?? open.at(-1);
 }
 
-function hasEnded({ fate }: Draft): boolean {
-  return fate !== "dropped" && fate !== "running";
+function hasEnded({ status }: Draft): boolean {
+  return status !== "dropped" && status !== "running";
 }
 
 function apply(draft: Draft, task: Pick<OperatorTask, "state" | "statuses">): void {
   const { state, reason, timestamp } = task.statuses?.at(-1) ?? {};
-  draft.fate = fateOf(task);
+  draft.status = launchStatusOf(task);
   draft.isRemoved = reason === "REASON_FRAMEWORK_REMOVED";
   draft.wasRunning ||= [task, ...(task.statuses ?? [])].some((one) => one.state === "TASK_RUNNING");
   // An agent sends updates in order, so none is missing before the last status. The task's own state may be ahead of that.
@@ -168,7 +168,7 @@ function apply(draft: Draft, task: Pick<OperatorTask, "state" | "statuses">): vo
   if (hasEnded(draft) && timestamp !== undefined) draft.ended = timestamp * 1000;
 }
 
-function fateOf(task: Pick<OperatorTask, "state" | "statuses">): Launch["fate"] {
+function launchStatusOf(task: Pick<OperatorTask, "state" | "statuses">): Launch["status"] {
   if (isLost(task) || task.state === "TASK_GONE_BY_OPERATOR") return "lost";
   if (isActive(task.state)) return "running";
   return task.state === "TASK_FINISHED" ? "finished" : task.state === "TASK_KILLED" ? "killed" : "failed";
@@ -181,23 +181,23 @@ function finished(
 ): Launch {
   // A KILL cannot stop a task that has already ended. Some executors round their timestamps down to seconds.
   const latestEnd = ended === undefined ? Infinity : ended + (ended % 1000 === 0 ? 1000 : 0);
-  const killed = launch.fate !== "killed" && latestEnd < (asked ?? 0) ? undefined : asked;
+  const killed = launch.status !== "killed" && latestEnd < (asked ?? 0) ? undefined : asked;
   const end = killed ?? ended ?? (isRemoved === true ? drilled : undefined);
   if (end === undefined || !hasRun(launch)) return launch;
-  if (end >= drilled && drilled < Infinity && (killed !== undefined || launch.fate === "killed"))
+  if (end >= drilled && drilled < Infinity && (killed !== undefined || launch.status === "killed"))
     return {
       ...launch,
-      fate: "running",
+      status: "running",
       shutdown: isTold === true && killed !== undefined ? "awaited" : "begun",
     };
-  if (launch.fate === "running" || end === Infinity) return launch;
+  if (launch.status === "running" || end === Infinity) return launch;
   // An executor may answer a KILL with any final state.
   const wasStopped = killed !== undefined && isStoppable === true;
   const neverStarted = isKillReported === true && wasRunning !== true && isRemoved !== true;
   return {
     ...launch,
     ended: end,
-    fate: wasStopped ? "killed" : launch.fate,
+    status: wasStopped ? "killed" : launch.status,
     ...(neverStarted && { neverStarted }),
   };
 }

@@ -93,7 +93,7 @@ function bestSplit(
   mayBeNew: (launch: Launch) => boolean,
 ): Item[][] | undefined {
   const places = new Set(items.flatMap(({ run, words }) => (run === theStep ? [] : [...words.keys()])));
-  const hasKills = items.some(({ run, launch }) => run !== theStep && launch.fate === "killed");
+  const hasKills = items.some(({ run, launch }) => run !== theStep && launch.status === "killed");
   const splits = [...places].flatMap((place) => {
     const groups = [...groupBy(items, ({ words }) => words.get(place) ?? "")];
     const isCommon = (group: readonly Item[]): boolean => has(group, 0) && has(group, 1);

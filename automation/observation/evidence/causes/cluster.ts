@@ -49,15 +49,15 @@ export const clusterCauses: readonly Cause[] = [
     find: (evidence) => {
       const servers = nodesWithRole(evidence, "zookeeper");
       // Do not blame ZooKeeper if none of the cluster's containers were created.
-      if (evidence.nodes.every(({ fate }) => fate === undefined)) return undefined;
+      if (evidence.nodes.every(({ finalState }) => finalState === undefined)) return undefined;
       // Nor if the engine could not start it. The engine's own error says why, and there is no log to check.
-      const down = servers.filter((server) => isDown(server) && server.fate?.status !== "created");
+      const down = servers.filter((server) => isDown(server) && server.finalState?.status !== "created");
       const died = servers.filter(({ plan }) =>
         evidence.engine.some(({ node, action }) => node === plan.key && action === "die"),
       );
       const lost = [...new Set([...down, ...died])];
       if (lost.length === 0 || servers.length - lost.length > servers.length / 2) return undefined;
-      const what = lost.map(({ plan, fate }) => `${plan.key} (${described(fate)})`).join(", ");
+      const what = lost.map(({ plan, finalState }) => `${plan.key} (${described(finalState)})`).join(", ");
       return `ZooKeeper ${down.length > 0 ? "is" : "was"} down: ${what}, so no master can be elected or found\n  check its log to see why it stopped`;
     },
   },
@@ -99,7 +99,9 @@ function isKnown(version: string | undefined): version is string {
   return version !== undefined && isVersion(version);
 }
 
-function described(fate: NodeEvidence["fate"]): string {
-  if (fate === undefined) return "its container is gone";
-  return fate.status === "running" ? count(fate.restarts, "restart") : `exit code ${fate.exitCode}`;
+function described(finalState: NodeEvidence["finalState"]): string {
+  if (finalState === undefined) return "its container is gone";
+  return finalState.status === "running"
+    ? count(finalState.restarts, "restart")
+    : `exit code ${finalState.exitCode}`;
 }

@@ -47,14 +47,14 @@ export function loggedProblemOf(node: NodeEvidence, evidence: Evidence): LoggedP
   return undefined;
 }
 
-function readOnlyRemedy(line: string, { plan, fate }: NodeEvidence): string | undefined {
+function readOnlyRemedy(line: string, { plan, finalState }: NodeEvidence): string | undefined {
   if (!/read-only file system/i.test(line)) return undefined;
   const folders = plan.hostMounts
     .filter(({ readOnly, path }) => readOnly && plan.env.MESOS_NATIVE_JAVA_LIBRARY !== `${path}/libmesos.so`)
     .map(({ path }) => posix.resolve(path));
   const [named] = folders.filter((path) => line.includes(path)).sort((a, b) => b.length - a.length);
   // Many entrypoints try to change the owner of a mounted file, and carry on.
-  if (fate?.status === "running" && /^ch(?:own|mod|grp): /.test(line)) return undefined;
+  if (finalState?.status === "running" && /^ch(?:own|mod|grp): /.test(line)) return undefined;
   if (named === undefined && plan.settings?.read_only === true)
     return `add the folder to containers.${plan.key}.tmpfs, or write read_only: false`;
   // The message may have a relative path, or none.

@@ -42,11 +42,11 @@ function withoutFailovers(evidence: Evidence): Evidence {
   const onlyFailedOver = ({ plan: { key } }: NodeEvidence): boolean =>
     exits.some(({ node }) => node === key) &&
     !engine.some(({ node, action }) => node === key && action === "die");
-  const fate = { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" };
+  const finalState = { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" };
   return {
     ...evidence,
     engine,
-    nodes: evidence.nodes.map((node) => (onlyFailedOver(node) ? { ...node, fate } : node)),
+    nodes: evidence.nodes.map((node) => (onlyFailedOver(node) ? { ...node, finalState } : node)),
   };
 }
 

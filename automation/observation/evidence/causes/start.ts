@@ -161,10 +161,10 @@ export const startCauses: readonly Cause[] = [
     source: "docker: exit codes 126 and 127, 'executable file not found'",
     find: ({ nodes, up }) => {
       const lacking = nodes.find(
-        ({ fate }) =>
-          fate !== undefined &&
+        ({ finalState }) =>
+          finalState !== undefined &&
           /executable file not found|no such file or directory: unknown|permission denied: unknown/i.test(
-            fate.error,
+            finalState.error,
           ),
       );
       if (lacking !== undefined) {
@@ -187,11 +187,13 @@ export const endCauses: readonly Cause[] = [
     source: "docker: 128 + SIGKILL; OOMKilled in docker inspect, oom among the engine's events",
     find: (evidence) => {
       const died = evidence.engine.find(({ action, exitCode }) => action === "die" && exitCode === 137)?.node;
-      const node = evidence.nodes.find(({ plan, fate }) => plan.key === died || fate?.exitCode === 137);
+      const node = evidence.nodes.find(
+        ({ plan, finalState }) => plan.key === died || finalState?.exitCode === 137,
+      );
       if (node === undefined || isRunningAgain(evidence, node)) return undefined;
       const { key } = node.plan;
       const oom =
-        node.fate?.outOfMemory === true ||
+        node.finalState?.outOfMemory === true ||
         evidence.engine.some((event) => event.node === key && event.action === "oom");
       return oom
         ? `${key} ran out of memory and was killed (exit code 137)\n  give it or the machine more memory, or run fewer cells at once`
@@ -219,15 +221,15 @@ export const endCauses: readonly Cause[] = [
     find: ({ nodes, engine }) => {
       const found = nodes.find(
         (node) =>
-          node.fate !== undefined &&
+          node.finalState !== undefined &&
           node.plan.role !== "user" &&
-          (isDown(node) || node.fate.restarts >= 2) &&
+          (isDown(node) || node.finalState.restarts >= 2) &&
           exitedImmediately(node, engine),
       );
-      if (found?.fate === undefined) return undefined;
+      if (found?.finalState === undefined) return undefined;
       const last = withoutLogNoise(found.log.map(({ text }) => text)).at(-1);
       const lastOutput = last === undefined ? "It printed nothing" : `Its last line: ${last}`;
-      return `the container ${found.plan.name} exits as soon as it starts, with code ${lastExit(found.plan.key, engine) ?? found.fate.exitCode}. ${lastOutput}\n  see docker logs ${found.plan.name}, or run its image by hand`;
+      return `the container ${found.plan.name} exits as soon as it starts, with code ${lastExit(found.plan.key, engine) ?? found.finalState.exitCode}. ${lastOutput}\n  see docker logs ${found.plan.name}, or run its image by hand`;
     },
   },
   {
@@ -257,14 +259,14 @@ const killers = "the test, the kernel (out of memory), or another user of Docker
  * Whether the node was killed during the test but has since restarted. If so, the kill may be unrelated to the
  * test's failure.
  */
-function isRunningAgain({ test, engine }: Evidence, { plan, fate }: NodeEvidence): boolean {
+function isRunningAgain({ test, engine }: Evidence, { plan, finalState }: NodeEvidence): boolean {
   const killed = engine.findLast(({ node, action }) => node === plan.key && action === "die");
   return (
     test !== undefined &&
     killed !== undefined &&
     killed.at >= test.started &&
-    fate?.status === "running" &&
-    !fate.outOfMemory
+    finalState?.status === "running" &&
+    !finalState.outOfMemory
   );
 }
 
@@ -302,10 +304,10 @@ const immediateExitSeconds = 5;
  * because Docker's events can be out of order for a very short run. Otherwise, falls back to the events of the
  * container's earlier runs.
  */
-function exitedImmediately({ plan, fate }: NodeEvidence, engine: Evidence["engine"]): boolean {
-  return fate?.lived === undefined
+function exitedImmediately({ plan, finalState }: NodeEvidence, engine: Evidence["engine"]): boolean {
+  return finalState?.lived === undefined
     ? exitsSoonAfterStart(plan.key, engine)
-    : fate.lived < immediateExitSeconds;
+    : finalState.lived < immediateExitSeconds;
 }
 
 /**
@@ -334,7 +336,7 @@ function duringTestSuffix({ test, engine }: Evidence, key: string): string {
 }
 
 function isDownOrRestarted(node: NodeEvidence): boolean {
-  return isDown(node) || (node.fate?.restarts ?? 0) > 0;
+  return isDown(node) || (node.finalState?.restarts ?? 0) > 0;
 }
 
 function portOf({ plan, log }: NodeEvidence): string {

@@ -55,11 +55,12 @@ function withoutEndOfService(evidence: Evidence): Evidence {
   const { plan, nodes, engine } = evidence;
   const key = testNodeIn(plan.readiness.nodes)?.key;
   const service = nodes.find((node) => node.plan.key === key);
-  if (service?.fate === undefined || service.fate.outOfMemory || service.fate.error !== "") return evidence;
-  const fate = { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" };
+  if (service?.finalState === undefined || service.finalState.outOfMemory || service.finalState.error !== "")
+    return evidence;
+  const finalState = { status: "running", exitCode: 0, restarts: 0, outOfMemory: false, error: "" };
   return {
     ...evidence,
-    nodes: nodes.map((node) => (node === service ? { ...node, fate } : node)),
+    nodes: nodes.map((node) => (node === service ? { ...node, finalState } : node)),
     engine: engine.filter(({ node }) => node !== key),
   };
 }

@@ -21,13 +21,13 @@ export const userContainerFailed: Cause = {
       return what === undefined ? [] : [{ node, what }];
     });
     const exited = troubled
-      .filter(({ node }) => node.fate?.status !== "running")
+      .filter(({ node }) => node.finalState?.status !== "running")
       .toSorted((a, b) => endOf(a.node, evidence).localeCompare(endOf(b.node, evidence)));
     const first = exited[0] ?? troubled[0];
     if (first === undefined) return undefined;
     const { node, what } = first;
     const { key } = node.plan;
-    const [, missing] = /exec: (".+": .+?)(?:: unknown)?$/.exec(node.fate?.error ?? "") ?? [];
+    const [, missing] = /exec: (".+": .+?)(?:: unknown)?$/.exec(node.finalState?.error ?? "") ?? [];
     if (missing !== undefined)
       return `your container ${key} cannot run ${oneLine(missing, longestQuote)}\n  check the command, entrypoint and image of containers.${key}`;
     const remedy =
@@ -49,14 +49,18 @@ function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
   return `Its ${error === undefined || error === log.at(-1)?.text ? "last line" : "error"}: ${oneLine(last, longestQuote)}`;
 }
 
-function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {
+function troubleIn(
+  { plan, finalState }: NodeEvidence,
+  { plan: cluster, test, up }: Evidence,
+): string | undefined {
   // The engine may merely have failed to describe the container.
-  if (fate === undefined) return undefined;
-  const trouble = troubleOf(fate, {
+  if (finalState === undefined) return undefined;
+  const trouble = troubleOf(finalState, {
     isJob: cluster.readiness.nodes.some(({ key, user }) => key === plan.key && user?.finishes),
     faulted: test?.faults?.some(({ nodes }) => nodes.includes(plan.key)) === true,
   });
-  const isOverdue = fate.status === "running" && fate.health === "starting" && up.kind === "not-ready";
+  const isOverdue =
+    finalState.status === "running" && finalState.health === "starting" && up.kind === "not-ready";
   return trouble ?? (isOverdue ? failsHealthCheck : undefined);
 }
 

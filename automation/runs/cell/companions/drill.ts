@@ -7,7 +7,7 @@ import { findLeader } from "../../../../core/readiness/ask";
 import { observerOf } from "../../../observation/claims/outcome/observer";
 import { witnessOf } from "../../../observation/claims/witness";
 import { openGate, type OpenGate } from "../../../drills/gate/open";
-import { clusterNotReady, sightingsIn } from "../../../drills/moment";
+import { clusterNotReady, momentsIn } from "../../../drills/moment";
 import { performDrill } from "../../../drills/perform";
 import { observeBaseline } from "../../../drills/baseline";
 import { withSite } from "../../../drills/running-cluster";
@@ -116,7 +116,7 @@ async function runDrill(
   }
   const compared = observer && expected && new StepOutcome(observer, drill, expected.outcome);
   using witness = witnessOf(recording, testEnded);
-  using sightings = recording && sightingsIn(recording);
+  using moments = recording && momentsIn(recording);
   let gate: OpenGate | undefined;
   const registry = registryOf(change.after.spec.registry);
   const outcome = await withSite(plan, drill, { signal, say, registry, beforeTest: true }, async (site) => {
@@ -142,7 +142,7 @@ async function runDrill(
         out,
         gate,
         isSwept: expected?.isSwept === true,
-        sightings,
+        moments,
         outcome: compared,
         onFault,
         beforeErase: () => learnWhatWasSent(cell),

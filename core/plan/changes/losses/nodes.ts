@@ -28,13 +28,13 @@ export interface Transition {
 }
 
 /** A container that the update restarts, recreates, moves or removes. */
-interface Fate {
+interface Affected {
   readonly old: ContainerPlan;
   readonly now: ContainerPlan | undefined;
   readonly step: "restart" | "recreate" | "move" | "remove";
 }
 
-export const whyOf: Readonly<Record<Fate["step"], string>> = {
+export const whyOf: Readonly<Record<Affected["step"], string>> = {
   restart: "Mesos restarts in its container",
   recreate: "the container is recreated",
   move: "the node moves to another host",
@@ -52,7 +52,7 @@ export function impactsOnNodes(transition: Transition): (Impact & { readonly sub
   const operationOn = indexOf(before, operations);
   const restarted = changingPrograms(before, after);
   const successors = new Map(after.containers.map((container) => [container.key, container]));
-  const fates = before.containers.flatMap((old): Fate[] => {
+  const affected = before.containers.flatMap((old): Affected[] => {
     const [now, operation] = [successors.get(old.key), operationOn("container", old)];
     if (operation === "delete") return [{ old, now, step: now === undefined ? "remove" : "move" }];
     if (operation === "replace") return [{ old, now, step: "recreate" }];
@@ -64,9 +64,9 @@ export function impactsOnNodes(transition: Transition): (Impact & { readonly sub
   });
   const isSideEffect = sideEffects(transition);
   return [
-    ...fates.map((fate) => ({
-      subject: ownerName(fate.old),
-      ...impactOf(fate, lost.includes(fate.old.key) ? before.volumes : deleted, transition, isSideEffect),
+    ...affected.map((node) => ({
+      subject: ownerName(node.old),
+      ...impactOf(node, lost.includes(node.old.key) ? before.volumes : deleted, transition, isSideEffect),
     })),
     ...deleted.flatMap((volume) => {
       const holder = holderOf(volume, transition);
@@ -87,12 +87,12 @@ export function impactsOnNodes(transition: Transition): (Impact & { readonly sub
 }
 
 function impactOf(
-  fate: Fate,
+  node: Affected,
   deleted: readonly VolumePlan[],
   transition: Transition,
-  isSideEffect: (fate: Fate) => boolean,
+  isSideEffect: (node: Affected) => boolean,
 ): Impact {
-  const { old, now, step } = fate;
+  const { old, now, step } = node;
   const { before } = transition;
   const at = (place: StoragePlace): Held[] =>
     heldIn(old.role, place).map((what) => heldBy(what, old, before));
@@ -110,11 +110,11 @@ function impactOf(
   }
   const ended = [...at("container"), ...at("process")].map((held): Loss => {
     const loss = lossOf(held, whyOf[step]);
-    if (held.what === "files" && isSideEffect(fate)) return { ...loss, danger: "container-data-loss" };
-    const mayOutlive = held.what === "tasks" && tasksMayOutlive(fate, deleted);
+    if (held.what === "files" && isSideEffect(node)) return { ...loss, danger: "container-data-loss" };
+    const mayOutlive = held.what === "tasks" && tasksMayOutlive(node, deleted);
     return mayOutlive ? { ...loss, certainty: "possible" } : loss;
   });
-  const further = [...idLoss(fate, inVolumes, transition), ...lossOnOwnDisks(fate, inVolumes, before)];
+  const further = [...idLoss(node, inVolumes, transition), ...lossOnOwnDisks(node, inVolumes, before)];
   return {
     losses: [...ended, ...further],
     kept: inVolumes.filter(({ what }) => further.every((loss) => loss.what !== what)),
@@ -129,7 +129,7 @@ function lossOf(held: Held, why: string): Loss {
 }
 
 /** Tasks in Docker containers or in cgroups of their own do not end with the agent's container, and it may recover them. */
-function tasksMayOutlive({ old, now }: Fate, deleted: readonly VolumePlan[]): boolean {
+function tasksMayOutlive({ old, now }: Affected, deleted: readonly VolumePlan[]): boolean {
   const keepsWorkDir = deleted.every(({ key }) => key !== old.mounts[0]?.volume);
   return old.hostProcesses && keepsWorkDir && now !== undefined && idResetOf(now) === undefined;
 }
@@ -151,7 +151,7 @@ function recoveryDoubt(
   return isBackToZero ? `it is not known whether Mesos ${is} reads the checkpoints of ${was}` : undefined;
 }
 
-function idLoss({ old, now }: Fate, inVolumes: readonly Held[], { before, after }: Transition): Loss[] {
+function idLoss({ old, now }: Affected, inVolumes: readonly Held[], { before, after }: Transition): Loss[] {
   if (now === undefined || idResetOf(now) === undefined || inVolumes.length === 0) return [];
   const why =
     idResetOf(now) === idResetOf(old)
@@ -166,7 +166,11 @@ function idLoss({ old, now }: Fate, inVolumes: readonly Held[], { before, after 
  * Finds the disks that start empty although no volume is deleted: one whose mount is dropped, and one that an earlier
  * release left in the container.
  */
-function lossOnOwnDisks({ old, now, step }: Fate, inVolumes: readonly Held[], before: ClusterPlan): Loss[] {
+function lossOnOwnDisks(
+  { old, now, step }: Affected,
+  inVolumes: readonly Held[],
+  before: ClusterPlan,
+): Loss[] {
   if (old.role !== "agent" || inVolumes.length === 0) return [];
   const held = heldBy("persistent-volumes", old, before);
   return disksOf(offeredBy(old)).flatMap(({ root: disk }) => {
@@ -179,7 +183,7 @@ function lossOnOwnDisks({ old, now, step }: Fate, inVolumes: readonly Held[], be
 }
 
 /** A user who changes the version of Mesos or a host does not expect a container of theirs to start over. */
-function sideEffects({ before, after }: Transition): (fate: Fate) => boolean {
+function sideEffects({ before, after }: Transition): (node: Affected) => boolean {
   const isUpgrade = changesMesos(before, after);
   const movesNodes = movesBetween(before, after).length > 0;
   const hasNewAddresses = readdressedHosts([before], after).length > 0;

@@ -121,14 +121,14 @@ function forgetIfDone(step: AgentStep, executor: Executor): void {
   const { frameworkId } = executor;
   state.executors.delete(executor.key);
   if (![...state.executors.values()].some((other) => other.frameworkId === frameworkId)) {
-    forgetFramework(state, frameworkId);
+    dropFramework(state, frameworkId);
   }
   step.effects.push({ kind: "discard", executor });
   leaveSandbox(step, executor);
   finishDrain(step);
 }
 
-export function forgetFramework({ frameworks, drivers }: AgentState, id: string): void {
+export function dropFramework({ frameworks, drivers }: AgentState, id: string): void {
   frameworks.delete(id);
   drivers.delete(id);
 }

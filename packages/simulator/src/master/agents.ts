@@ -9,15 +9,15 @@ import type { Resources } from "../resources/resources";
 import { isTerminal, type FrameworkInfo } from "../wire/messages";
 import { adoptExecutors, dropExecutors } from "./executors";
 import { isTurnedAway, turnAway } from "./maintenance/admission";
-import { forgetDrain } from "./maintenance/drain-state";
-import { forgetPrincipal, letsAgentIn } from "./security/authentication";
+import { dropDrain } from "./maintenance/drain-state";
+import { dropPrincipal, letsAgentIn } from "./security/authentication";
 import { mayRegisterAgent } from "./security/authorization";
 import { recoverFramework } from "./frameworks";
-import { forgetAnswers } from "./maintenance/inverse-offers";
+import { dropAnswers } from "./maintenance/inverse-offers";
 import { machineKey, machineOf } from "./maintenance/machines";
 import { endFilters, endFiltersOfOther, rescindAgent } from "./allocation/offers";
 import { loseOperations, recoverOperations } from "./operations/operation-status";
-import { forgetUnreachable, loseTasks, sendReturned } from "./tasks";
+import { dropUnreachable, loseTasks, sendReturned } from "./tasks";
 import { hasCapability, newAgentId, taskKey, toldFramework, type Agent, type Task } from "./model";
 import type { Step } from "./step";
 
@@ -55,7 +55,7 @@ export function reregister(step: Step, sent: Extract<AgentMessage, { kind: "rere
   const returned = !state.recovered.has(agentId) && !state.agents.has(agentId);
   state.recovered.delete(agentId);
   state.unreachable.delete(agentId);
-  if (taskHas("areForgottenOnReturn", state.config.tag)) forgetUnreachable(state, new Set([agentId]));
+  if (taskHas("areForgottenOnReturn", state.config.tag)) dropUnreachable(state, new Set([agentId]));
   for (const framework of sent.frameworks) recoverFramework(step, framework);
   const known = state.agents.get(agentId);
   const agent = known ?? addAgent(step, agentId, info);
@@ -130,7 +130,7 @@ export function exited(step: Step, agent: Agent): void {
   if (!agent.connected) return;
   step.log(`Agent ${agent.id} (${agent.info.hostname}) disconnected`);
   agent.connected = false;
-  forgetPrincipal(step, agentPid(agent.info));
+  dropPrincipal(step, agentPid(agent.info));
   rescindAgent(step, agent);
   for (const { frameworkId } of agent.executors.values()) {
     if (step.state.frameworks.get(frameworkId)?.info.checkpoint !== true) dropExecutors(agent, frameworkId);
@@ -179,7 +179,7 @@ export function expireRecovered(step: Step): void {
   for (const [id, { info }] of late) {
     step.state.recovered.delete(id);
     if (step.state.gone.has(id)) {
-      forgetDrain(step.state, id);
+      dropDrain(step.state, id);
       continue;
     }
     step.log(`Agent ${id} did not re-register in time: it is marked unreachable`);
@@ -293,7 +293,7 @@ function removeAgent(step: Step, agent: Agent, removal: Removal): void {
   const { state } = step;
   step.log(`Removing agent ${agent.id} (${agent.info.hostname}): ${why}`);
   rescindAgent(step, agent);
-  forgetAnswers(step, agent.id);
+  dropAnswers(step, agent.id);
   endFilters(step, agent.id);
   loseTasks(step, agent, [...agent.tasks.values()], {
     message: as === "gone" ? why : causeOf(step, agent, why, as),
@@ -305,7 +305,7 @@ function removeAgent(step: Step, agent: Agent, removal: Removal): void {
   state.agents.delete(agent.id);
   if (as === "unreachable") {
     state.unreachable.set(agent.id, { info: agent.info, at: step.now, lostHere: true });
-  } else forgetDrain(state, agent.id);
+  } else dropDrain(state, agent.id);
   if (!isTold) step.effects.push({ kind: "unlink", agentId: agent.id });
   tellLost(step, agent.id);
   if (as !== "gone") step.count("master/slave_removals");

@@ -33,7 +33,7 @@ export function countEnd(step: Step, frameworkId: string, status: TaskStatus): v
 }
 
 /** A framework that even the completed ones no longer hold has no metrics. */
-export function forgetCounters(step: Step, framework: Framework): void {
+export function dropCounters(step: Step, framework: Framework): void {
   for (const key of [...step.state.counters.keys()]) {
     if (key.startsWith(frameworkKey(framework))) step.state.counters.delete(key);
   }

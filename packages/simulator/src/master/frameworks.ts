@@ -5,10 +5,10 @@ import { masterInfoMessage } from "../zk/master-info";
 import type { JsonObject } from "../wire/json";
 import type { FrameworkInfo, SchedulerCall } from "../wire/messages";
 import { registrationRefusal } from "./security/authorization";
-import { countCall, forgetCounters } from "./counting";
+import { countCall, dropCounters } from "./counting";
 import { dropExecutors } from "./executors";
-import { forgetAnswersOf } from "./maintenance/inverse-offers";
-import { forgetOperations } from "./operations/operation-status";
+import { dropAnswersOf } from "./maintenance/inverse-offers";
+import { dropOperations } from "./operations/operation-status";
 import { dropOffers, rescind } from "./allocation/offers";
 import { frameworkRolesError, suppressedRolesError, unknownRolesError } from "./allocation/roles";
 import { constraintsError, readConstraints } from "./allocation/offer-constraints";
@@ -179,14 +179,14 @@ export function removeFramework(step: Step, framework: Framework): void {
   delete framework.connection;
   delete framework.failoverBy;
   framework.unregisteredAt = now;
-  forgetOperations(step, framework.id);
+  dropOperations(step, framework.id);
   state.frameworks.delete(framework.id);
   state.completed.push(framework);
   if (state.completed.length <= state.config.maxCompletedFrameworks) return;
   const oldest = state.completed.shift();
   if (oldest === undefined) return;
-  forgetCounters(step, oldest);
-  forgetAnswersOf(step, oldest.id);
+  dropCounters(step, oldest);
+  dropAnswersOf(step, oldest.id);
 }
 
 /** What an operator asks of a framework: false where there is none of this id. */

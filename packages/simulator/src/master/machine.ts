@@ -1,7 +1,7 @@
 import type { AgentMessage } from "../protocol";
 import type { SchedulerCall } from "../wire/messages";
 import { exited, expireRecovered, ping, register, reregister, unregister } from "./agents";
-import { forgetPrincipal } from "./security/authentication";
+import { dropPrincipal } from "./security/authentication";
 import { countEvent } from "./message-counters";
 import { executorExited, fromExecutor, shutDownExecutor, toExecutor } from "./executors";
 import { checkDrained, resumeDrain } from "./maintenance/drain";
@@ -87,7 +87,7 @@ export function happen(step: Step, event: MasterEvent): void {
       return;
     }
     case "disconnected": {
-      forgetPrincipal(step, event.connection);
+      dropPrincipal(step, event.connection);
       if (!unsubscribeOperator(step, event.connection)) disconnected(step, event.connection);
       return;
     }

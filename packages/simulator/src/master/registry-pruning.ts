@@ -3,7 +3,7 @@ import { taskHas } from "../releases/task-life";
 import type { Flags } from "../flags/flags";
 import type { MasterState, PruningConfig } from "./model";
 import type { Step } from "./step";
-import { forgetUnreachable } from "./tasks";
+import { dropUnreachable } from "./tasks";
 
 /** What the flags say of it; undefined where the version forgets no agent. */
 export function pruningFlags(flags: Flags): PruningConfig | undefined {
@@ -40,7 +40,7 @@ export function pruneRegistry(step: Step): void {
   if (lost.length + removed.length === 0) return;
   for (const id of lost) unreachable.delete(id);
   for (const id of removed) gone.delete(id);
-  if (taskHas("areForgottenWithAgent", config.tag)) forgetUnreachable(state, new Set(lost));
+  if (taskHas("areForgottenWithAgent", config.tag)) dropUnreachable(state, new Set(lost));
   step.log(
     `Garbage collected ${lost.length} unreachable and ${removed.length} gone agents from the registry`,
   );

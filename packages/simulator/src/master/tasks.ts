@@ -130,7 +130,7 @@ export function endUnreachable(step: Step, agentId: string, message: string): vo
 }
 
 /** Forgets the tasks that could not be reached on these agents. */
-export function forgetUnreachable({ frameworks }: MasterState, agentIds: ReadonlySet<string>): void {
+export function dropUnreachable({ frameworks }: MasterState, agentIds: ReadonlySet<string>): void {
   for (const { unreachableTasks } of frameworks.values()) {
     const kept = unreachableTasks.filter(({ agentId }) => !agentIds.has(agentId));
     unreachableTasks.splice(0, unreachableTasks.length, ...kept);

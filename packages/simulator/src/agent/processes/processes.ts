@@ -4,7 +4,7 @@ import { isTerminal, type TaskState } from "../../wire/messages";
 import { startChecks } from "../checks";
 import { failExecutor } from "../launch";
 import type { AgentStep, Executor, Run } from "../model";
-import { complete, forgetFramework, report, retire } from "../updates";
+import { complete, dropFramework, report, retire } from "../updates";
 import { afterEnd } from "./kill";
 
 /** How a process ended; both null where nobody saw it. */
@@ -81,7 +81,7 @@ function endOf({ state }: AgentStep, killed: boolean, code: number | null): Task
 /** The framework is gone, and nobody is left to acknowledge: records go at once, processes have their time to end. */
 export function shutDownFramework(step: AgentStep, frameworkId: string): void {
   const { state } = step;
-  forgetFramework(state, frameworkId);
+  dropFramework(state, frameworkId);
   for (const executor of [...state.executors.values()]) {
     if (executor.frameworkId !== frameworkId) continue;
     if (executor.kind === "custom" && executor.state !== "TERMINATED") shutDown(step, executor);

@@ -27,7 +27,7 @@ import {
   stateResponse,
   tasksResponse,
 } from "./operator-views";
-import { configureProvider, forgetProvider } from "./resource-providers";
+import { configureProvider, dropProvider } from "./resource-providers";
 import type { AgentFacts } from "../facts";
 import { agentMetrics } from "./views";
 
@@ -76,7 +76,7 @@ const answers: Readonly<Record<string, OperatorAnswer<CallFacts>>> = {
   UPDATE_RESOURCE_PROVIDER_CONFIG: configure,
   REMOVE_RESOURCE_PROVIDER_CONFIG: configure,
   MARK_RESOURCE_PROVIDER_GONE: ({ state, acls, who }, call) =>
-    mayDo(acls, "mark_resource_providers_gone", who) ? forgetProvider(state.agentId, call) : empty(403),
+    mayDo(acls, "mark_resource_providers_gone", who) ? dropProvider(state.agentId, call) : empty(403),
   // There are no images, so there is none to prune.
   PRUNE_IMAGES: ({ acls, who }) => (mayDo(acls, "prune_images", who) ? done() : empty(403)),
 };

@@ -30,7 +30,7 @@ export function configureProvider(
 }
 
 /** MARK_RESOURCE_PROVIDER_GONE: one that was never there is gone. Source: Slave::markResourceProviderGone in src/slave/slave.cpp. */
-export function forgetProvider(agentId: string | undefined, call: JsonObject): HttpReply {
+export function dropProvider(agentId: string | undefined, call: JsonObject): HttpReply {
   if (agentId !== undefined) return done();
   const { resource_provider_id: id } = call.mark_resource_provider_gone as {
     resource_provider_id: { value: string };

@@ -1,7 +1,7 @@
 import { quotaHas } from "../../releases/quota";
 import { schedulerHas } from "../../releases/scheduler-wire";
 import type { FrameworkInfo } from "../../wire/messages";
-import { forgetInverseFilters } from "../maintenance/inverse-offers";
+import { dropInverseFilters } from "../maintenance/inverse-offers";
 import { hasCapability, rolesOf, type Framework, type MasterConfig } from "../model";
 import type { Step } from "../step";
 
@@ -73,7 +73,7 @@ export function revive(step: Step, framework: Framework, roles: readonly string[
   const named = new Set(roles.length === 0 ? rolesOf(framework) : roles);
   for (const role of named) framework.suppressed.delete(role);
   framework.filters = framework.filters.filter(({ role }) => !named.has(role));
-  forgetInverseFilters(step, framework.id);
+  dropInverseFilters(step, framework.id);
   step.allocateNow();
 }
 

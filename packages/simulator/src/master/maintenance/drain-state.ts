@@ -6,7 +6,7 @@ export function isActive({ operator }: MasterState, agent: Agent): boolean {
 }
 
 /** An agent is no longer drained or deactivated. */
-export function forgetDrain({ operator }: MasterState, agentId: string): void {
+export function dropDrain({ operator }: MasterState, agentId: string): void {
   operator.draining.delete(agentId);
   operator.deactivated.delete(agentId);
 }

@@ -2,7 +2,7 @@ import { maintenanceHas } from "../../releases/maintenance";
 import { badRequest, plain, type HttpReply } from "../../http/message";
 import { done } from "../../operator-api";
 import type { DrainConfig } from "../../protocol";
-import { forgetDrain } from "./drain-state";
+import { dropDrain } from "./drain-state";
 import { markGone } from "./gone";
 import { machineKey, machineOf } from "./machines";
 import { forbidden, mayMaintain } from "../security/authorization";
@@ -55,7 +55,7 @@ export function reactivateAgent(step: Step, agentId: string, principal?: string)
   if (waits && operator.draining.get(agentId)?.state === "DRAINING") {
     return badRequest("Agent is still in the DRAINING state");
   }
-  forgetDrain(step.state, agentId);
+  dropDrain(step.state, agentId);
   if (operator.deactivated.size === 0) operator.minimumCapabilities.delete(AGENT_DRAINING);
   const agent = agents.get(agentId);
   delete agent?.drainStartedAt;

@@ -2,7 +2,7 @@ import { maintenanceHas } from "../../releases/maintenance";
 import { plain, type HttpReply } from "../../http/message";
 import { done } from "../../operator-api";
 import { shutDownAgent } from "../agents";
-import { forgetDrain } from "./drain-state";
+import { dropDrain } from "./drain-state";
 import { forbidden, mayMaintain } from "../security/authorization";
 import type { Step } from "../step";
 import { endUnreachable } from "../tasks";
@@ -34,7 +34,7 @@ export function markGone(step: Step, agentId: string): void {
     shutDownAgent(step, agent, WHY, "gone");
   } else {
     // The registry has it no more among those that only masters with AGENT_DRAINING know.
-    forgetDrain(state, agentId);
+    dropDrain(state, agentId);
     if (!maintenanceHas("marksAbsentAgentsGone", state.config.tag)) state.operator.leaving.add(agentId);
     else if (state.unreachable.delete(agentId)) endUnreachable(step, agentId, WHY);
   }

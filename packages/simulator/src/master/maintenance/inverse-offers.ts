@@ -52,24 +52,24 @@ export function rescindInverse(step: Step, which: (offer: InverseOffer) => boole
 export function dropInverse(step: Step, frameworkId: string): void {
   const { offers } = step.state.operator.inverse;
   for (const offer of [...offers.values()]) if (offer.frameworkId === frameworkId) offers.delete(offer.id);
-  forgetInverseFilters(step, frameworkId);
+  dropInverseFilters(step, frameworkId);
 }
 
 /** REVIVE ends the framework's filters of inverse offers, too. */
-export function forgetInverseFilters({ state: { operator } }: Step, frameworkId: string): void {
+export function dropInverseFilters({ state: { operator } }: Step, frameworkId: string): void {
   const { inverse } = operator;
   inverse.filters = inverse.filters.filter((filter) => filter.frameworkId !== frameworkId);
 }
 
 /** The maintenance of an agent's machine changed, or the agent is gone: frameworks are asked anew, if at all. */
-export function forgetAnswers({ state: { operator } }: Step, agentId: string): void {
+export function dropAnswers({ state: { operator } }: Step, agentId: string): void {
   const { inverse } = operator;
   inverse.answers = inverse.answers.filter((answer) => answer.agentId !== agentId);
   inverse.filters = inverse.filters.filter((filter) => filter.agentId !== agentId);
 }
 
 /** A framework is forgotten: what it said of maintenance stood until then. */
-export function forgetAnswersOf({ state: { operator } }: Step, frameworkId: string): void {
+export function dropAnswersOf({ state: { operator } }: Step, frameworkId: string): void {
   const { inverse } = operator;
   inverse.answers = inverse.answers.filter((answer) => answer.frameworkId !== frameworkId);
 }

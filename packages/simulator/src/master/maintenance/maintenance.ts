@@ -3,7 +3,7 @@ import { maintenanceHas } from "../../releases/maintenance";
 import { badRequest, type HttpReply } from "../../http/message";
 import { done } from "../../operator-api";
 import { shutDownAgent } from "../agents";
-import { forgetAnswers } from "./inverse-offers";
+import { dropAnswers } from "./inverse-offers";
 import { agentsOn, machineKey, machineText, scheduledMachine } from "./machines";
 import type { MasterState } from "../model";
 import type { Step } from "../step";
@@ -33,7 +33,7 @@ export function updateSchedule(step: Step, schedule: Schedule, principal?: strin
   // Agents on other machines, too: each is told its new unavailability, or that it has none.
   for (const agent of state.agents.values()) {
     rescindAgent(step, agent);
-    forgetAnswers(step, agent.id);
+    dropAnswers(step, agent.id);
   }
   step.log(`Updated the maintenance schedule: ${operator.machines.length} machines`);
   step.allocateNow();

@@ -82,7 +82,7 @@ export function reconcileOperations(
 }
 
 /** A framework that is gone acknowledges nothing: the master does. */
-export function forgetOperations(step: Step, frameworkId: string): void {
+export function dropOperations(step: Step, frameworkId: string): void {
   for (const pending of ownOf(step, frameworkId)) {
     step.state.operations.delete(pending.uuid);
     const agent = step.state.agents.get(pending.agentId);

@@ -33,7 +33,7 @@ export function authenticate(step: Step, from: string, message: AuthenticationMe
 }
 
 /** The driver or agent is gone, or registers anew: it has to prove again who it is. */
-export function forgetPrincipal({ state }: Step, pid: string): void {
+export function dropPrincipal({ state }: Step, pid: string): void {
   state.authentications.proven.delete(pid);
 }
 
