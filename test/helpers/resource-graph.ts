@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import * as runtimeState from "@pulumi/pulumi/runtime/state";
 import { typeAndName } from "../../core/plan/logical-names";
 
@@ -11,6 +12,8 @@ export interface Registered {
   /** The resource name without its cluster or host pool prefix. The full name is part of `urn`. */
   readonly name: string;
   readonly inputs: Readonly<Record<string, unknown>>;
+  /** What the mocks answered, or what a component has registered. */
+  readonly outputs: unknown;
   readonly urn: string;
   readonly options: pulumi.ResourceOptions;
 }
@@ -55,6 +58,7 @@ async function runOnMocks(
     false,
     "organization",
   );
+  const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;
   const options = new Map<string, pulumi.ResourceOptions>();
   const resources = new Map<string, pulumi.Resource>();
   await pulumi.runtime.runInPulumiStack(async () => {
@@ -74,7 +78,10 @@ async function runOnMocks(
         const key = `${resource.type} ${resource.name}`;
         const registered = resources.get(key);
         const urn = registered === undefined ? "" : await promiseOf(registered.urn);
-        return { ...resource, name: bare(resource.name), urn, options: options.get(key) ?? {} };
+        // A component's outputs are still a protobuf message.
+        const state = monitor.resources.get(urn)?.state as { toJavaScript?: () => unknown } | undefined;
+        const outputs = state?.toJavaScript?.() ?? state;
+        return { ...resource, name: bare(resource.name), outputs, urn, options: options.get(key) ?? {} };
       }),
   );
 }
@@ -107,7 +114,8 @@ function answers(type: string, name: string): Record<string, unknown> {
       return { stdout: name.startsWith("image-") ? foreignImage : JSON.stringify({ leader: "master-1" }) };
     case "tls:index/privateKey:PrivateKey":
       return {
-        privateKeyOpenssh: `${plantedKey} ${name}`,
+        // The provider marks it as a secret.
+        privateKeyOpenssh: pulumi.secret(`${plantedKey} ${name}`),
         publicKeyOpenssh: `ssh-ed25519 AAAA-${name}\n`,
       };
     case "gcp:serviceaccount/account:Account":
@@ -122,7 +130,7 @@ function answers(type: string, name: string): Record<string, unknown> {
   }
 }
 
-/** Removes the secrets from resource inputs. What remains can be read from the state without the passphrase. */
+/** Removes the secrets from inputs or outputs. What remains can be read from the state without the passphrase. */
 export function clearText(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   // Pulumi marks a serialised secret with this signature.

@@ -51,6 +51,16 @@ const lesson = (first: readonly Sent[], second = first) => baselineOf([run(first
 const stepsIn = (cells: readonly CellSpec[]) => cells.map(({ coordinates }) => coordinates.when);
 
 describe("a sweep", () => {
+  it("has baselines that last as long as the slowest of its drills", () => {
+    for (const drills of ["message-lost, agent-restarts", "agent-restarts, message-lost"]) {
+      const baselines = baselinesOf(withDrill("{ when: every }", `drill: [${drills}]`).cells);
+      assert.deepEqual(
+        baselines.map(({ drill }) => drill?.name),
+        ["agent-restarts", "agent-restarts"],
+      );
+    }
+  });
+
   it("has a cell before and after each distinct call, and before each distinct event", () => {
     assert.deepEqual(stepsIn(cellsAfter(sweep, lesson(usual))), [
       ...[
