@@ -39,6 +39,7 @@ for (const args of calls) must("setup.js", ...args);
 must("compile.js");
 enterSandbox(calls.length > 0);
 require("./test-process");
+if (calls.length === 0) require("./test-watchdog");
 
 let needsLab = false;
 registerHooks({

@@ -112,9 +112,8 @@ async function mocha({ run, grep, stream }, files, { tag, env, hours = 1 }, isUn
     "mocha/bin/mocha.js",
     ...["--no-config", "--reporter", path.join(__dirname, "mocha-reporter.js")],
     ...["--require", path.join(__dirname, "test-process.js")],
-    ...(isUnit
-      ? ["--parallel", "--jobs", String(Math.min(mostProcesses, files.length))]
-      : ["--require", path.join(__dirname, "test-clusters.js")]),
+    ...["--require", path.join(__dirname, isUnit ? "test-watchdog.js" : "test-clusters.js")],
+    ...(isUnit ? ["--parallel", "--jobs", String(Math.min(mostProcesses, files.length))] : []),
     ...(files.some(usesLab) ? ["--require", "./dist/test/lab/global-setup.js"] : []),
     ...["--forbid-only", "--timeout", "300000"],
     ...["--grep", grep ?? titlesWith[tag ?? "none"]],
@@ -131,6 +130,12 @@ async function mocha({ run, grep, stream }, files, { tag, env, hours = 1 }, isUn
     const saved = fs.existsSync(counts) ? fs.readFileSync(counts, "utf8") : "";
     /** @type {import("./test-counts").Counts & {finished?: boolean}} */
     const { finished, ...counted } = saved === "" ? { passed: 0, failed: 0 } : JSON.parse(saved);
+    if (fs.existsSync(`${counts}.hung`)) {
+      const hung = fs.readFileSync(`${counts}.hung`, "utf8").split("\0").slice(0, -1);
+      // Mocha has counted the killed workers, but without the names of their tests.
+      const others = (counted.reasons ?? []).filter((reason) => !reason.includes("Worker terminated"));
+      return { ...counted, failed: hung.length + others.length, reasons: [...hung, ...others], output };
+    }
     if (!finished) {
       const reasons = [...(counted.reasons ?? []), `${files[0]}: ${code} before its last test`];
       return { ...counted, failed: counted.failed + 1, reasons, output };

@@ -117,12 +117,12 @@ const checks = {
     jobs: (context) => [check(context, "lint", tool("oxlint/bin/oxlint", "--config", "oxlint.config.mjs"))],
   },
   unit: unitSuite("tests without Docker or Pulumi", "test/unit"),
+  simulator: unitSuite("the simulator's unit tests", `${simulator}/unit`),
 };
 
 /** @type {Record<string, Suite>} */
 const quick = {
   ...checks,
-  components: unitSuite("the components, on Pulumi's mocks", "test/unit/resources"),
   mesos: {
     ...dockerSuite("a stack, a matrix and a preview, on real Mesos", "test/e2e/quick", productWithImages),
     // Its two files often wait for Mesos, and would leave a core idle.
@@ -149,7 +149,6 @@ const full = {
       check(context, "public API", ["node", "packages/toolchain/api/generate.js", "--check"]),
     ],
   },
-  simulator: unitSuite("the simulator's unit tests", `${simulator}/unit`),
 };
 
 const forSlowTests = [...forTests, ...only("browser,moto,s3-pulumi,cloud-pulumi")];

@@ -56,5 +56,5 @@ describe("the user-facing text in the source code", () => {
       strings.flatMap(({ file, text }) => longSentences(text).map((sentence) => `${file}: ${sentence}`)),
       [],
     );
-  }).timeout(60_000);
+  });
 });

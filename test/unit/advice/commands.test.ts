@@ -92,8 +92,7 @@ describe("the commands in our sources", () => {
   const handWritten: string[] = [];
   const calls: { file: string; args: (string[] | undefined)[] }[] = [];
 
-  before(function () {
-    this.timeout(60_000);
+  before(() => {
     eachNode((node, file) => {
       const text = textOf(node);
       if (text !== undefined && commandLine.test(text)) handWritten.push(`${file}: ${text}`);
@@ -129,7 +128,7 @@ describe("the commands in our sources", () => {
       if (known.join(" ") === "preview") bad.push(`${file}: preview needs a file`);
     }
     assert.deepEqual(bad, []);
-  }).timeout(60_000);
+  });
 
   it("include an example of each command that parses", async () => {
     const names = program(() => Promise.resolve()).commands.map((command) => command.name());

@@ -5,9 +5,7 @@ import { sample } from "../../../bench/soak-sample";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { needsLinux } from "../../helpers/needs";
 
-describe("the soak benchmark", function () {
-  this.timeout(120_000);
-
+describe("the soak benchmark", () => {
   needsLinux.it("counts a worker as a cell only while it has one", async () => {
     using scratch = new Scratch();
     const pool = new WorkerPool({ program: path.join(__dirname, "../worker/scripted-main.js") });

@@ -239,7 +239,7 @@ describe("mesos-matrix doctor", () => {
     const { node, memory, disks } = await inspectMachine();
     assert.equal(node, process.versions.node);
     assert.ok(memory > 0 && disks.length > 0);
-  }).timeout(60_000);
+  });
 });
 
 describe("the set-up command in a remedy", () => {

@@ -12,8 +12,9 @@ import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 
 describe("Debian host preparation", () => {
-  needsProgram("apt-get")
-    .it("waits while another process holds the lock on apt's package lists", async () => {
+  needsProgram("apt-get").it(
+    "waits while another process holds the lock on apt's package lists",
+    async () => {
       using scratch = new Scratch();
       const lists = path.join(scratch.path, "lists");
       mkdirSync(path.join(lists, "partial"), { recursive: true });
@@ -55,6 +56,6 @@ describe("Debian host preparation", () => {
         server.closeAllConnections();
         server.close();
       }
-    })
-    .timeout(60_000);
+    },
+  );
 });

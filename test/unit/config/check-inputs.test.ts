@@ -8,9 +8,7 @@ const command = ["true"];
 const versions = ["1.8.1", "1.11.0"];
 const secret = (env: string): object => ({ TOKEN: { secret: { env } } });
 
-describe("check, if this machine lacks what a file names", function () {
-  this.timeout(120_000);
-
+describe("check, if this machine lacks what a file names", () => {
   it("warns once about each secret that is not set", async () => {
     using scratch = new Scratch();
     const cluster = {

@@ -28,8 +28,7 @@ const oversized: Record<string, readonly [string, RegExp]> = {
   "more than 1 MiB": [`# ${"x".repeat(2 ** 20)}\n`, /larger than 1 MiB/],
 };
 
-describe("an oversized Compose file", function () {
-  this.timeout(30_000);
+describe("an oversized Compose file", () => {
   const run = (scratch: Scratch, text: string): unknown =>
     composeOnDisk(scratch.path)({
       files: [scratch.file("compose.yaml", text)],

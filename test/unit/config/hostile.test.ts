@@ -89,7 +89,7 @@ const values = fc.letrec((tie) => ({
 describe("the config parser under fuzz testing", () => {
   it("returns a spec or throws ConfigError for arbitrary text", () => {
     fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), survives), { numRuns: 300 });
-  }).timeout(60_000);
+  });
 
   it("returns a spec or throws ConfigError for arbitrary keys and values", () => {
     const document = fc.record({
@@ -106,7 +106,7 @@ describe("the config parser under fuzz testing", () => {
       fc.property(document, (content) => survives(stringify(content, { aliasDuplicateObjects: false }))),
       { numRuns: 300 },
     );
-  }).timeout(60_000);
+  });
 
   it("returns a spec or throws ConfigError for a randomly damaged file", () => {
     const damage = fc.tuple(fc.constantFrom(...valid), fc.nat(), fc.nat(20), fc.string({ maxLength: 12 }));
@@ -117,7 +117,7 @@ describe("the config parser under fuzz testing", () => {
       }),
       { numRuns: 600 },
     );
-  }).timeout(60_000);
+  });
 
   it("accepts the undamaged sample files", () => {
     assert.equal(cluster(valid[0] ?? "").name, "one");
@@ -129,5 +129,5 @@ describe("the config parser under fuzz testing", () => {
     const lines = Array.from({ length: 25_000 }, (_, i) => `  k${i}: 1\n  twice: 1`);
     const text = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster:\n  mesos: "1.9.0"\n${lines.join("\n")}\n`;
     assert.throws(() => cluster(text), ConfigError);
-  }).timeout(60_000);
+  });
 });

@@ -37,9 +37,7 @@ const passphrase = (text: string | undefined, file = "/nonexistent"): Disposable
 const secretsOf = (spec: Pick<MatrixSpec, "cells"> | undefined): unknown =>
   spec?.cells.map(({ cluster }) => cluster.masters.flags.credentials);
 
-describe("a matrix that names its cluster's file", function () {
-  this.timeout(60_000);
-
+describe("a matrix that names its cluster's file", () => {
   it("takes a stack's settings and secrets, but neither its name nor what an axis sets", () => {
     using files = project();
     using _ = passphrase("test-passphrase");

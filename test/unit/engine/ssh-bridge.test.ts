@@ -9,8 +9,7 @@ import { runProgram, startProgram } from "../../../core/engine/program";
 import { bridgeOptions } from "../../../core/engine/ssh/helpers";
 import { needsProgram } from "../../helpers/needs";
 
-needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a socket", function () {
-  this.timeout(60_000);
+needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a socket", () => {
   let folder: string;
   let echo: Server;
   let args: string[];

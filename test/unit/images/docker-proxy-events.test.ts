@@ -13,8 +13,7 @@ import { freePort } from "../../helpers/free-port";
 import { until } from "../../helpers/until";
 
 // The engine is a stand-in, because a real one cannot be made to stall or refuse at exactly these moments.
-describe("the Docker proxy on a busy engine", function () {
-  this.timeout(60_000);
+describe("the Docker proxy on a busy engine", () => {
   let settings: ProxySettings;
   let engine: Server;
   let proxy: ChildProcess | undefined;

@@ -49,9 +49,7 @@ const watcher = `
     };
   };`;
 
-describe("the library in a user's process", function () {
-  this.timeout(120_000);
-
+describe("the library in a user's process", () => {
   it("changes no variable, global, listener or setting, when it is imported or called", async () => {
     using home = new Scratch();
     const code = `${watcher}

@@ -31,8 +31,7 @@ async function endAfter(
   return lines;
 }
 
-describe("the end of a loan", function () {
-  this.timeout(60_000);
+describe("the end of a loan", () => {
   const direct = [process.execPath, "-e", watcher];
 
   for (const [input, end] of [

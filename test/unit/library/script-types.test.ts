@@ -11,8 +11,7 @@ const preamble = `import * as mm from "mesos-matrix/automation";
 const mesos = "1.11.0", axes = { mesos: [mesos] }, test = { command: ["true"] };\n`;
 
 /** Asks what an editor would show for a script that imports the compiled package. */
-describe("the types of mesos-matrix/automation", function () {
-  this.timeout(120_000);
+describe("the types of mesos-matrix/automation", () => {
   const file = path.join(packageRoot, "script.ts");
   let script = "";
   const editor = ts.createLanguageService({

@@ -62,9 +62,7 @@ async function declare(scratch: Scratch, file: string, expressions: string[]): P
   return JSON.parse(stdout) as Declared;
 }
 
-describe("readStackSettings", function () {
-  this.timeout(120_000);
-
+describe("readStackSettings", () => {
   it("returns plain values, whose copy declares the same cluster, and leaves the debug log on", async () => {
     using scratch = new Scratch();
     const copies = ["settings", "JSON.parse(JSON.stringify(settings))"];

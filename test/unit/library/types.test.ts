@@ -99,8 +99,7 @@ const unions: Readonly<Record<string, readonly string[]>> = {
 const everyMember = (type: string, values: readonly string[]): string =>
   `const all: Record<Extract<${type}, string>, 1> = ${JSON.stringify(Object.fromEntries(values.map((one) => [one, 1])))}`;
 
-describe("the library's types", function () {
-  this.timeout(120_000);
+describe("the library's types", () => {
   const correct = readFileSync(
     path.join(packageRoot, "test/fixtures/library-programs/cluster.ts.txt"),
     "utf8",

@@ -56,7 +56,7 @@ describe("Mesos flag lookup", () => {
       }),
       { numRuns: 5000 },
     );
-  }).timeout(30_000);
+  });
 
   it("suggests only replacement flags and Mesos versions that exist in flags.json", () => {
     fc.assert(
@@ -74,7 +74,7 @@ describe("Mesos flag lookup", () => {
       }),
       { numRuns: 3000 },
     );
-  }).timeout(30_000);
+  });
 
   it("merges cluster-wide and role flags without duplicates or aliases", () => {
     const level = fc.dictionary(
@@ -101,7 +101,7 @@ describe("Mesos flag lookup", () => {
       }),
       { numRuns: 1000 },
     );
-  }).timeout(30_000);
+  });
 });
 
 describe("Mesos flag history", () => {

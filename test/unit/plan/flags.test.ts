@@ -111,7 +111,7 @@ describe("Mesos flag planning", () => {
       }),
       { numRuns: 1500 },
     );
-  }).timeout(60_000);
+  });
 
   it("produces a command line that every Mesos version can parse", () => {
     for (const version of tags) {

@@ -200,8 +200,7 @@ describe("any sequence of changes to hosts, counts, roles and versions", () => {
   );
   const updates = fc.array(fc.array(edit, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 4 });
 
-  it("keeps each node on its host, and loses no quorum or data unless it names that or is refused", function () {
-    this.timeout(120_000);
+  it("keeps each node on its host, and loses no quorum or data unless it names that or is refused", () => {
     let safeMoves = 0;
     const property = fc.property(fc.constantFrom("3.4", "3.5", "3.5"), updates, (servers, sequence) => {
       let settings: Settings = { ...three, servers };

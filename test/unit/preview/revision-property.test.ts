@@ -125,6 +125,6 @@ describe("preview against a revision, with random changes to a cluster's files",
         assert.equal(isEmpty(report), old === project.contents() + project.places());
       });
       await fc.assert(property, { numRuns: 10 });
-    }).timeout(120_000);
+    });
   }
 });

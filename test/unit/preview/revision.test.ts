@@ -46,9 +46,7 @@ function everyFormat(report: PreviewReport): string[] {
 
 const noChange = /^[^\n]*: no change\n/;
 
-describe("preview against a revision", function () {
-  this.timeout(60_000);
-
+describe("preview against a revision", () => {
   describe("if only a named file has changed", () => {
     const edits = [
       ["apps/web.json", appText(64), /mem 32 -> 64/, 10],

@@ -57,8 +57,7 @@ describe("the cell that a failed one is compared with", () => {
   });
 });
 
-describe("the explanation of a failure in a run's reports", function () {
-  this.timeout(60_000);
+describe("the explanation of a failure in a run's reports", () => {
   let out: string;
   beforeEach(() => (out = mkdtempSync(path.join(os.tmpdir(), "mm difference "))));
   afterEach(() => rmSync(out, { recursive: true }));

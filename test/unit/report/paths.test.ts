@@ -19,9 +19,7 @@ async function printedPaths(folder: string): Promise<string[]> {
   );
 }
 
-describe("the paths in a run's summary", function () {
-  this.timeout(120_000);
-
+describe("the paths in a run's summary", () => {
   it("lead to where the run's folder is now, and leave out logs that were not copied with it", async () => {
     using scratch = new Scratch();
     writeReports(report, scratch.path);

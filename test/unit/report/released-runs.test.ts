@@ -22,8 +22,7 @@ const releases = [
 ];
 
 for (const release of releases) {
-  describe(`a run's folder from commit ${release}`, function () {
-    this.timeout(60_000);
+  describe(`a run's folder from commit ${release}`, () => {
     const written = readFileSync(storedFile(release, "run", "report.json"), "utf8");
     const { matrix, cells } = JSON.parse(written) as RunReport;
     const [failed, passed] = ["failed", "passed"].map((verdict) =>

@@ -43,9 +43,7 @@ async function unitTest(program: string): Promise<Result> {
   return JSON.parse(stdout) as Result;
 }
 
-describe("a MesosCluster in a user's unit test", function () {
-  this.timeout(120_000);
-
+describe("a MesosCluster in a user's unit test", () => {
   it("has all outputs and inputs of a secured cluster, and no secret among the inputs", async () => {
     const { outputs, secrets, inputs } = await unitTest(`new MesosCluster("ci", {
       mesos: { version: "1.11.0", image: "apache" }, tls: true, authentication: true, ttl: "1h",

@@ -38,8 +38,7 @@ function whileLocked<Result>(names: readonly string[], work: () => Result): Resu
   }
 }
 
-describe("the JUnit files of a cell", function () {
-  this.timeout(120_000);
+describe("the JUnit files of a cell", () => {
   useScratch();
 
   it("are unread, without a warning or results, if they are empty, truncated, in UTF-32 or pipes", () => {

@@ -178,5 +178,5 @@ describe("the GitHub Action", () => {
       [0, 2, 0],
     );
     assert.match(readFileSync(env.GITHUB_STEP_SUMMARY, "utf8"), /failed\n\n {4}::notice/);
-  }).timeout(60_000);
+  });
 });

@@ -65,8 +65,6 @@ class Jobs implements Disposable {
 }
 
 describe("the cache of a CI job", function () {
-  this.timeout(120_000);
-
   it("gives a new clone its packages and compiled code, but only for the same sources", () => {
     using jobs = new Jobs();
     jobs.start();

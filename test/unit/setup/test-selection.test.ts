@@ -23,7 +23,7 @@ const { subjects } = load("packages/toolchain/test-subjects.js") as {
 const { allSuites } = load("packages/toolchain/test-suites.js") as { allSuites: object };
 const faults = load("test/soak/faults/faults.json") as { file: string; noticedBy: string }[];
 
-const checks = ["format", "types", "lint", "unit"];
+const checks = ["format", "types", "lint", "unit", "simulator"];
 const chosen = (...args: string[]) => readRequest(args).choices.map(({ name }) => name);
 const chosenFiles = (...args: string[]) =>
   readRequest(args).choices.flatMap(({ name, files }) => files ?? filesOf(name));

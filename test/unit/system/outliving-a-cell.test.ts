@@ -9,9 +9,7 @@ import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
 import { needsLinux } from "../../helpers/needs";
 
-needsLinux.describe("the leftover processes of a cell", function () {
-  this.timeout(120_000);
-
+needsLinux.describe("the leftover processes of a cell", () => {
   it("do not include the caretaker of a warm cluster that its test borrowed", async () => {
     const cell = uniqueName("cell");
     using scratch = new Scratch();

@@ -73,8 +73,6 @@ const untilDead = (name: string): Promise<true> =>
   eventually("the worker's exit", 60, () => Promise.resolve(livenessOf(name) === "dead" || undefined));
 
 describe("a pool of workers", function () {
-  this.timeout(120_000);
-
   it("runs consecutive jobs in one process, each with its own log and cluster, and ends it when closed", async () => {
     await using workers = new Workers();
     const script = `console.log("out"); console.error("err");

@@ -54,5 +54,5 @@ describe("a ZooKeeper session that is lost during a request", () => {
       member.abandon();
       for (const socket of sockets) socket.destroy();
       assert.equal(losses, 1);
-    }).timeout(30_000);
+    });
 });

@@ -251,5 +251,5 @@ describe("validation of random clusters", () => {
       read > runs / 100 && refused > runs / 100,
       `both outcomes occur: ${read} read, ${refused} refused`,
     );
-  }).timeout(600_000);
+  });
 });
