@@ -45,7 +45,8 @@ export async function timed<T>(
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = Math.floor(sorted.length / 2);
-  const [low = NaN, high = NaN] = [sorted[middle - 1], sorted[middle]];
+  const low = sorted[middle - 1] ?? NaN;
+  const high = sorted[middle] ?? NaN;
   return sorted.length % 2 === 1 ? high : (low + high) / 2;
 }
 

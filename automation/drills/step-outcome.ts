@@ -1,4 +1,5 @@
-// Follows the claim `outcome` through a drill at a message, and on to the end of its test.
+// Checks the claim `outcome` for a drill at a message: that the framework gets the same work done as in its baselines.
+// The comparison uses two footprints, one taken when the drill is over and one when the test has ended.
 import type { DrillSpec } from "../../core/config/drills/drill-spec";
 import { type ClaimResult, notChecked } from "../observation/claims/facts";
 import type { StepFault } from "../observation/claims/outcome/fault";
@@ -13,7 +14,10 @@ import {
 import type { Observer } from "../observation/claims/outcome/observer";
 import type { TestOutcome } from "../observation/evidence/facts";
 
-/** @param isCutShort whether the test ended before the drill was over */
+/**
+ * Returns when the test failed, or undefined if it passed.
+ * @param isCutShort whether the test ended before the drill was over
+ */
 export function failureOf(test: TestOutcome | undefined, isCutShort: boolean): FailedWhen | undefined {
   if (test?.code === 0 && !test.timedOut) return undefined;
   return isCutShort ? "during the drill" : "after the drill";
@@ -35,14 +39,15 @@ export class StepOutcome {
     return "unknown" in this.#expected ? 0 : durationOf(this.#expected.drilled) / 1000;
   }
 
+  /** Whether the drill should keep waiting, because the framework may still catch up with its baselines. */
   async isPending(): Promise<boolean> {
     if (this.#drill.waive?.includes("outcome") === true) return false;
-    const step = await this.#observer.footprint(undefined, this.fault);
+    const current = await this.#observer.footprint(undefined, this.fault);
     const facts = this.#facts();
-    return typeof facts !== "string" && (step === undefined || isOutcomePending(facts, step));
+    return typeof facts !== "string" && (current === undefined || isOutcomePending(facts, current));
   }
 
-  /** @param finish tells the test that the drill is over, waits for its end, and says if it failed */
+  /** @param finish tells the test that the drill is over, waits for it to end, and returns when it failed */
   async judge(finish: () => Promise<FailedWhen | undefined>): Promise<ClaimResult> {
     const drilled = await this.#observer.footprint(undefined, this.fault);
     const failure = await finish();
@@ -54,7 +59,8 @@ export class StepOutcome {
 
   /** Returns the facts as of the latest footprint, or why some are missing. */
   #facts(): StepFacts | string {
-    const [expected, { fault }] = [this.#expected, this];
+    const expected = this.#expected;
+    const { fault } = this;
     if ("unknown" in expected) return expected.unknown;
     if (fault === undefined) return "the fault was not at a message";
     const messages = this.#observer.seen;

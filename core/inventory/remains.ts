@@ -1,3 +1,4 @@
+// Converts the raw resources in a stack's state to a `Snapshot`: the containers, volumes and apps that Pulumi has created.
 import { secretsVariable } from "../apps/input";
 import { valueAt } from "../base/json";
 import type { AppSecrets } from "../plan/containers/app-secrets";
@@ -39,7 +40,7 @@ interface DockerOutputs {
 }
 
 /** The labels that all of a cluster's objects have in common. */
-const ofCluster: readonly string[] = [
+const sharedLabels: readonly string[] = [
   LABEL.id,
   LABEL.creator,
   LABEL.run,
@@ -60,25 +61,30 @@ export function snapshotIn(resources: readonly Resource[], cluster: string): Sna
     });
   const containers = ofKind("container");
   const volumes = ofKind("volume");
-  const [any] = [...volumes, ...containers];
-  if (any === undefined) return undefined;
+  // Any of the objects shows the cluster's labels and its owner in the stack.
+  const sample = (volumes[0] ?? containers[0])?.[1];
+  if (sample === undefined) return undefined;
   // The resources that release 0.2.0 created have no cluster in their names.
-  const owner = ownerOf(resources.find(({ outputs }) => outputs === any[1])?.urn ?? "");
+  const owner = ownerOf(resources.find(({ outputs }) => outputs === sample)?.urn ?? "");
   const own = resources.filter(
     ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),
   );
-  const check = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
+  const readinessInput = own.find(({ urn }) => typeAndName(urn)[1] === COMMAND.readiness)?.outputs?.stdin;
   const { begun, finished } = updatesIn(resources, cluster);
-  const keyOf = (volume: string): string =>
+  const volumeKey = (volume: string): string =>
     volumes.find(([, { name }]) => name === volume)?.[0].replace(/@.*/, "") ??
     volume.slice(cluster.length + 1);
   return {
-    containers: new Map(containers.map(([name, outputs]) => [name, storedContainer(outputs, own, keyOf)])),
+    containers: new Map(
+      containers.map(([name, outputs]) => [name, storedContainer(outputs, own, volumeKey)]),
+    ),
     apps: deployedApps(resources, cluster),
     appSecrets: new Map(own.flatMap(appSecretsIn)),
     volumes: new Map(volumes.map(([name, outputs]) => [name, outputs.name ?? ""])),
-    labels: Object.fromEntries(Object.entries(labelsOf(any[1])).filter(([name]) => ofCluster.includes(name))),
-    readiness: typeof check === "string" ? (JSON.parse(check) as ReadinessPlan) : undefined,
+    labels: Object.fromEntries(
+      Object.entries(labelsOf(sample)).filter(([name]) => sharedLabels.includes(name)),
+    ),
+    readiness: typeof readinessInput === "string" ? (JSON.parse(readinessInput) as ReadinessPlan) : undefined,
     isUnfinished: begun !== finished,
     // The readiness component keeps its last leader, even while the check itself is being replaced.
     wasReady: own.some(
@@ -92,11 +98,11 @@ function appSecretsIn({ urn, outputs }: Resource): [string, string][] {
   return typeof json === "string" ? Object.entries((JSON.parse(json) as AppSecrets).secrets) : [];
 }
 
-/** @param keyOf finds a volume's key by its name on the engine */
+/** @param volumeKey finds a volume's key by its name on the engine */
 function storedContainer(
   outputs: DockerOutputs,
   resources: readonly Resource[],
-  keyOf: (volume: string) => string,
+  volumeKey: (volume: string) => string,
 ): StoredContainer {
   const labels = labelsOf(outputs);
   const { image = "" } = outputs;
@@ -116,7 +122,7 @@ function storedContainer(
     extraHosts: Object.fromEntries((outputs.hosts ?? []).map(({ host, ip }) => [host, ip])),
     nameservers: outputs.dns ?? [],
     mounts: (outputs.volumes ?? []).flatMap(({ volumeName, containerPath: path, readOnly }) =>
-      volumeName ? [{ volume: keyOf(volumeName), path, ...(readOnly === true && { readOnly }) }] : [],
+      volumeName ? [{ volume: volumeKey(volumeName), path, ...(readOnly === true && { readOnly }) }] : [],
     ),
     hostMounts: (outputs.volumes ?? []).flatMap(({ hostPath, containerPath, readOnly }) =>
       hostPath ? [{ source: hostPath, path: containerPath, readOnly: readOnly === true }] : [],

@@ -220,7 +220,8 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
       const masters = (await nodes()).filter(({ role }) => role === "master").map(serviceAddress);
       framework = new SteadyFramework(masters, 1, 1);
       await until("the task runs", () => framework?.now("TASK_RUNNING")[0], 120);
-      [original, agentId] = [await inspect("{{.Id}}"), await registered()];
+      original = await inspect("{{.Id}}");
+      agentId = await registered();
     });
     after(async () => {
       await framework?.[Symbol.asyncDispose]();

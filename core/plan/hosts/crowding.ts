@@ -1,4 +1,5 @@
-// Nodes stay on their hosts, so a cluster that once had too few hosts keeps a majority on one of them.
+// A role is crowded if the loss of one host would cost it its quorum, although the cluster has enough hosts to avoid that.
+// This happens when hosts are added, because an update does not move nodes on its own.
 import { majorityOf } from "../../mesos/majority";
 import { list } from "../../base/text";
 import type { RemoteHost } from "../inputs";
@@ -11,29 +12,27 @@ export type VotingRole = keyof typeof nouns;
 
 type Node = Pick<ContainerPlan, "role" | "host">;
 
-/** Lists the roles that one host's death would leave without a quorum, although there are enough hosts to avoid that. */
 export function crowdedRoles(nodes: readonly Node[], hosts: readonly RemoteHost[]): VotingRole[] {
   return (["zookeeper", "master"] as const).filter((role) => {
-    const own = nodes.filter((node) => node.role === role);
-    const eligible = hosts.filter(({ roles }) => roles.includes(role)).length;
-    return (
-      eligible * dispensable(own.length) >= own.length && fullestHost(own, role).on > dispensable(own.length)
-    );
+    const total = nodes.filter((node) => node.role === role).length;
+    const limit = toleratedFailures(total);
+    const eligibleHosts = hosts.filter(({ roles }) => roles.includes(role)).length;
+    const canSpread = eligibleHosts * limit >= total;
+    return canSpread && fullestHost(nodes, role).count > limit;
   });
 }
 
 /**
- * Chooses the nodes that leave their host if the user asks to spread the cluster. A majority must stay during an update,
- * so it may take two.
+ * Chooses the nodes that move off the fullest host for `target.spread`: those above the limit for one host. No more than
+ * that limit move at once, so that the quorum holds. Spreading may therefore take two updates.
  */
 export function surplusNodes<T extends Node>(nodes: readonly T[], hosts: readonly RemoteHost[]): T[] {
   return crowdedRoles(nodes, hosts).flatMap((role) => {
     const own = nodes.filter((node) => node.role === role);
-    const [{ host }, most] = [fullestHost(own, role), dispensable(own.length)];
-    return own
-      .filter((node) => node.host === host)
-      .slice(most)
-      .slice(-most);
+    const { host } = fullestHost(own, role);
+    const limit = toleratedFailures(own.length);
+    const surplus = own.filter((node) => node.host === host).slice(limit);
+    return surplus.slice(-limit);
   });
 }
 
@@ -42,13 +41,13 @@ export function crowdedHosts(plan: ClusterPlan): SshHostPlan[] {
   return sshHostsOf(plan).filter(({ key }) => keys.includes(key));
 }
 
-/** Warns of each host whose death would end the cluster needlessly. */
+/** Returns a warning for each host that holds too many nodes of a crowded role. */
 export function crowdingNotes(plan: ClusterPlan): string[] {
   return crowdedHosts(plan).map((host) => {
     const shares = (plan.crowded ?? []).flatMap((role) => {
-      const { host: key, on } = fullestHost(plan.containers, role);
+      const { host: key, count } = fullestHost(plan.containers, role);
       const all = plan.containers.filter((node) => node.role === role).length;
-      return key === host.key ? `${on} of the ${all} ${nouns[role]}` : [];
+      return key === host.key ? `${count} of the ${all} ${nouns[role]}` : [];
     });
     return [
       `${plan.cluster} would lose its quorum with one host: ${hostName(host)} has ${list(shares)}`,
@@ -58,12 +57,12 @@ export function crowdingNotes(plan: ClusterPlan): string[] {
 }
 
 /** How many of a role's nodes may fail together. */
-function dispensable(count: number): number {
+function toleratedFailures(count: number): number {
   return count - majorityOf(count);
 }
 
-function fullestHost(nodes: readonly Node[], role: VotingRole): { host: string; on: number } {
+function fullestHost(nodes: readonly Node[], role: VotingRole): { host: string; count: number } {
   const hosts = nodes.filter((node) => node.role === role).map(({ host }) => host);
-  const counted = hosts.map((host) => ({ host, on: hosts.filter((one) => one === host).length }));
-  return counted.toSorted((a, b) => b.on - a.on)[0] ?? { host: "", on: 0 };
+  const counted = hosts.map((host) => ({ host, count: hosts.filter((one) => one === host).length }));
+  return counted.toSorted((a, b) => b.count - a.count)[0] ?? { host: "", count: 0 };
 }

@@ -1,4 +1,4 @@
-// Tells what happened between a fault and a difference, from the record alone. Pure.
+// Explains a difference from the baselines with the recorded messages: what the fault lost, and what was sent next. Pure.
 import { stepText } from "../../../../core/config/drills/message-moment";
 import { hasArrived } from "../../exchange/delivery";
 import { type Message, textAt } from "../../exchange/message";
@@ -9,7 +9,7 @@ import { afterFault, type StepFault } from "./fault";
 import { hasRun, usedOffer } from "./launches";
 import { quoted } from "./work";
 
-const mostMessages = 6;
+const maxMessages = 6;
 
 /** Begins the line that names the fault and all that it lost. */
 export const faultLabel = "the fault: ";
@@ -25,21 +25,23 @@ export function accountOf(
   const after = afterFault(messages, fault).filter(
     (one) => Date.parse(one.at) > fault.started && hasArrived(one),
   );
-  const told = after.filter((one) => bearsOn(difference, tasks, one)).map((one) => lineOf(one, tasks));
+  const related = after
+    .filter((one) => isRelated(difference, tasks, one))
+    .map((one) => messageText(one, tasks));
   return [
     `${faultLabel}${faultText(fault)}`,
-    `then: ${told.length === 0 ? "the framework sent nothing about it" : shortList(told)}`,
+    `then: ${related.length === 0 ? "the framework sent nothing about it" : shortList(related)}`,
     ...remediesFor(difference, before, after).slice(0, 1),
   ];
 }
 
 function shortList(lines: readonly string[]): string {
   const distinct = [...new Set(lines)];
-  return [...distinct.slice(0, mostMessages), ...(distinct.length > mostMessages ? ["..."] : [])].join(", ");
+  return [...distinct.slice(0, maxMessages), ...(distinct.length > maxMessages ? ["..."] : [])].join(", ");
 }
 
 function faultText({ name, when, message, lost }: StepFault): string {
-  const step = `${stepText(when)}${message === undefined ? "" : objectOf(message)}`;
+  const step = `${stepText(when)}${message === undefined ? "" : subjectSuffix(message)}`;
   const chosen = when.delivery === "before" ? step : `the answer to ${stepText(when)}`;
   // The fault also takes what was queued behind the chosen message. After a cut, that may still have arrived.
   const names = (name === "connection-cut" ? [] : lost).filter((one) => one !== message).map(lostName);
@@ -58,10 +60,11 @@ function faultText({ name, when, message, lost }: StepFault): string {
 function lostName(message: Message): string {
   const { kind, type } = message;
   if (kind === "response") return `the answer to ${type}`;
-  return [type, statusIn(message)?.state ?? []].flat().join(" ") + objectOf(message);
+  return [type, statusIn(message)?.state ?? []].flat().join(" ") + subjectSuffix(message);
 }
 
-function bearsOn(
+/** Whether a message concerns the difference's tasks or offers. Routine updates and acknowledgements do not count. */
+function isRelated(
   { launches, offers }: StepDifference,
   tasks: ReadonlySet<string>,
   message: Message,
@@ -70,32 +73,34 @@ function bearsOn(
   if (kind === "response") return false;
   if (type === "SUBSCRIBE" || type === "ERROR" || type === "TEARDOWN") return true;
   if (offers !== undefined) return offersIn(message).some((id) => offers.includes(id));
-  if (launches === undefined) return otherOperations(message).length > 0;
+  if (launches === undefined) return nonLaunchOperations(message).length > 0;
   const named = tasksIn(message);
   if (named.length === 0) return type === "RECONCILE" || type === "SUPPRESS" || type === "REVIVE";
   const isRoutine = kind === "event" ? isActive(statusIn(message)?.state ?? "") : type === "ACKNOWLEDGE";
   return !isRoutine && named.some((id) => tasks.has(id));
 }
 
-function lineOf(message: Message, tasks: ReadonlySet<string>): string {
-  const text = `${statusIn(message)?.state ?? message.type}${objectOf(message, tasks)}`;
+function messageText(message: Message, tasks: ReadonlySet<string>): string {
+  const text = `${statusIn(message)?.state ?? message.type}${subjectSuffix(message, tasks)}`;
   return message.kind === "event" ? `Mesos sent ${text}` : text;
 }
 
-function objectOf(message: Message, among?: ReadonlySet<string>): string {
+/** Names a message's tasks or operations, as in ` for "web" and 2 more`. */
+function subjectSuffix(message: Message, among?: ReadonlySet<string>): string {
   const [first, ...others] = tasksIn(message).filter((id) => among?.has(id) ?? true);
-  const operations = otherOperations(message);
+  const operations = nonLaunchOperations(message);
   if (first !== undefined)
     return ` for ${quoted(first)}${others.length === 0 ? "" : ` and ${others.length} more`}`;
   if (operations.length > 0) return ` with ${operations.join(" and ")}`;
   return message.type === "RECONCILE" ? " without task ids" : "";
 }
 
-function otherOperations(message: Message): string[] {
+function nonLaunchOperations(message: Message): string[] {
   const types = new Set(operationsIn(message).map((one) => textAt(one, "type")));
   return [...types].filter((type) => /^(?!LAUNCH)[A-Z_]+$/.test(type));
 }
 
+/** Recognises common mistakes of frameworks in the messages before and after the fault. */
 function remediesFor(
   { kind, launches = [], offers = [] }: StepDifference,
   before: readonly Message[],
@@ -107,21 +112,22 @@ function remediesFor(
     return [
       "Mesos never got the answer to that offer; if an ACCEPT or a DECLINE may be lost, decline the offer again",
     ];
-  const named = (part: readonly Message[], type: string): Set<string> =>
+  const tasksOf = (part: readonly Message[], type: string): Set<string> =>
     new Set(part.filter((one) => one.type === type).flatMap(tasksIn));
   const ids = (status: string): string[] => launches.flatMap((one) => (one.status === status ? one.id : []));
-  const asked = named(after, "RECONCILE");
+  const reconciled = tasksOf(after, "RECONCILE");
   if (kind === "omissions") {
-    const [sent, told] = [named(before, "ACCEPT"), named(after, "UPDATE")];
+    const sent = tasksOf(before, "ACCEPT");
+    const updated = tasksOf(after, "UPDATE");
     return ids("dropped")
-      .filter((id) => sent.has(id) && !asked.has(id) && !told.has(id))
+      .filter((id) => sent.has(id) && !reconciled.has(id) && !updated.has(id))
       .map(
         (id) =>
           `the framework never asked about ${quoted(id)}; reconcile an unconfirmed launch by its task id`,
       );
   }
   if (kind === "leftovers") {
-    const [sent, repeated] = [named(before, "KILL"), named(after, "KILL")];
+    const [sent, repeated] = [tasksOf(before, "KILL"), tasksOf(after, "KILL")];
     return [...ids("running"), ...ids("finished"), ...ids("failed")]
       .filter((id) => sent.has(id) && !repeated.has(id))
       .map((id) => `the KILL for ${quoted(id)} was not repeated; send it until the task has ended`);
@@ -138,13 +144,13 @@ function remediesFor(
     ];
   const acknowledged = new Set(before.map((one) => textAt(detailsOf(one), "uuid")));
   const [finished, lost] = [new Set(ids("finished")), /^TASK_(?:LOST|GONE|UNKNOWN)$/];
-  const forgotten = new Set(
+  const reportedLost = new Set(
     after.flatMap((one) => (lost.test(statusIn(one)?.state ?? "") ? tasksIn(one) : [])),
   );
   return before
     .flatMap((one) => statusIn(one) ?? [])
     .filter(({ state, uuid }) => state === "TASK_FINISHED" && uuid !== "" && acknowledged.has(uuid))
-    .filter(({ task }) => finished.has(task) && asked.has(task) && forgotten.has(task))
+    .filter(({ task }) => finished.has(task) && reconciled.has(task) && reportedLost.has(task))
     .map(
       ({ task }) =>
         `the framework asked about ${quoted(task)} after acknowledging its end; save an update before acknowledging it`,

@@ -41,7 +41,8 @@ function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
   if (lines.length === 0) return "It printed nothing";
   // The cell's reason already has the log of the container that kept the cluster from being ready.
   const isQuoted = up.kind === "not-ready" && up.message.includes(`container ${plan.name} `);
-  const [all, last = ""] = [lines.join(" | "), lines.at(-1)];
+  const all = lines.join(" | ");
+  const last = lines.at(-1) ?? "";
   if (!isQuoted && all.length <= longestQuote) return `Its last lines: ${oneLine(all, longestQuote)}`;
   // The program may have handled that error, so show how the log ends too.
   if (error !== undefined && error !== last)

@@ -146,11 +146,9 @@ function changeOf(
   releases: ComparedReleases,
 ): TracedChange | undefined {
   // An object with very many keys is a map, such as the metrics, and not a message.
-  const [name = "", siblings, side] = [
-    names[0],
-    all.slice(0, 40),
-    kind === "lacked" ? "there" : "here",
-  ] as const;
+  const siblings = all.slice(0, 40);
+  const name = names[0] ?? "";
+  const side = kind === "lacked" ? "there" : "here";
   if (kind === "order") return undefined;
   const change = releases.changeOf(
     { kind: isEmptyList === undefined ? "value" : "field", name, siblings },

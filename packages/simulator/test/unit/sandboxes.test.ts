@@ -115,7 +115,8 @@ describe("the sandboxes of executors that have ended", () => {
   };
 
   it("are found with their age", () => {
-    const [a] = [make("e", "a"), make("e", "b")];
+    const a = make("e", "a");
+    make("e", "b");
     utimesSync(a.path, NOW / 1000, NOW / 1000);
     const found = sandboxes.find();
     assert.deepEqual(found.map(({ containerId }) => containerId).toSorted(), ["a", "b"]);
