@@ -150,11 +150,11 @@ async function downOnEngine(
   const forget = keys.filter((key) => key !== localHost || !isLocal);
   const forgetsLocalHost = forget.length === 0 && keys.length > 0;
   if (!forgetsLocalHost) await requireRemovableHere(name);
-  else if (!(await isInReach(name))) return forgetLocalHost(name, signal);
+  else if (!(await isInReach(name))) return await forgetLocalHost(name, signal);
   // The removal logs in to the hosts anyway.
   const cluster = requireKnown(await findCluster(name, { skipHosts: true }));
   const existed = cluster.kind === "found";
-  if (forgetsLocalHost && existed && isOnAnotherMachine(cluster)) return forgetLocalHost(name, signal);
+  if (forgetsLocalHost && existed && isOnAnotherMachine(cluster)) return await forgetLocalHost(name, signal);
 
   const request = { found: stackOf(cluster), forget };
   const facts = await gatherStackFacts(name, request);
