@@ -19,7 +19,7 @@ import { connections, ownStack } from "./hosts/connections";
 import type { MachineOptions } from "./hosts/declare-machines";
 import { gcpConnections } from "./hosts/gcp-connections";
 import type { GcpHosts } from "./hosts/gcp-hosts";
-import { outputOf } from "./known-value";
+import { unknownOutput } from "./known-value";
 import { type MasterTurns, masterTurns } from "./nodes/master-turns";
 import { withKeyRemoval } from "./removal-commands";
 import type { ClusterInfrastructureArgs } from "./infrastructure";
@@ -81,9 +81,9 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
     secrets: {
       ...secrets,
       ...generated?.secrets,
-      ...Object.fromEntries(unknown.map((name) => [name, outputOf<string>(undefined)])),
+      ...Object.fromEntries(unknown.map((name) => [name, unknownOutput<string>()])),
     },
-    generated: unknown.length > 0 ? outputOf(undefined) : generated?.values,
+    generated: unknown.length > 0 ? unknownOutput() : generated?.values,
     hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: { cluster: spec.name, registry: registryOf(spec.registry) },
     machines,

@@ -8,7 +8,13 @@ import { connectCommandOf } from "../core/plan/connect-command";
 import { clusterType } from "../core/plan/logical-names";
 import { ChildNames } from "./child-names";
 import { clientAccess, type ClientCertificate, type Login } from "./client-access";
-import { AlreadyPlanned, type DeclaredCluster, deploy } from "./deployment";
+import {
+  AlreadyPlanned,
+  type Declaration,
+  type DeclaredCluster,
+  deploy,
+  type PlannedLater,
+} from "./deployment";
 import { type ResourceArgs } from "./cluster-args";
 import type { PoolHost } from "./hosts/gcp-hosts";
 import { ClusterInfrastructure } from "./infrastructure";
@@ -72,7 +78,7 @@ export class Cluster extends pulumi.ComponentResource {
   /** The machines of a `gcp` target. Export them as `hosts` for another stack's `hostsFrom`. Secret. */
   readonly hosts: pulumi.Output<PoolHost[] | undefined>;
 
-  readonly #declared: Promise<void>;
+  readonly #declared: Declaration;
 
   /**
    * Accepts a spec. This form keeps the compiler's messages about wrong settings precise (types.test.ts).
@@ -101,8 +107,8 @@ export class Cluster extends pulumi.ComponentResource {
       args instanceof AlreadyPlanned ? args : fromSettings({ kind: "Cluster", name }, args, opts);
     super(clusterType, name, source.inputs, withPlanHidden(source.options));
 
-    const { output, declared, registered } = deploy(this, name, source, declareCluster);
-    this.#declared = declared;
+    this.#declared = declareWhenPlanned(source, this);
+    const { output, registered } = deploy(this, name, this.#declared, source.isInProgram);
     this.clusterName = output(({ plan }) => plan.cluster);
     this.mesosVersion = output(({ plan }) => mastersVersion(plan));
     this.masterUrls = output(({ masterUrls }) => pulumi.all(masterUrls));
@@ -149,6 +155,18 @@ export function plannedCluster(
   opts?: pulumi.ComponentResourceOptions,
 ): Cluster {
   return new Cluster(name, new AlreadyPlanned(planned, opts));
+}
+
+/** Declares a cluster's resources as soon as it has a plan. */
+export function declareWhenPlanned(
+  source: AlreadyPlanned | PlannedLater,
+  cluster: pulumi.Resource,
+): Declaration {
+  if (source instanceof AlreadyPlanned)
+    return Promise.resolve({ ...source.planned, ...declareCluster(source.planned, cluster) });
+  return source
+    .whenPlanned(cluster)
+    .then((planned) => planned && { ...planned, ...declareCluster(planned, cluster) });
 }
 
 /**

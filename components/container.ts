@@ -10,7 +10,7 @@ import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
 import type { ImageDelivery } from "./hosts/image-delivery";
 import { ignoredSettings } from "./ignored-settings";
-import { knownValue, outputOf } from "./known-value";
+import { knownValue, unknownOutput } from "./known-value";
 import { userArguments } from "./user-container";
 
 /**
@@ -156,7 +156,7 @@ export function declareContainer(
  */
 function knownOnlyAsWhole<T>(list: T[]): pulumi.Input<T[]> {
   if (!pulumi.runtime.isDryRun()) return list;
-  const whole = knownValue(pulumi.output(list)).then((known) => (known ? list : outputOf<T[]>(undefined)));
+  const whole = knownValue(pulumi.output(list)).then((known) => (known ? list : unknownOutput<T[]>()));
   return whole as Promise<T[]>;
 }
 

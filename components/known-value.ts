@@ -22,28 +22,48 @@ export async function settled(output: pulumi.Output<unknown>): Promise<void> {
   await pulumi.isSecret(output);
 }
 
-/**
- * Creates an output that depends only on these resources. `pulumi up --plan` requires a resource to have the same
- * dependencies as in the preview, even if only the update knows its inputs.
- * @param known undefined if a preview does not know the value
- */
-export function outputOf<T>(
-  known: { readonly value: T } | undefined,
-  { isSecret = false, dependsOn = [] }: { isSecret?: boolean; dependsOn?: pulumi.Resource[] } = {},
-): pulumi.Output<T> {
-  const parts = [known?.value, known !== undefined, isSecret, dependsOn].map((part) => Promise.resolve(part));
-  return Reflect.construct(pulumi.Output as unknown as new () => unknown, [
-    dependsOn,
-    ...parts,
-  ]) as pulumi.Output<T>;
+/** Creates an output whose value a preview does not know, and that depends on nothing. */
+export function unknownOutput<T>(): pulumi.Output<T> {
+  // The callback is skipped. Without it, the marker would be the output's value, and could end up inside another value.
+  return pulumi.output(pulumi.unknown).apply(() => undefined as T);
 }
 
-/** Replaces an output's dependencies. */
-export async function dependingOn<T>(
-  dependsOn: pulumi.Resource[],
+/**
+ * Copies an output without its dependencies. `pulumi up --plan` requires a resource to have the same dependencies as in
+ * the preview, even if only the update knows its inputs.
+ */
+export function withoutDependencies<T>(output: pulumi.Output<T>): pulumi.Output<T> {
+  let copy = unknownOutput<unknown>();
+  const secrecy = pulumi.isSecret(output.apply((value) => void (copy = pulumi.output(value))));
+  return pulumi.output(
+    secrecy.then((isSecret) => (isSecret ? pulumi.secret(copy) : copy)),
+  ) as pulumi.Output<T>;
+}
+
+/**
+ * Makes an output depend on one resource alone, without waiting for that resource as its own outputs do. Only the private
+ * constructor of `Output` can do that. If the SDK has changed it, the output keeps its own dependencies.
+ */
+export async function dependingOnlyOn<T>(
+  resource: pulumi.Resource,
   output: pulumi.Output<T>,
 ): Promise<pulumi.Output<T>> {
-  let known: { readonly value: T } | undefined;
-  const isSecret = await pulumi.isSecret(output.apply((value) => void (known = { value })));
-  return outputOf(known, { isSecret, dependsOn });
+  const dependency = await dependencyOn(resource).catch(() => undefined);
+  return dependency?.apply(() => withoutDependencies(output)) ?? output;
+}
+
+/** Creates an output that only carries a dependency. Undefined if the constructor's result is not such an output. */
+async function dependencyOn(resource: pulumi.Resource): Promise<pulumi.Output<unknown> | undefined> {
+  const parts = { value: "carrier", isKnown: true, isSecret: false, allResources: [resource] };
+  const promises = Object.values(parts).map((part) => Promise.resolve(part));
+  const output: unknown = Reflect.construct(pulumi.Output as unknown as new () => unknown, [
+    [resource],
+    ...promises,
+  ]);
+  const works =
+    pulumi.Output.isInstance(output) &&
+    (await knownValue(output)) === parts.value &&
+    !(await pulumi.isSecret(output)) &&
+    (await pulumi.getAllResources(output)).has(resource);
+  return works ? output : undefined;
 }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../core/engine/helper-command";
 import type { SshHostPlan } from "../../core/plan/types";
 import { aliasesFromParent } from "../child-names";
+import { knownValue } from "../known-value";
 import { disposable } from "../protection";
 import type { HostConnection } from "./connection";
 
@@ -65,8 +66,9 @@ export class ImageDelivery extends pulumi.ComponentResource {
     const remoteId = upload.stdout.apply((stdout) => /^sha256:[0-9a-f]{64}$/.exec(stdout)?.[0] ?? id);
     // If the image's id on the host is unknown during a preview, assume that it equals the local id. Otherwise the
     // preview would show every container on the host as replaced.
-    const { isKnown } = remoteId as unknown as { readonly isKnown: Promise<boolean> };
-    this.id = pulumi.output(isKnown).apply((known) => (known ? remoteId : pulumi.output(id)));
+    this.id = pulumi
+      .output(knownValue(remoteId))
+      .apply((known) => (known === undefined ? pulumi.output(id) : remoteId));
     this.registerOutputs({});
   }
 }

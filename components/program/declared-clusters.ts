@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { PreconditionError } from "../../core/base/errors";
 import { readComponents } from "../../core/inventory/deployed";
 import type { ClusterPlan } from "../../core/plan/types";
+import { settled } from "../known-value";
 
 interface Declared {
   /** The resource names of the components that have been constructed. */
@@ -55,11 +56,11 @@ export async function displacedClusters(component: string): Promise<Displaced[]>
     .map(({ name, plan }) => ({ plan, isDeleted: programEnd().then(() => isLeftOut(name, plan)) }));
 }
 
-/** Resolves when the program's function has returned, which the stack's data waits for. */
+/** Resolves when the program's function has returned, which the stack's outputs wait for. */
 async function programEnd(): Promise<void> {
-  const stack = pulumi.runtime.getStackResource() as unknown as { getData(): Promise<unknown> } | undefined;
+  const stack = pulumi.runtime.getStackResource();
   // Pulumi reports the failure of a program itself.
-  await stack?.getData().catch(() => undefined);
+  if (stack !== undefined) await settled(stack.outputs).catch(() => undefined);
 }
 
 function declared(): Declared {

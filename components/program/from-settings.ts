@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { PlanSource } from "../deployment";
+import type { PlannedLater } from "../deployment";
 import type { ResourceArgs } from "../cluster-args";
 import type { GcpHosts } from "../hosts/gcp-hosts";
-import { settled } from "../known-value";
+import { knownValue } from "../known-value";
 import { valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/config/problems/problem";
 import { expectedFailure } from "../../core/engine/failure";
@@ -26,7 +26,7 @@ export function fromSettings(
   component: Component,
   given: object,
   opts: pulumi.ComponentResourceOptions | undefined,
-): PlanSource {
+): PlannedLater {
   if (component.kind === "Cluster") checkClusterArguments(component.name, given);
   else checkShape(component, given);
   noteComponent(component.name);
@@ -38,23 +38,17 @@ export function fromSettings(
     pool && { dependsOn: pool.hosts.map(({ prepared }) => prepared) },
   );
   let self: pulumi.Resource;
-  const whenPlanned: PlanSource["whenPlanned"] = (cluster, declare) => {
+  const whenPlanned: PlannedLater["whenPlanned"] = async (cluster) => {
     self = cluster;
-    let isKnown = false;
     // Wait for the URN too, because it resolves only after everything in `dependsOn` exists.
-    const known = pulumi.unsecret(pulumi.output<unknown>([settings, idsOf(options.dependsOn), cluster.urn]));
-    const done = known.apply(async () => {
-      isKnown = true;
-      await argsFromSettings(cluster, component, settings, pool)
-        .then(declare)
-        .catch((error: unknown) => refuse(error, cluster));
-    });
-    // The outputs report an error.
-    settled(done).then(
-      () => (isKnown ? undefined : pulumi.log.warn(unknownInPreview, cluster)),
-      () => undefined,
+    const known = await knownValue(pulumi.output<unknown>([settings, idsOf(options.dependsOn), cluster.urn]));
+    if (known === undefined) {
+      void pulumi.log.warn(unknownInPreview, cluster);
+      return undefined;
+    }
+    return argsFromSettings(cluster, component, settings, pool).catch((error: unknown) =>
+      refuse(error, cluster),
     );
-    return done;
   };
   return {
     inputs: registeredInputs(component, settings, () => self),

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { outputOf } from "../known-value";
+import { unknownOutput } from "../known-value";
 import type { ProgramUpdate } from "../update-start";
 import { expectedFailure } from "../../core/engine/failure";
 import { linkOf, withHosts } from "../../core/engine/hosts";
@@ -73,7 +73,7 @@ export async function programUpdate(
     id: change.after.ownership.id,
     begin: isDue ? begin : undefined,
     // A new name is random, so a saved plan must not contain it.
-    note: storedNote === undefined && pulumi.runtime.isDryRun() ? outputOf(undefined) : note,
+    note: storedNote === undefined && pulumi.runtime.isDryRun() ? unknownOutput() : note,
     clearHost,
     async noteContainers(key) {
       if (!hasBegun) return;

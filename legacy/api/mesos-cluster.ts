@@ -7,8 +7,8 @@ import { isMocked } from "../../components/program/mocked-cluster";
 import { refuseMove } from "../../components/program/moved-cluster";
 import type { MesosClusterArgs } from "../../components/cluster-args";
 import type { ClientAccess, ClientCertificate, Login } from "../../components/client-access";
-import { declareCluster } from "../../components/cluster";
-import { deploy } from "../../components/deployment";
+import { declareCluster, declareWhenPlanned } from "../../components/cluster";
+import { type Declaration, deploy } from "../../components/deployment";
 import { storePlan, withPlanHidden } from "../../components/stored-plan";
 import { isMapping } from "../../core/base/json";
 import { clusterType } from "../../core/plan/logical-names";
@@ -61,7 +61,7 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   declare readonly clientCertificate: Optional<Keys, ClientCertificate>;
   declare readonly login: Optional<Keys, Login>;
   declare readonly containerAddresses: Known<Keys, ClientAccess["containerAddresses"]>;
-  readonly #declared: Promise<void> | undefined;
+  readonly #declared: Declaration | undefined;
 
   constructor(
     name: string,
@@ -79,8 +79,8 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
       this.registerOutputs(withPlainValues(this, name, source));
       return;
     }
-    const { output, declared, registered } = deploy(this, name, source, declareCluster);
-    this.#declared = declared;
+    this.#declared = declareWhenPlanned(source, this);
+    const { output, registered } = deploy(this, name, this.#declared, source.isInProgram);
     Object.assign(this, { clusterName: output(({ plan }) => plan.cluster) });
     for (const key of properties)
       Object.assign(this, { [key]: output((found) => pulumi.output<unknown>(found[key])) });
