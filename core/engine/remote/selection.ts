@@ -85,9 +85,17 @@ export function machineToRecord(): RemoteMachine | undefined {
   return machine && { name: machine.name, login: machine.login, pool: machine.pool };
 }
 
+const caches: Map<string | undefined, unknown>[] = [];
+
+/** Empties the caches of `perEngine`. Unit tests share a process, and each has a new engine at the same address. */
+export function clearEngineCaches(): void {
+  for (const values of caches) values.clear();
+}
+
 /** Keeps a separate value for each engine. The returned function gives the one of the selected engine. */
 export function perEngine<T>(create: () => T): () => T {
   const values = new Map<string | undefined, T>();
+  caches.push(values);
   return () => {
     const key = selectedMachine()?.folder;
     const value = values.get(key) ?? create();

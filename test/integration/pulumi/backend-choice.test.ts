@@ -3,21 +3,25 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { type Ended, start } from "../../helpers/harness";
+import { type Ended, Scratch, start } from "../../helpers/harness";
 import { storedFile } from "../../fixtures/stored/stacks";
-import { FakeDocker } from "../../unit/fake-docker";
 
 const name = "stored-with-container";
 const stored = (file: string): object =>
   JSON.parse(readFileSync(storedFile("12696d20", file), "utf8")) as object;
 
-class Machine extends FakeDocker {
+class Machine extends Scratch {
+  readonly folder = this.path;
   readonly team = `file://${this.folder}/team`;
 
   variables: Record<string, string> = {};
 
   constructor() {
-    super('case "$*" in *inspect*) echo [] ;; esac');
+    super();
+    // Only Pulumi is real. The engine is empty.
+    writeFileSync(`${this.path}/docker`, '#!/bin/sh\ncase "$*" in *inspect*) echo [] ;; esac', {
+      mode: 0o755,
+    });
   }
 
   write(file: string, content: object): void {

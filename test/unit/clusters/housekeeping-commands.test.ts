@@ -1,115 +1,92 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
 import { detachOthers } from "../../../automation/clusters/removal/attached";
 import { removeLeftovers } from "../../../core/inventory/engine-labels";
 import { LABEL } from "../../../core/plan/labels";
-import { FakeDocker, inspected } from "../fake-docker";
-
-/**
- * A fake docker client with two containers. Each container disappears after one `docker logs --follow`. New lines are
- * written in the order of their timestamps, as they are on a real engine.
- */
-const client = `
-line() { echo "2026-01-31T12:00:0$1.000000000Z $2"; }
-case "$*" in
-  *name=*|"network ls"*|"volume ls"*) ;;
-  "container ls"*) printf 'c-master-1\\nc-agent-1\\n' ;;
-  ${inspected()}
-  "logs --follow"*) [ -e "$0.$6" ] && { echo "Error: No such container: $6" >&2; exit 1; }
-    touch "$0.$6"; line 4 old
-    if [ "$6" = c-master-1 ]; then line 5 leads >&2; touch "$0.led"
-    else until [ -e "$0.led" ]; do sleep 0.05; done; line 6 down; fi ;;
-  *c-master-1) line 1 starts; line 3 elected >&2; line 4 old ;;
-  *c-agent-1) line 2 registers; line 4 old; echo "$*" >"$0.words" ;;
-esac
-`;
+import { useFakeMachine } from "../fake/machine";
+import { until } from "../../helpers/until";
 
 describe("mesos-matrix logs", () => {
+  const machine = useFakeMachine();
+  const at = (...all: string[]): string =>
+    all.map((line) => `2026-01-31T12:00:0${line.replace(" ", ".000000000Z ")}\n`).join("");
+  let asked: string;
+
+  // Each container disappears after one `docker logs --follow`. New lines come in the order of their timestamps.
+  beforeEach(() => {
+    for (const name of ["c-master-1", "c-agent-1"]) machine.add(name);
+    machine.on(/logs .*c-master-1/, { stdout: at("1 starts", "4 old"), stderr: at("3 elected") });
+    machine.on(
+      /logs .*c-agent-1/,
+      ({ args }) => ((asked = args.join(" ")), { stdout: at("2 registers", "4 old") }),
+    );
+    let hasLed = false;
+    machine.on(/logs --follow/, async ({ args }) => {
+      const name = args.at(-1)!;
+      machine.fail(new RegExp(`logs --follow .*${name}`), `Error: No such container: ${name}`);
+      if (name === "c-agent-1")
+        return until("the master leads", () => hasLed || undefined).then(() => ({
+          stdout: at("4 old", "6 down"),
+        }));
+      setImmediate(() => (hasLed = true));
+      return { stdout: at("4 old"), stderr: at("5 leads") };
+    });
+  });
+
   it("merges the logs of all containers in timestamp order", async () => {
-    using docker = new FakeDocker(client);
-    const { stdout, stderr } = await docker.run("logs", "c", "--follow");
+    const { stdout, stderr } = await machine.run("logs", "c", "--follow");
     const old = "master-1 | starts\nagent-1 | registers\nmaster-1 | elected\nagent-1 | old\nmaster-1 | old\n";
     assert.deepEqual([stdout, stderr], [`${old}master-1 | leads\nagent-1 | down\n`, ""]);
   });
 
   it("passes valid --tail and --since options on to Docker", async () => {
-    using docker = new FakeDocker(client);
-    assert.match((await docker.run("logs", "c", "--since", "soon")).stderr, /such as 10m, or a time/);
-    await docker.run("logs", "c", "agent-1", "--tail", "5", "--since", "2026-01-31");
-    const asked = readFileSync(path.join(docker.folder, "docker.words"), "utf8");
+    assert.match((await machine.run("logs", "c", "--since", "soon")).stderr, /such as 10m, or a time/);
+    await machine.run("logs", "c", "agent-1", "--tail", "5", "--since", "2026-01-31");
     assert.match(asked, /--tail 5 --since 2026-01-31T00:00/);
   });
 });
 
 describe("mesos-matrix ls", () => {
+  const machine = useFakeMachine();
   it("omits a cluster that was removed by hand", async () => {
-    const labels = { [LABEL.cluster]: "here", [LABEL.run]: "0a1b2c3d", [LABEL.role]: "master" };
-    using docker = new FakeDocker(
-      `case "$*" in "container ls"*) echo here-master-1 ;; ${inspected(labels)} esac`,
-    );
-    for (const name of ["here", "gone"]) docker.record(name);
-    const { stdout } = await docker.run("ls");
+    machine.add("here-master-1", { labels: { [LABEL.cluster]: "here", [LABEL.role]: "master" } });
+    for (const name of ["here", "gone"]) machine.addRecord(name);
+    const { stdout } = await machine.run("ls");
     assert.match(stdout, /^here .* 1\/1 /m);
     assert.doesNotMatch(stdout, /gone/);
   });
 });
 
 describe("detachOthers", () => {
-  const client = `echo "$*" >>"$0.words"
-case "$*" in
-  *name=*) ;;
-  "container ls"*) echo c-master-1 ;;
-  "network ls"*) echo c-net ;;
-  "network inspect"*) echo '[{"Name":"c-net","Containers":{"a":{"Name":"c-master-1"},"b":{"Name":"mine"}}}]' ;;
-  ${inspected()}
-esac`;
-
+  const machine = useFakeMachine();
   for (const [asked, args] of [
     [false, "network disconnect --force c-net mine"],
     [true, "container rm --force mine"],
   ] as const)
     it(`${asked ? "removes" : "detaches"} a user's container on the cluster's network`, async () => {
-      using docker = new FakeDocker(client);
+      machine.add("c-master-1");
+      machine.add("c-net", { kind: "network", attached: ["c-master-1", "mine"] });
       const messages: string[] = [];
-      await docker.here(() => detachOthers("c", asked, (text) => messages.push(text)));
+      await detachOthers("c", asked, (text) => messages.push(text));
       assert.match(messages.join("\n"), /^the container mine is not part of c.*(?:\nto remove it: .*)?$/);
-      const done = readFileSync(path.join(docker.folder, "docker.words"), "utf8");
-      assert.deepEqual(done.match(/^.*(?:disconnect|rm) .*$/gm), [args]);
+      assert.deepEqual(machine.changes, [`docker ${args}`]);
     });
 });
 
 describe("removeLeftovers", () => {
-  /** A fake docker client. The first `last` attempts to remove its container fail with "already in progress". */
-  const client = (last: number): string => `
-tries="$(cat "$0.tries" 2>/dev/null)"
-case "$*" in
-  *name=*) ;;
-  "container ls"*) [ -e "$0.gone" ] || echo c-agent-1 ;;
-  ${inspected()}
-  "container rm"*) echo "x$tries" >"$0.tries"
-    [ "\${#tries}" -lt ${last} ] || { touch "$0.gone"; echo "Error: No such container: c-agent-1" >&2; exit 1; }
-    echo "removal of container c-agent-1 is already in progress" >&2; exit 1 ;;
-esac`;
-
+  const machine = useFakeMachine();
   it("waits for a container that the engine is already removing", async () => {
-    using docker = new FakeDocker(client(3));
-    await docker.here(async () => assert.deepEqual(await removeLeftovers("c"), []));
+    machine.add("c-agent-1", { stuck: "removal of container c-agent-1 is already in progress" });
+    machine.on(/container rm/, () => {
+      if (machine.changes.length <= 3) return undefined;
+      machine.engines.local = [];
+      return { code: 1, stderr: "Error: No such container: c-agent-1" };
+    });
+    assert.deepEqual(await removeLeftovers("c"), []);
   });
 });
 
 describe("container removal order", () => {
-  const client = (version: string, network: string): string => `
-! grep -qs b "$0.removed" || exit 0
-case "$*" in
-  *name=*) ;;
-  version*) echo '{"Version":"${version}"}' ;;
-  ${inspected()}
-  "container ls"*) echo a; echo b ;;
-  "network ls"*) echo "${network}" ;;
-  "container rm --force --volumes"*) shift 4; echo "$*" >>"$0.removed" ;;
-esac`;
-
+  const machine = useFakeMachine();
   for (const [version, network, groups] of [
     ["20.10.24+dfsg1", "c-net", ["a", "b"]],
     ["dev", "c-net", ["a", "b"]],
@@ -119,10 +96,12 @@ esac`;
   ] as const) {
     const how = groups.length === 1 ? "together" : "one by one";
     it(`removes ${network === "" ? "host-network" : "bridged"} containers ${how} on Docker ${version}`, async () => {
-      using docker = new FakeDocker(client(version, network));
-      await docker.here(async () => assert.deepEqual(await removeLeftovers("c"), []));
+      machine.dockerVersion = { Version: version };
+      for (const name of ["a", "b"]) machine.add(name);
+      if (network !== "") machine.add(network, { kind: "network" });
+      assert.deepEqual(await removeLeftovers("c"), []);
       assert.deepEqual(
-        readFileSync(path.join(docker.folder, "docker.removed"), "utf8").trim().split("\n"),
+        machine.changes.flatMap((call) => call.split("container rm --force --volumes ").slice(1)),
         groups,
       );
     });

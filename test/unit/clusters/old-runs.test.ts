@@ -5,13 +5,13 @@ import type { RunReport } from "../../../automation/report/run-report";
 import { readRunReport, writeData } from "../../../automation/runs/results/run-folder";
 import { takeLock } from "../../../core/system/lock-file";
 import { packageRoot } from "../../../core/system/paths";
-import { FakeDocker } from "../fake-docker";
+import { type FakeMachine, useFakeMachine } from "../fake/machine";
 
 const stored = readRunReport(path.join(packageRoot, "test/fixtures/stored/12696d20/run"));
 
 /** Writes runs of 2 MB, oldest first, and returns their `--out` folder. */
-function writeRuns(docker: FakeDocker, runs: Readonly<Record<string, Partial<RunReport>>>): string {
-  const out = path.join(docker.folder, "out");
+function writeRuns(machine: FakeMachine, runs: Readonly<Record<string, Partial<RunReport>>>): string {
+  const out = machine.path("out");
   for (const [i, [run, change]] of Object.entries(runs).entries()) {
     const folder = path.join(out, run);
     mkdirSync(folder, { recursive: true });
@@ -23,9 +23,9 @@ function writeRuns(docker: FakeDocker, runs: Readonly<Record<string, Partial<Run
 }
 
 describe("old runs", () => {
+  const machine = useFakeMachine();
   it("are shown by gc, and removed on request, except for each cell's newest result and the user's folders", async () => {
-    using docker = new FakeDocker("");
-    docker.record("kept");
+    machine.addRecord("kept");
     const staying = {
       "0a1b2c3d": {},
       a0000001: { matrix: "other" },
@@ -33,23 +33,25 @@ describe("old runs", () => {
       a0000003: { cells: stored.cells.slice(0, 1) },
       a0000004: { cells: stored.cells.map((cell) => ({ ...cell, verdict: "skipped" as const })) },
     };
-    const out = writeRuns(docker, { saved: {}, a0000000: {}, ...staying });
+    const out = writeRuns(machine, { saved: {}, a0000000: {}, ...staying });
     writeFileSync(path.join(out, "notes.txt"), "");
-    assert.match((await docker.run("gc", "--out", out)).stdout, /^old runs in .*: 1, 2\.0 MB$/m);
-    assert.equal((JSON.parse((await docker.run("gc", "--out", out, "--json")).stdout) as object[]).length, 1);
+    assert.match((await machine.run("gc", "--out", out)).stdout, /^old runs in .*: 1, 2\.0 MB$/m);
+    assert.equal(
+      (JSON.parse((await machine.run("gc", "--out", out, "--json")).stdout) as object[]).length,
+      1,
+    );
     assert.match(
-      (await docker.run("gc", "--out", out, "--old-runs", "--dry-run")).stdout,
+      (await machine.run("gc", "--out", out, "--old-runs", "--dry-run")).stdout,
       /would be removed/,
     );
-    assert.match((await docker.run("gc", "--out", out, "--old-runs")).stdout, /a0000000: removed: 2\.0 MB/);
+    assert.match((await machine.run("gc", "--out", out, "--old-runs")).stdout, /a0000000: removed: 2\.0 MB/);
     assert.deepEqual(readdirSync(out).sort(), [...Object.keys(staying), "notes.txt", "saved"]);
   });
 
   it("stay while a run uses their folder", async () => {
-    using docker = new FakeDocker("");
-    const out = writeRuns(docker, { a0000000: {}, a0000001: {} });
+    const out = writeRuns(machine, { a0000000: {}, a0000001: {} });
     const lock = takeLock(path.join(out, ".lock"), "run");
-    const { code, stderr } = await docker.run("gc", "--out", out, "--old-runs");
+    const { code, stderr } = await machine.run("gc", "--out", out, "--old-runs");
     lock.release();
     assert.match(stderr, new RegExp(`process ${process.pid} `));
     assert.deepEqual([code, readdirSync(out).length], [3, 2]);

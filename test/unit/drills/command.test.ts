@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { recordedRegistry } from "../../../automation/drills/registry";
 import { withFaults } from "../../../automation/drills/with-faults";
@@ -11,10 +11,9 @@ import { expectedFailure } from "../../../core/engine/failure";
 import { withHosts } from "../../../core/engine/hosts";
 import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import type { ReadinessNode } from "../../../core/plan/types";
-import { FakeDocker, inspected } from "../fake-docker";
-import { useStateFolder } from "./state-folder";
+import { useFakeMachine } from "../fake/machine";
 
-// These tests use a fake docker client, because the real engine already has the base image, and can pause containers.
+// These tests use a fake machine, because the real engine already has the base image, and can pause containers.
 const hosts = [{ kind: "local", key: "local" }] as const;
 const address = "mirror.example.org:5000";
 
@@ -34,20 +33,16 @@ function record(secret: SecretValue["secret"]): void {
 }
 
 describe("a drill on a cluster with a registry", () => {
-  useStateFolder();
+  const machine = useFakeMachine();
 
   it("pulls the base image of its network tools from that registry", async () => {
-    using docker = new FakeDocker(`case "$*" in
-  version*) echo '{"Os":"linux","Arch":"amd64"}' ;;
-  "image inspect"*) echo "Error: No such image" >&2; echo "[]"; exit 1 ;;
-  *pull*) echo "$*" >>"$0.pulls"; echo "manifest unknown" >&2; exit 1 ;;
-esac`);
-    process.env.XDG_STATE_HOME = docker.folder;
+    machine.fail(/^docker .*pull/, "manifest unknown");
     record({ env: "MESOS_MATRIX_TEST_UNSET" });
-    const { stderr } = await docker.run("drill", "c", "connection-cut");
-    const pulls = path.join(docker.folder, "docker.pulls");
-    assert.ok(existsSync(pulls), stderr);
-    assert.match(readFileSync(pulls, "utf8").split("\n")[0]!, /mirror\.example\.org:5000\/\S*debian:/);
+    const { stderr } = await machine.run("drill", "c", "connection-cut");
+    assert.match(
+      machine.changes.find((call) => call.includes("pull")) ?? stderr,
+      /pull .*mirror\.example\.org:5000\/\S*debian:/,
+    );
   });
 
   it("logs in with the password's variable, and never stores a password", () => {
@@ -70,7 +65,7 @@ esac`);
 });
 
 describe("a fault", () => {
-  useStateFolder();
+  const machine = useFakeMachine();
   const node = { key: "master-1", container: "c-master-1", host: "local" } as ReadinessNode;
   const freeze = (hold: () => Promise<void>): Promise<void> =>
     withHosts(hosts, (links) =>
@@ -78,40 +73,28 @@ describe("a fault", () => {
     );
 
   it("that Docker refuses is a limit of the machine, which exits with 3", async () => {
-    using docker = new FakeDocker(`case "$*" in
-  pause*) echo "cgroups are not available" >&2; exit 1 ;;
-  ${inspected()}
-esac`);
-    await docker.here(async () => {
-      const failure = expectedFailure(await freeze(() => Promise.resolve()).catch((error: unknown) => error));
-      assert.equal(failure?.kind, "precondition");
-      assert.match(failure.message, /^Docker could not cause the fault in c: .*cgroups are not available/);
-    });
+    machine.add("c-master-1");
+    machine.fail(/^docker pause/, "cgroups are not available");
+    const failure = expectedFailure(await freeze(() => Promise.resolve()).catch((error: unknown) => error));
+    assert.equal(failure?.kind, "precondition");
+    assert.match(failure.message, /^Docker could not cause the fault in c: .*cgroups are not available/);
   });
 
   it("is undone if the drill throws while it is in effect", async () => {
-    using docker = new FakeDocker(`case "$*" in
-  *pause*) echo "$*" >>"$0.calls" ;;
-  ${inspected().replace('"running"', '"paused"')}
-esac`);
-    await docker.here(() =>
-      assert.rejects(
-        freeze(() => Promise.reject(new Error("broken"))),
-        /broken/,
-      ),
+    const master = machine.add("c-master-1");
+    await assert.rejects(
+      freeze(() => Promise.reject(new Error(`broken while ${master.state}`))),
+      /broken while paused/,
     );
-    assert.equal(
-      readFileSync(path.join(docker.folder, "docker.calls"), "utf8"),
-      "pause c-master-1\nunpause c-master-1\n",
-    );
+    assert.equal(master.state, "running");
     assert.deepEqual(readdirSync(path.join(stackFolder("c"), "drills")), []);
   });
 });
 
 describe("mesos-matrix drill --waive", () => {
+  const machine = useFakeMachine();
   it("refuses an unknown id, and lists the valid ones", async () => {
-    using docker = new FakeDocker("exit 1");
-    const { stderr } = await docker.run("drill", "c", "agent-lost", "--waive", "orphans");
+    const { stderr } = await machine.run("drill", "c", "agent-lost", "--waive", "orphans");
     assert.match(stderr, /orphans[^]*leader, subscription, tasks, updates, strays, whole/);
   });
 });

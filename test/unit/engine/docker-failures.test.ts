@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { engineChoice } from "../../../core/engine/engine-choice";
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
 import { quoteLines } from "../../../core/engine/container-log";
@@ -9,47 +9,44 @@ import { dockerSource } from "../../../core/engine/docker-source";
 import { expectedFailure } from "../../../core/engine/failure";
 import type { ReadinessNode } from "../../../core/plan/types";
 import { matrixFile } from "../../helpers/matrix-file";
-import { FakeDocker } from "../fake-docker";
-
-const failing = (errorText: string, code = 1): FakeDocker =>
-  new FakeDocker(`cat >&2 <<'END'\n${errorText}\nEND\nexit ${code}`);
-
-/** A fake docker client that behaves like version 29.2.1, which cannot negotiate an API version with engine 20.10. */
-const client29 = `
-[ "$DOCKER_API_VERSION" = 1.41 ] && exec echo "$3 worked"
-echo "Error response from daemon: client version 1.53 is too new. Maximum supported API version is 1.41" >&2
-[ "$3" = info ]`;
+import { useFakeMachine } from "../fake/machine";
 
 describe("Docker API version fallback", () => {
+  const machine = useFakeMachine();
+  /** The client cannot negotiate with the engine, as version 29.2.1 cannot with 20.10. `docker info` exits with 0 even so. */
+  function requireApi(engine: string, version: string, refusal: string): void {
+    machine.on(new RegExp(`^${engine}`), ({ args: [verb], env }) =>
+      env.DOCKER_API_VERSION === version
+        ? { stdout: `${verb} worked\n` }
+        : {
+            code: verb === "info" ? 0 : 1,
+            stderr: `Error response from daemon: ${refusal} supported API version is ${version}`,
+          },
+    );
+  }
+  beforeEach(() => requireApi("old", "1.41", "client version 1.53 is too new. Maximum"));
+
   it("retries a command with the engine's API version if the client's API version is too new", async () => {
-    using fake = new FakeDocker(client29);
-    await fake.here(async () => {
-      assert.equal(await docker(["exec"], { engine: "unix:///old/1" }), "exec worked\n");
-      assert.equal(await docker(["info"], { engine: "unix:///old/2" }), "info worked\n");
-      assert.equal(await text(dockerSource(["save"], { engine: "unix:///old/3" }).output), "save worked\n");
-      assert.equal(await dockerStream(["load"], { engine: "unix:///old/5", timeout: 20 }), "load worked\n");
-    });
+    assert.equal(await docker(["exec"], { engine: "unix:///old/1" }), "exec worked\n");
+    assert.equal(await docker(["info"], { engine: "unix:///old/2" }), "info worked\n");
+    assert.equal(await text(dockerSource(["save"], { engine: "unix:///old/3" }).output), "save worked\n");
+    assert.equal(await dockerStream(["pull"], { engine: "unix:///old/4", timeout: 20 }), "pull worked\n");
   });
 
   it("retries a command with the engine's oldest API version if the client's is too old", async () => {
-    using fake = new FakeDocker(`
-[ "$DOCKER_API_VERSION" = 1.44 ] && exec echo "$3 worked"
-echo "Error response from daemon: client version 1.41 is too old. Minimum supported API version is 1.44" >&2
-false`);
-    await fake.here(async () =>
-      assert.equal(await docker(["ps"], { engine: "unix:///new/1" }), "ps worked\n"),
-    );
+    requireApi("new", "1.44", "client version 1.41 is too old. Minimum");
+    assert.equal(await docker(["ps"], { engine: "unix:///new" }), "ps worked\n");
   });
 
   it("does not apply the fallback to other engines", async () => {
-    using old = new FakeDocker(client29);
-    await old.here(() => assert.doesNotReject(docker(["exec"], { engine: "unix:///old/4" })));
-    using current = new FakeDocker('echo "<$DOCKER_API_VERSION>"');
-    await current.here(async () => assert.equal(await docker(["exec"], { engine: "unix:///new" }), "<>\n"));
+    await docker(["exec"], { engine: "unix:///old" });
+    machine.on(/^new/, ({ env }) => ({ stdout: `<${env.DOCKER_API_VERSION ?? ""}>` }));
+    assert.equal(await docker(["exec"], { engine: "unix:///new" }), "<>");
   });
 });
 
 describe("docker command error handling", () => {
+  const machine = useFakeMachine();
   for (const errorText of [
     "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?",
     "failed to connect to the docker API at unix:///x.sock; check if the path is correct and if the daemon is running",
@@ -57,28 +54,17 @@ describe("docker command error handling", () => {
     'Failed to initialize: unable to resolve docker endpoint: context "gone": context not found',
   ]) {
     it(`throws NoEngineError for "${errorText.slice(0, 40)}..."`, async () => {
-      using fake = failing(errorText);
-      await fake.here(() => assert.rejects(docker(["ps"]), NoEngineError));
+      machine.fail(/docker/, errorText);
+      await assert.rejects(docker(["ps"]), NoEngineError);
     });
   }
 
   it("names the setting that chose an engine which does not answer", async () => {
-    using fake = failing("Cannot connect to the Docker daemon");
+    machine.fail(/docker/, "Cannot connect to the Docker daemon");
     const messageFor = (engine?: string): Promise<string> =>
       docker(["ps"], { engine }).catch((error: unknown) => (error as Error).message);
-    const { env } = process;
-    process.env = { ...env, DOCKER_HOST: "unix:///gone" };
-    try {
-      await fake.here(async () => {
-        assert.match(
-          await messageFor(),
-          /^no Docker engine answers: DOCKER_HOST is unix:.*\n.*unset DOCKER_HOST/,
-        );
-        assert.doesNotMatch(await messageFor("unix:///other"), /DOCKER_HOST|set-up/);
-      });
-    } finally {
-      process.env = env;
-    }
+    assert.match(await messageFor(), /^no Docker engine answers: DOCKER_HOST is tcp:.*\n.*unset DOCKER_HOST/);
+    assert.doesNotMatch(await messageFor("unix:///other"), /DOCKER_HOST|set-up/);
   });
 
   it("finds that setting among the variables and contexts, and hides a password", () => {
@@ -91,69 +77,60 @@ describe("docker command error handling", () => {
   });
 
   it("does not mistake a file permission error for an unreachable engine", async () => {
-    using fake = failing("Error response from daemon: permission denied: /var/lib/docker/volumes/a");
-    await fake.here(() => assert.rejects(docker(["cp"]), (error) => !(error instanceof NoEngineError)));
+    machine.fail(/docker/, "Error response from daemon: permission denied: /var/lib/docker/volumes/a");
+    await assert.rejects(docker(["cp"]), (error) => !(error instanceof NoEngineError));
   });
 
   it("omits the command line and Docker's --help hint from the error", async () => {
-    using silent = failing("", 7);
-    await silent.here(() =>
-      assert.rejects(docker(["exec", "a", "b"]), { message: "docker exec: exited with code 7" }),
-    );
-    using wordy = failing("docker: no such image\n\nRun 'docker run --help' for more information", 125);
-    await wordy.here(() => assert.rejects(docker(["run"]), { message: "docker run: docker: no such image" }));
-    using slow = new FakeDocker("exec sleep 20");
-    await slow.here(() =>
-      assert.rejects(docker(["stop"], { timeout: 0.05 }), { message: "docker stop: timed out after 0.05 s" }),
-    );
+    machine.on(/exec/, { code: 7 });
+    await assert.rejects(docker(["exec", "a", "b"]), { message: "docker exec: exited with code 7" });
+    machine.fail(/run/, "docker: no such image\n\nRun 'docker run --help' for more information");
+    await assert.rejects(docker(["run"]), { message: "docker run: docker: no such image" });
+    machine.on(/stop/, () => new Promise(() => undefined));
+    await assert.rejects(docker(["stop"], { timeout: 0.05 }), {
+      message: "docker stop: timed out after 0.05 s",
+    });
   });
 
   it("prints Docker's error message without a stack trace", async () => {
-    using fake = failing("Error response from daemon: layer store is corrupt");
-    const { stderr } = await fake.run("logs", "any");
+    machine.fail(/docker/, "Error response from daemon: layer store is corrupt");
+    const { stderr } = await machine.run("logs", "any");
     assert.match(stderr, /^docker \w+: Error response from daemon: layer store is corrupt\n$/);
   });
 
   it("returns a placeholder instead of throwing if a container's log cannot be read", async () => {
-    using fake = failing("Error response from daemon: configured logging driver does not support reading");
-    await fake.here(async () => {
-      const [line] = await quoteLines({ container: "a-agent-1" } as ReadinessNode, 5);
-      assert.match(line ?? "", /^\(not available: .* no readable logs; set log-driver/);
-    });
+    machine.fail(/docker/, "Error response from daemon: configured logging driver does not support reading");
+    const [line] = await quoteLines({ container: "a-agent-1" } as ReadinessNode, 5);
+    assert.match(line ?? "", /^\(not available: .* no readable logs; set log-driver/);
   });
 });
 
 describe("the engine check for Podman", () => {
+  const machine = useFakeMachine();
   it("refuses Podman's own client as the docker command", async () => {
-    using fake = new FakeDocker(
-      `[ "$2" = ls ] && exit\n[ "$1" = info ] && echo '{"host":{"buildahVersion":"1.43.0"}}'`,
-    );
-    const { stderr } = await fake.run("up", "--mesos", "1.11.0", "--image", "apache");
+    machine.dockerInfo = { host: { buildahVersion: "1.43.0" } };
+    const { stderr } = await machine.run("up", "--mesos", "1.11.0", "--image", "apache");
     assert.match(stderr, /^the docker command is Podman's own client.*\nput Docker's client first on PATH/m);
   });
 
   it("refuses a matrix with leader-freezes if a rootless Podman has no cgroups", async () => {
-    const answer = {
-      ...{ Components: [{ Name: "Podman Engine" }], Os: "linux", Arch: "amd64" },
-      ...{ SecurityOptions: ["name=rootless"], CgroupDriver: "cgroupfs" },
-    };
-    using fake = new FakeDocker(`[ "$2" = ls ] || echo '${JSON.stringify(answer)}'`);
-    const file = `${fake.folder}/m.yaml`;
+    machine.dockerVersion = { Components: [{ Name: "Podman Engine" }] };
+    machine.dockerInfo = { SecurityOptions: ["name=rootless"], CgroupDriver: "cgroupfs" };
     const drill = { test: { drill: "leader-freezes", timeout: "5m" }, cluster: { masters: { count: 3 } } };
-    writeFileSync(file, matrixFile({ command: ["true"], ...drill }));
-    const { code, stderr } = await fake.run("run", file);
+    const file = machine.write("m.yaml", matrixFile({ command: ["true"], ...drill }));
+    const { code, stderr } = await machine.run("run", file);
     assert.match(stderr, /^the drill leader-freezes pauses a container, .*\nstart the engine in a systemd/m);
     assert.equal(code, 3);
   });
 });
 
 describe("the engine check for rootless Docker without cgroups", () => {
+  const machine = useFakeMachine();
   it("refuses agents that use the Docker containerizer", async () => {
-    using fake = new FakeDocker(`[ "$2" = ls ] || echo '{"CgroupDriver":"none"}'`);
-    const file = `${fake.folder}/c.yaml`;
+    machine.dockerInfo = { CgroupDriver: "none" };
     const cluster = { mesos: "1.11.0", agents: [{ containerizers: "docker,mesos" }] };
-    writeFileSync(file, JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }));
-    assert.match((await fake.run("up", file)).stderr, /rootless engine without cgroups\nremove docker/);
+    const file = machine.write("c.yaml", { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
+    assert.match((await machine.run("up", file)).stderr, /rootless engine without cgroups\nremove docker/);
   });
 });
 

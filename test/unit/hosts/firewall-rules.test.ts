@@ -8,7 +8,7 @@ import {
   unguardedHosts,
 } from "../../../core/hosts/restore-firewalls";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
-import { useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
 import { onHostsSpec, planOf } from "../state/fixtures";
 
 const plan = planOf({}, onHostsSpec());
@@ -68,7 +68,7 @@ describe("a host's firewall rules", () => {
 });
 
 describe("loading firewall rules", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   /** Gives h1 the cluster's rules, and h2 these. Returns the hosts that then load any. */
   function withRules(onSecond: string, code = 0): string[] {
@@ -117,7 +117,7 @@ describe("loading firewall rules", () => {
 });
 
 describe("a forgotten host", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const staying = ["192.0.2.2"];
   const master = plan.readiness.nodes.find(({ role }) => role === "master")!;
   const masterAnswers = (): object => ({ stdout: `open ${master.address}:${master.port}\n` });

@@ -10,9 +10,14 @@ import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import type { SeenHost } from "../../../core/plan/hosts/recognition";
 import type { RemoteInputs } from "../../../core/plan/inputs";
 import { withEnv } from "../../helpers/with-env";
-import { stub, useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
+import { replace } from "../../helpers/replace";
 import { gcpTarget } from "../gcp-fixtures";
 import * as c from "../state/fixtures";
+import * as ownAddress from "../../../core/engine/ssh/own-address";
+import * as clientConfig from "../../../core/hosts/gcp/client-config";
+import * as google from "../../../core/hosts/gcp/google-apis";
+import * as history from "../../../core/inventory/resource-history";
 
 const plan = c.planOf({}, c.onHostsSpec());
 const deployed = { plan, ...hostsWithResources("c", c.stateOf(plan).resources) } as Deployed;
@@ -20,7 +25,7 @@ const routes = (...addresses: string[]): string =>
   addresses.map((ip) => `|-- ${ip}\n /32 host LOCAL\n`).join("");
 
 describe("inspecting a cluster's hosts", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const spec = c.specOf(c.onHostsSpec());
   let addresses: Record<string, string[]>;
   let answers: Record<string, object>;
@@ -35,11 +40,7 @@ describe("inspecting a cluster's hosts", () => {
       command.includes("fib_trie")
         ? { stdout: routes(...addresses[host]!) }
         : (Object.entries(answers).find(([part]) => RegExp(part).exec(`${host} ${command}`))?.[1] ?? {});
-    for (const probe of ["forwardingProblem", "engineProblem"])
-      stub("core/engine/ssh/forwarding", probe, () => Promise.resolve(undefined));
-    stub("core/engine/ssh/own-address", "ownAddress", () =>
-      Promise.resolve({ address: "192.0.2.99", reached: true }),
-    );
+    replace(ownAddress, "ownAddress", () => Promise.resolve({ address: "192.0.2.99", reached: true }));
   });
 
   it("gives the planner their addresses, and the volumes that they have", async () => {
@@ -109,7 +110,7 @@ describe("inspecting a cluster's hosts", () => {
 });
 
 describe("a machine at a new address", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const [, h2] = sshHostsOf(plan);
   const objects = c.objectsOf(plan, "h2");
   const seen: SeenHost = {
@@ -154,7 +155,7 @@ describe("a machine at a new address", () => {
 });
 
 describe("the check of a Google Cloud project", () => {
-  useFakeMachines();
+  useFakeMachine();
   const target = gcpTarget();
   const machines = planGcp("nightly", target, [], { run: "r", cell: "c", expires: undefined });
   const check = (): Promise<void> => checkProject(machines, target);
@@ -166,20 +167,23 @@ describe("the check of a Google Cloud project", () => {
     quotas = {};
     withheld = [];
     existing = 0;
-    stub("core/hosts/gcp/client-config", "providerCredentials", () =>
+    replace(clientConfig, "providerCredentials", () =>
       Promise.resolve({ accessToken: "t", project: "default" }),
     );
-    stub("core/inventory/resource-history", "existingCount", (_: string, type: string) =>
-      Promise.resolve(type.endsWith("Instance") ? existing : 0),
+    replace(history, "existingCount", (_, type) => Promise.resolve(type.endsWith("Instance") ? existing : 0));
+    replace(
+      google,
+      "googleApis",
+      (project) =>
+        ({
+          project,
+          iam: () => Promise.resolve({}),
+          compute: (path: string) =>
+            Promise.resolve({ guestCpus: 2, quotas: path === "" ? quotas.global : quotas.regional }),
+          resourceManager: (_: string, { permissions }: { permissions?: string[] }) =>
+            Promise.resolve({ permissions: permissions?.filter((name) => !withheld.includes(name)) }),
+        }) as ReturnType<typeof google.googleApis>,
     );
-    stub("core/hosts/gcp/google-apis", "googleApis", (project: string) => ({
-      project,
-      iam: () => Promise.resolve({}),
-      compute: (path: string) =>
-        Promise.resolve({ guestCpus: 2, quotas: path === "" ? quotas.global : quotas.regional }),
-      resourceManager: (_: string, { permissions }: { permissions?: string[] }) =>
-        Promise.resolve({ permissions: permissions?.filter((name) => !withheld.includes(name)) }),
-    }));
   });
 
   it("counts only the machines that are still to be created against a quota", async () => {

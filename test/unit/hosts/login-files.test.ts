@@ -5,8 +5,7 @@ import * as path from "node:path";
 import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
 import { usableLogin } from "../../../core/hosts/logins";
 import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
-import { withEnv } from "../../helpers/with-env";
-import { FakeDocker } from "../fake-docker";
+import { useFakeMachine } from "../fake/machine";
 
 /** Plans a host as `hostsFrom` does, and records it for the given clusters. */
 function recordHost(...clusters: string[]): string[] {
@@ -37,17 +36,8 @@ function inProcess(script: string): void {
 }
 
 describe("our copies of ssh keys", () => {
-  let docker: FakeDocker;
-  let env: Disposable;
-  const keys = (): string[] => readdirSync(path.join(docker.folder, "mesos-matrix", "keys"));
-  beforeEach(() => {
-    docker = new FakeDocker("");
-    env = withEnv({ XDG_STATE_HOME: docker.folder });
-  });
-  afterEach(() => {
-    env[Symbol.dispose]();
-    docker[Symbol.dispose]();
-  });
+  const machine = useFakeMachine();
+  const keys = (): string[] => readdirSync(machine.path("mesos-matrix/keys"));
 
   it("are private, and are deleted with the last cluster that uses them", async () => {
     const files = recordHost("a", "b");
@@ -57,15 +47,15 @@ describe("our copies of ssh keys", () => {
       ["a", true],
       ["b", false],
     ] as const) {
-      docker.record(cluster);
-      assert.match((await docker.run("down", cluster, "--forget-host", "h1")).stderr, /is removed/);
+      machine.addRecord(cluster);
+      assert.match((await machine.run("down", cluster, "--forget-host", "h1")).stderr, /is removed/);
       assert.deepEqual(files.map(existsSync), [stay, stay]);
     }
   });
 
   it("survive gc while a process is still planning with them", async () => {
     const files = recordHost();
-    await docker.run("gc");
+    await machine.run("gc");
     assert.deepEqual(files.map(existsSync), [true, true]);
   });
 
@@ -87,18 +77,18 @@ describe("our copies of ssh keys", () => {
       cluster: "a",
       hosts: recordedHosts("a").map((host) => ({ ...host, login: { ...host.login, identity } })),
     });
-    await docker.run("gc");
+    await machine.run("gc");
     assert.deepEqual([keys(), readFileSync(identity, "utf8")], [[path.basename(identity)], "new\n"]);
     assert.equal(writeKeyFile("pool", 0, "new"), identity);
   });
 
   it("are deleted by gc if that process was killed, or an earlier release left them", async () => {
     inProcess('writeKeyFile("pool", 0, "planted"); process.kill(process.pid, "SIGKILL")');
-    mkdirSync(path.join(docker.folder, "mesos-matrix", "hosts"));
-    writeFileSync(path.join(docker.folder, "mesos-matrix", "keys", "earlier"), "planted");
-    await docker.run("gc", "--dry-run");
+    mkdirSync(machine.path("mesos-matrix/hosts"));
+    writeFileSync(machine.path("mesos-matrix/keys/earlier"), "planted");
+    await machine.run("gc", "--dry-run");
     assert.ok(keys().includes("pool-1"));
-    await docker.run("gc");
+    await machine.run("gc");
     assert.deepEqual(keys(), []);
   });
 });

@@ -4,7 +4,10 @@ import { planCluster } from "../../../core/plan/cluster";
 import type { Ownership } from "../../../core/plan/inputs";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
-import { type FakeObject, stub, useFakeMachines } from "../fake-machines";
+import type { FakeObject } from "../fake/docker";
+import { useFakeMachine } from "../fake/machine";
+import { replace } from "../../helpers/replace";
+import * as ownAddress from "../../../core/engine/ssh/own-address";
 
 export const writtenRange = 'agents: [{ count: 1, resources: "cpus:1;ports:[31000-31099]" }]';
 
@@ -30,12 +33,12 @@ export function containersOf(spec: ClusterSpec, ownership: Partial<Ownership> = 
   return containers.map(({ name, labels, argv }) => ({ kind: "container", id: name, name, labels, argv }));
 }
 
-/** Like `useFakeMachines`, with hosts that pass their inspection. */
-export function useSharedHosts(): ReturnType<typeof useFakeMachines> & {
+/** Like `useFakeMachine`, with hosts that pass their inspection. */
+export function useSharedHosts(): ReturnType<typeof useFakeMachine> & {
   listening: Record<string, number[]>;
 } {
   const listening: Record<string, number[]> = {};
-  const machines = Object.assign(useFakeMachines(), { listening });
+  const machines = Object.assign(useFakeMachine(), { listening });
   beforeEach(() => {
     machines.listening = {};
     machines.onHost = (host, command) => {
@@ -43,11 +46,7 @@ export function useSharedHosts(): ReturnType<typeof useFakeMachines> & {
       const ports = command.includes("/proc/net/tcp") ? (machines.listening[host] ?? []) : [];
       return { stdout: ports.map((port) => `0: 00000000:${port.toString(16)} 00000000:0000 0A`).join("\n") };
     };
-    for (const probe of ["forwardingProblem", "engineProblem"])
-      stub("core/engine/ssh/forwarding", probe, () => Promise.resolve(undefined));
-    stub("core/engine/ssh/own-address", "ownAddress", () =>
-      Promise.resolve({ address: "192.0.2.99", reached: true }),
-    );
+    replace(ownAddress, "ownAddress", () => Promise.resolve({ address: "192.0.2.99", reached: true }));
   });
   return machines;
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { chmodSync, readFileSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
 import { deliver } from "../../../core/images/deliver";
 import { findImage } from "../../../core/images/engine-images";
 import { isFailed, lookUp } from "../../../core/images/registry/look-up";
 import { archiveImage } from "../../../core/images/sources/user-image";
-import { Scratch } from "../../helpers/harness";
-import { useFakeDocker } from "../fake-docker";
+import { useFakeMachine } from "../fake/machine";
+import { json } from "../fake/docker";
 
 /**
  * The `docker inspect` image fields that are identical in the classic and containerd image stores. Source:
@@ -20,111 +20,83 @@ const containerd = { ...same, Id: "sha256:d0", RepoDigests: ["my/mesos@sha256:d0
 const other = { ...containerd, Id: "sha256:e0", Config: { ...same.Config, Env: ["A=2"] } };
 
 describe("containerd image store support", () => {
-  let scratch: Scratch;
-  let restore: () => void;
-
-  /**
-   * Installs a fake docker client that chooses its response by matching the start of its arguments. The file
-   * `loaded` is created when the client loads an image.
-   */
-  const client = (answers: Readonly<Record<string, string>>): void => {
-    const cases = Object.entries(answers).map(([words, answer]) => `"${words}"*) ${answer} ;;`);
-    const none = `*) echo '[]'; echo "Error: No such image: $*" >&2; exit 1 ;;`;
-    const text = `#!/bin/sh\ncd ${scratch.path}\ncase "$*" in\n${[...cases, none].join("\n")}\nesac\n`;
-    chmodSync(scratch.file("docker", text), 0o755);
-  };
-  const print = (image: object): string => `echo '${JSON.stringify([image])}'`;
+  const machine = useFakeMachine();
   const options = { say: () => undefined, signal: undefined, registry: undefined };
+  const image = { id: classic.Id, reference: "my/mesos:1" };
+  const host = { key: "h1", engine: "ssh://h1" };
+  const loaded = { stdout: "Loaded image: my/mesos:1\n" };
 
-  beforeEach(() => {
-    scratch = new Scratch();
-    restore = useFakeDocker(scratch.path);
-  });
-  afterEach(() => {
-    restore();
-    scratch[Symbol.dispose]();
-  });
+  beforeEach(() => machine.on(/^docker save my\/mesos:1/, { stdout: "tar;" }));
 
   it("falls back to the engine's platform if the store reports no image details", async () => {
     const bare = (Id: string): object => ({ Id, Os: "", Architecture: "", RootFS: {}, Config: {} });
-    client({
-      "image inspect my/mesos:1": print(bare("sha256:a0")),
-      "image inspect my/mesos:2": print(bare("sha256:b0")),
-      version: `echo '{"Os":"linux","Arch":"arm64"}'`,
-    });
-    const [first, second] = [await findImage("my/mesos:1"), await findImage("my/mesos:2")];
+    machine.on(/image inspect my\/mesos:1/, json([bare("sha256:a0")]));
+    machine.on(/image inspect my\/mesos:2/, json([bare("sha256:b0")]));
+    machine.dockerVersion = { Arch: "arm64" };
+    const [first, second] = [
+      await findImage("my/mesos:1", "ssh://arm"),
+      await findImage("my/mesos:2", "ssh://arm"),
+    ];
     assert.equal(first?.platform, "linux/arm64");
     assert.notEqual(first.content, second?.content);
   });
 
   it("uses a locally built image even though its digest is not in any registry", async () => {
-    client({
-      "pull my/mesos:1": "echo 'pull access denied for my/mesos, repository does not exist' >&2; exit 1",
-      "image inspect my/mesos:1": print(containerd),
-    });
+    machine.fail(/pull my\/mesos:1/, "pull access denied for my/mesos, repository does not exist");
+    machine.on(/image inspect my\/mesos:1/, json([containerd]));
     const found = await lookUp(["my/mesos:1"], { ...options, refresh: true });
     assert.ok(!isFailed(found), JSON.stringify(found));
     assert.deepEqual([found.id, found.source], ["sha256:d0", "engine"]);
   });
 
   it("returns an image's new id after copying it from the classic store to a containerd store", async () => {
-    client({
-      "image inspect": print(classic),
-      "save my/mesos:1": "echo archive",
-      "--host ssh://h1 version": `echo '{"Os":"linux","Arch":"amd64"}'`,
-      "--host ssh://h1 load": "cat >loaded; echo 'Loaded image: my/mesos:1'",
-      // Until the image is loaded, the host has a different image with the same name.
-      "--host ssh://h1 image inspect my/mesos:1": `if [ -e loaded ]; then ${print(containerd)}; else ${print(other)}; fi`,
-    });
-    const image = { id: "sha256:c0", reference: "my/mesos:1" };
-    const host = { key: "h1", engine: "ssh://h1" };
+    machine.on(/^docker image inspect/, json([classic]));
+    machine.on(/^h1: docker load/, loaded);
+    // Until the image is loaded, the host has a different image with the same name.
+    machine.on(/^h1: docker image inspect my\/mesos:1/, () =>
+      json([machine.changes.length > 0 ? containerd : other]),
+    );
     assert.deepEqual(await deliver(image, host, options), { how: "sent", id: "sha256:d0" });
     assert.deepEqual(await deliver(image, host, options), { how: "present", id: "sha256:d0" });
   });
 
   it("removes an image that the host has loaded but could not unpack", async () => {
-    client({
-      "image inspect": print(classic),
-      save: "echo archive",
-      "--host ssh://full version": `echo '{"Os":"linux","Arch":"amd64"}'`,
-      "--host ssh://full load":
-        "cat >loaded; echo 'Loaded image: my/mesos:1'; echo 'Error unpacking image my/mesos:1: no space left'",
-      "--host ssh://full image rm my/mesos:1": "echo removed >loaded",
+    machine.on(/^docker image inspect/, json([classic]));
+    machine.on(/^h1: docker load/, {
+      stdout: `${loaded.stdout}Error unpacking image my/mesos:1: no space left\n`,
     });
-    const image = { id: classic.Id, reference: "my/mesos:1" };
-    await assert.rejects(deliver(image, { key: "h1", engine: "ssh://full" }, options), /no space left/);
-    assert.equal(readFileSync(`${scratch.path}/loaded`, "utf8"), "removed\n");
+    await assert.rejects(deliver(image, host, options), /no space left/);
+    assert.equal(machine.changes.at(-1), "h1: docker image rm my/mesos:1");
   });
 
   describe("if another load creates the same image at the same moment", () => {
-    const conflict = `echo 'AlreadyExists: image "docker.io/my/mesos:1": already exists' >&2; exit 1`;
-    const loadsSecondTime = `cat >>received; [ -e loaded ] || { touch loaded; ${conflict}; }; echo 'Loaded image: my/mesos:1'`;
-    const onceLoaded = `[ -e loaded ] || { echo '[]'; echo 'Error: No such image' >&2; exit 1; }; ${print(containerd)}`;
-    const received = (): string => readFileSync(`${scratch.path}/received`, "utf8");
+    const conflict = { code: 1, stderr: 'AlreadyExists: image "docker.io/my/mesos:1": already exists' };
+    let received: string[];
+
+    function conflicts(count: number): void {
+      received = [];
+      machine.on(/docker load/, ({ input }) => (received.push(input) > count ? loaded : conflict));
+      machine.on(/image inspect/, () => json(received.length > 0 ? [containerd] : []));
+    }
 
     it("loads the whole archive again", async () => {
-      client({ load: loadsSecondTime, "image inspect": onceLoaded, "image tag": ":" });
-      await archiveImage(scratch.file("mesos.tar", "tar;"), options);
-      assert.equal(received(), "tar;tar;");
+      conflicts(1);
+      await archiveImage(machine.write("mesos.tar", "tar;"), options);
+      assert.deepEqual(received, ["tar;", "tar;"]);
     });
 
     it("sends the whole image to a host again", async () => {
-      client({
-        "image inspect": print(classic),
-        save: "printf 'tar;'",
-        "--host unix:///racing version": `echo '{"Os":"linux","Arch":"amd64"}'`,
-        "--host unix:///racing load": loadsSecondTime.replace("cat", "gunzip"),
-        "--host unix:///racing image inspect": onceLoaded,
-      });
-      const image = { id: classic.Id, reference: "my/mesos:1" };
+      conflicts(1);
+      machine.on(/^docker image inspect/, json([classic]));
       const delivered = await deliver(image, { key: "a", engine: "unix:///racing" }, options);
-      assert.deepEqual([delivered, received()], [{ how: "sent", id: containerd.Id }, "tar;tar;"]);
+      const archives = received.map((one) => gunzipSync(Buffer.from(one, "latin1")).toString());
+      assert.deepEqual([delivered, archives], [{ how: "sent", id: containerd.Id }, ["tar;", "tar;"]]);
     });
 
     it("gives up after the second conflict", async () => {
-      client({ load: `cat >>received; ${conflict}` });
-      await assert.rejects(archiveImage(scratch.file("mesos.tar", "tar;"), options), /already exists/);
-      assert.equal(received(), "tar;tar;");
+      conflicts(2);
+      await assert.rejects(archiveImage(machine.write("mesos.tar", "tar;"), options), /already exists/);
+      assert.deepEqual(received, ["tar;", "tar;"]);
     });
   });
 });

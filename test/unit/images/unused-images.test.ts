@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { unusedImages } from "../../../core/images/unused-images";
 import { LABEL } from "../../../core/plan/labels";
-import { withEnv } from "../../helpers/with-env";
-import { FakeDocker, inspected } from "../fake-docker";
+import { useFakeMachine } from "../fake/machine";
+import { json, lines } from "../fake/docker";
 
 describe("the task image", () => {
+  const machine = useFakeMachine();
   const image = {
     Id: "sha256:a",
     RepoTags: ["mesos-matrix/task:1"],
@@ -17,16 +18,12 @@ describe("the task image", () => {
     ["is in use while the engine has another stack's cluster", { [LABEL.cluster]: "theirs" }, []],
   ] as const)
     it(title, async () => {
-      using docker = new FakeDocker(`case "$*" in
-  "image ls"*) echo ${image.Id} ;;
-  "image inspect"*) echo '${JSON.stringify([image])}' ;;
-  "container ls"*) echo some-container ;;
-  ${inspected(labels)}
-esac`);
-      using _state = withEnv({ XDG_STATE_HOME: docker.folder });
-      await docker.here(async () => {
-        const kinds = (await unusedImages()).map(({ kind }) => kind);
-        assert.deepEqual(kinds, expected);
-      });
+      machine.on(/image ls/, lines([image.Id]));
+      machine.on(/image inspect/, json([image]));
+      machine.engines.local = [{ kind: "container", id: "a", name: "a", labels }];
+      assert.deepEqual(
+        (await unusedImages()).map(({ kind }) => kind),
+        expected,
+      );
     });
 });

@@ -4,13 +4,11 @@ import { down, type DownOptions, removeCluster } from "../../../automation/clust
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
 import { LABEL } from "../../../core/plan/labels";
 import { otherId, ownId, resource } from "./fixtures";
-import { ScriptedMachine } from "./scripted-machine";
+import { useFakeMachine } from "../fake/machine";
 
 const name = "doomed";
 const master = resource("Container", "c-master-1");
 const everything = ["c-master-1", "stack", "record"];
-const failing = (command: string, reason: string): string =>
-  `${command}*) echo "error: ${reason}" >&2; exit 255 ;;`;
 const asked = (more: Partial<DownOptions> = {}): DownOptions => ({
   signal: new AbortController().signal,
   onProgress: () => undefined,
@@ -18,17 +16,18 @@ const asked = (more: Partial<DownOptions> = {}): DownOptions => ({
 });
 
 describe("on a machine with a lasting cluster,", () => {
-  let machine: ScriptedMachine;
+  const machine = useFakeMachine(name);
   beforeEach(() => {
-    machine = new ScriptedMachine(name);
-    machine.record(name);
-    machine.stack(name, [master]);
-    machine.container("c-master-1");
+    machine.addRecord(name);
+    machine.addStack(name, { resources: [master] });
+    machine.add("c-master-1");
   });
-  afterEach(() => machine[Symbol.dispose]());
 
-  const verbs = (): string[] => machine.calls().map((call) => call.replace(/ --?\w+/g, ""));
-  const addNamesake = (): void => machine.container("c-other", { labels: { [LABEL.run]: otherId } });
+  const verbs = (): string[] => machine.changes.map((call) => call.replace(/ --?\w+/g, ""));
+  const failing = (command: string, reason: string): void =>
+    machine.fail(new RegExp(`^pulumi ${command}`), `error: ${reason}`);
+  const attachMine = (): unknown => machine.add("c-net", { kind: "network", attached: ["mine"] });
+  const addNamesake = (): unknown => machine.add("c-other", { labels: { [LABEL.run]: otherId } });
 
   describe("removeCluster", () => {
     it("has Pulumi destroy it, and then removes what is left, the stack and the record", async () => {
@@ -40,13 +39,13 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("needs no Pulumi if it is a test's", async () => {
-      machine.record(name, { ownership: { run: ownId, owner: "1.1@elsewhere" } });
+      machine.addRecord(name, { ownership: { run: ownId, owner: "1.1@elsewhere" } });
       assert.deepEqual(await removeCluster(name), []);
       assert.deepEqual([verbs(), machine.remains()], [["docker container rm c-master-1"], []]);
     });
 
     it("changes nothing if a resource is protected", async () => {
-      machine.stack(name, [{ ...master, protect: true }]);
+      machine.addStack(name, { resources: [{ ...master, protect: true }] });
       assert.match(
         (await removeCluster(name, { isTemporary: true })).join(),
         /^all of doomed: Pulumi protects container/,
@@ -59,7 +58,7 @@ describe("on a machine with a lasting cluster,", () => {
       ["incorrect passphrase", /passphrase that the stack was created with$/],
     ] as const)
       it(`removes nothing by label if the destroy fails with "${reason}"`, async () => {
-        machine.pulumi(failing("destroy", reason));
+        failing("destroy", reason);
         assert.match((await removeCluster(name)).join(), remedy);
         assert.deepEqual(machine.remains(), everything);
       });
@@ -69,21 +68,21 @@ describe("on a machine with a lasting cluster,", () => {
       ["incorrect passphrase", everything],
     ] as const)
       it(`leaves ${remains.length} parts of a temporary cluster on hosts if the destroy fails with "${reason}"`, async () => {
-        machine.record(name, { target: "ssh" });
-        machine.pulumi(failing("destroy", reason));
+        machine.addRecord(name, { target: "ssh" });
+        failing("destroy", reason);
         await removeCluster(name, { isTemporary: true });
         assert.deepEqual([verbs()[0], machine.remains()], ["pulumi destroy", remains]);
       });
 
     it("keeps the stack and the record while a container is left", async () => {
-      machine.write("stuck", "");
+      machine.add("c-master-1", { stuck: "device busy" });
       assert.match((await removeCluster(name)).join(), /^container c-master-1/);
       assert.deepEqual(machine.remains(), everything);
     });
 
     it("claims the stack, and frees the network and the volumes, before the destroy", async () => {
-      machine.networkWith("mine");
-      machine.container("c-new");
+      attachMine();
+      machine.add("c-new");
       await removeCluster(name);
       const before = verbs().slice(0, verbs().indexOf("pulumi destroy"));
       assert.deepEqual(
@@ -93,31 +92,31 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("removes an attached container on request", async () => {
-      machine.networkWith("mine");
+      attachMine();
       await removeCluster(name, { removeAttached: true });
       assert.equal(verbs()[1], "docker container rm mine");
     });
 
     it("stops the user's containers first", async () => {
       const nodes = [{ key: "db", container: "c-db", role: "user", user: { dependsOn: [], ports: [] } }];
-      machine.record(name, {
+      machine.addRecord(name, {
         plan: { cluster: name, containers: [], hosts: [], apps: [], readiness: { nodes } },
       });
-      machine.container("c-db");
+      machine.add("c-db");
       await removeCluster(name, { isTemporary: true });
       assert.match(verbs()[0] ?? "", /stop .*c-db/);
     });
 
     it("kills the processes of stopped nodes after a failed update", async () => {
-      machine.record(name, { applied: false });
-      machine.container("c-master-1", { status: "created" });
+      machine.addRecord(name, { applied: false });
+      machine.add("c-master-1", { state: "created" });
       await removeCluster(name, { isTemporary: true });
-      assert.match(machine.calls()[0] ?? "", /^docker run .*--pid host/);
+      assert.match(machine.changes[0] ?? "", /^docker run .*--pid host/);
     });
 
     it("stops nothing if Pulumi refuses the claim", async () => {
-      machine.networkWith("mine");
-      machine.pulumi(failing("refresh", "incorrect passphrase"));
+      attachMine();
+      failing("refresh", "incorrect passphrase");
       assert.match((await removeCluster(name)).join(), /^all of doomed: .*incorrect passphrase/);
       assert.deepEqual(verbs(), ["pulumi refresh"]);
     });
@@ -133,8 +132,8 @@ describe("on a machine with a lasting cluster,", () => {
       });
 
     it("keeps the stack of machines that it cannot delete in two tries", async () => {
-      machine.record(name, { target: "gcp" });
-      machine.pulumi(`${failing("destroy", "quota")} *export*) echo '{}' ;;`);
+      machine.addRecord(name, { target: "gcp" });
+      failing("destroy", "quota");
       assert.match((await removeCluster(name)).join(), /quota/);
       assert.deepEqual(
         [verbs().filter((verb) => verb === "pulumi destroy").length, machine.remains()],
@@ -143,11 +142,10 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("forgets only the clusters that ran on a pool, with the pool", async () => {
-      machine.record(name, { target: "gcp", plan: undefined });
-      machine.pulumi("*export*) echo '{}' ;;");
+      machine.addRecord(name, { target: "gcp", plan: undefined });
       for (const [guest, hostsFrom] of Object.entries({ guest: name, stranger: "d" })) {
-        machine.record(guest, { hostsFrom });
-        machine.stack(guest, []);
+        machine.addRecord(guest, { hostsFrom });
+        machine.addStack(guest, { resources: [] });
       }
       assert.deepEqual(await removeCluster(name), []);
       assert.deepEqual(
@@ -174,7 +172,7 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("refuses a protected cluster before it starts a worker", async () => {
-      machine.stack(name, [{ ...master, protect: true }]);
+      machine.addStack(name, { resources: [{ ...master, protect: true }] });
       await assert.rejects(
         down(name, asked(), () => assert.fail("a worker started")),
         /doomed was not removed: Pulumi protects/,
@@ -182,13 +180,14 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("refuses a cluster whose stack has gone", async () => {
-      machine.record("d", { hasStack: true });
+      machine.addRecord("d", { hasStack: true });
+      machine.add("d-master-1", { labels: { [LABEL.cluster]: "d" } });
       await assert.rejects(downHere("d"), /d may still run/);
       assert.deepEqual(verbs(), []);
     });
 
     it("deletes only the stack and the record of a cluster whose engine is gone", async () => {
-      machine.record(name, { engine: "unix:///elsewhere/docker.sock", ownership: { run: otherId } });
+      machine.addRecord(name, { engine: "unix:///elsewhere/docker.sock", ownership: { run: otherId } });
       const { forgotten } = await downHere(name, asked({ forgetHosts: ["local"] }));
       assert.deepEqual([forgotten, machine.remains()], [true, ["c-master-1"]]);
     });
@@ -198,7 +197,7 @@ describe("on a machine with a lasting cluster,", () => {
     const remove = (): ReturnType<typeof down> => downWithoutState(name, undefined, asked());
 
     it("removes the objects and the record, but not the stack", async () => {
-      machine.networkWith("mine");
+      attachMine();
       assert.deepEqual(await remove(), { existed: true, left: [] });
       assert.deepEqual([verbs()[0], machine.remains()], ["docker network disconnect c-net mine", ["stack"]]);
     });
@@ -210,19 +209,19 @@ describe("on a machine with a lasting cluster,", () => {
     });
 
     it("refuses a protected cluster", async () => {
-      machine.stack(name, [{ ...master, protect: true }]);
+      machine.addStack(name, { resources: [{ ...master, protect: true }] });
       await assert.rejects(remove(), /Pulumi protects/);
       assert.deepEqual(machine.remains(), everything);
     });
 
     it("keeps the record while a container is left", async () => {
-      machine.write("stuck", "");
+      machine.add("c-master-1", { stuck: "device busy" });
       assert.match((await remove()).left.join(), /^container c-master-1/);
       assert.deepEqual(machine.remains(), everything);
     });
 
     it("says that cloud machines stay", async () => {
-      machine.record(name, { target: "gcp" });
+      machine.addRecord(name, { target: "gcp" });
       const { forgotten, note = "" } = await remove();
       assert.deepEqual([forgotten, note.includes("only its stack can delete the machines")], [true, true]);
     });

@@ -7,7 +7,7 @@ import { recordedHosts, recordHosts } from "../../../core/inventory/host-record"
 import { COMMAND } from "../../../core/plan/logical-names";
 import type { StateResource } from "../../../core/pulumi/state";
 import { host, resource as resourceOfC } from "./fixtures";
-import { ScriptedMachine } from "./scripted-machine";
+import { useFakeMachine } from "../fake/machine";
 
 const name = "silent";
 const resource: typeof resourceOfC = (kind, key) => {
@@ -21,25 +21,17 @@ describe("on a cluster whose hosts do not answer,", () => {
   const hosts = [host(1), host(2)];
   const asked = { signal: new AbortController().signal, onProgress: (): void => undefined };
   const keys = (): string[] => recordedHosts(name).map(({ key }) => key);
-  let machine: ScriptedMachine;
+  const machine = useFakeMachine(name);
 
-  /** Gives the stack these resources. Pulumi notes the name of each that it imports. */
-  function setState(resources: readonly StateResource[], branches = ""): void {
-    machine.stack(name, resources);
-    const imports = `*import*) grep -o '::${name}/[^"]*' | sed 's/.*[/]/imports /' >>"\${0%/bin/*}/calls" || true ;;`;
-    machine.pulumi(
-      `${branches} *export*) echo '${JSON.stringify({ deployment: { resources } })}' ;; ${imports}`,
-    );
-  }
-  const imported = (): string[] => machine.calls().filter((call) => call.startsWith("imports"));
+  const setState = (resources: StateResource[]): void => machine.addStack(name, { resources });
+  const inState = (): string[] => machine.stateOf().resources!.map(({ urn }) => urn.replace(/.*\//, ""));
 
   beforeEach(() => {
-    machine = new ScriptedMachine(name);
-    machine.record(name, { target: "ssh", engine: undefined, plan: undefined });
+    machine.addRecord(name, { target: "ssh", engine: undefined, plan: undefined });
     recordHosts({ cluster: name, hosts });
     setState([master, agent]);
+    machine.silent = ["h1", "h2", "h3", "192.0.2.9"];
   });
-  afterEach(() => machine[Symbol.dispose]());
 
   describe("forget-host", () => {
     const forget = (wanted: string): ReturnType<typeof forgetHost> =>
@@ -47,13 +39,13 @@ describe("on a cluster whose hosts do not answer,", () => {
 
     it("drops a host from the stack and the record", async () => {
       assert.equal((await forget("h2")).did, "forgotten");
-      assert.deepEqual([imported(), keys()], [["imports master-1@192.0.2.1"], ["h1"]]);
+      assert.deepEqual([inState(), keys()], [["master-1@192.0.2.1"], ["h1"]]);
     });
 
     it("changes nothing if the host has a protected resource", async () => {
       setState([master, { ...agent, protect: true }]);
       await assert.rejects(forget("h2"), /container agent-1@192.0.2.2 is protected/);
-      assert.deepEqual([machine.calls(), keys()], [[], ["h1", "h2"]]);
+      assert.deepEqual([machine.changes, keys()], [[], ["h1", "h2"]]);
     });
 
     it("does not call a former host clean", async () => {
@@ -61,12 +53,9 @@ describe("on a cluster whose hosts do not answer,", () => {
     });
   });
 
-  for (const [outcome, branches] of [
-    ["succeeds", ""],
-    ["fails", 'destroy*) echo "error: no route" >&2; exit 255 ;;'],
-  ])
+  for (const outcome of ["succeeds", "fails"])
     it(`a removal keeps the stack and names each host, if the destroy ${outcome}`, async () => {
-      setState([master, agent], branches);
+      if (outcome === "fails") machine.fail(/^pulumi destroy/, "error: no route");
       const left = await removeCluster(name);
       assert.deepEqual(left.map((text) => /^everything on host (\w+)/.exec(text)?.[1]).sort(), ["h1", "h2"]);
       assert.deepEqual(machine.remains(), ["stack", "record"]);
@@ -76,13 +65,12 @@ describe("on a cluster whose hosts do not answer,", () => {
     const { left } = await down(name, { ...asked, forgetHosts: ["h2"] }, async (job) => ({
       left: await removeCluster(name, job),
     }));
-    const calls = machine.calls().filter((call) => call !== "pulumi stack");
-    assert.deepEqual(calls, ["pulumi refresh", "imports master-1@192.0.2.1", "pulumi destroy"]);
-    assert.deepEqual([left.length, keys()], [1, ["h1"]]);
+    assert.deepEqual(machine.changes, ["pulumi refresh", "pulumi stack import", "pulumi destroy"]);
+    assert.deepEqual([left.length, inState(), keys()], [1, ["master-1@192.0.2.1"], ["h1"]]);
   });
 
   it("down --without-state skips the hosts that are gone, and never turns to the local engine", async () => {
-    machine.container("c-master-1");
+    machine.add("c-master-1");
     assert.match(
       (await downWithoutState(name, undefined, { ...asked, forgetHosts: ["h2"] })).left.join(),
       /^everything on host h1(?!.*h2)/s,
@@ -101,8 +89,8 @@ describe("on a cluster whose hosts do not answer,", () => {
     recordHosts({ cluster: name, hosts: [host(3)] });
     assert.deepEqual(await dropDeletedMachines({ name, state: {} }), ["h2"]);
     assert.deepEqual(
-      [machine.calls()[0], imported(), keys().sort()],
-      ["pulumi refresh", ["imports h1", "imports h1-prepared"], ["h1", "h3"]],
+      [machine.changes[0], inState(), keys().sort()],
+      ["pulumi refresh", ["h1", "h1-prepared"], ["h1", "h3"]],
     );
   });
 });

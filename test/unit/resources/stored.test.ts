@@ -1,9 +1,7 @@
 // These tests use stacks saved by earlier releases. test/integration/stored.test.ts also previews those
 // stacks with the real Pulumi engine, to check that nothing is replaced.
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { cpSync, readFileSync } from "node:fs";
 import { lacksResolver } from "../../../core/plan/kept/withheld-features";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/inventory/cluster-record";
@@ -25,7 +23,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { FakeDocker, inspected, useFakeDocker } from "../fake-docker";
+import { useFakeMachine } from "../fake/machine";
 
 for (const stored of storedStacks) {
   describe(`a stack created with ${stored.madeBy} at commit ${stored.release}`, () => {
@@ -108,27 +106,15 @@ const releases = [
 
 for (const { release, name, mesos, containers, failed } of releases) {
   describe(`a cluster's local metadata file written at commit ${release}`, () => {
-    const home = process.env.XDG_STATE_HOME;
-    let scratch = "";
-    /** Finds the cluster by its record alone, on a fake engine that still has one of its containers. */
-    const foundPlan = async (): Promise<ClusterPlan> => {
-      const labels = recordedPlan(name)?.plan.labels;
-      using docker = new FakeDocker(`case "$*" in "container ls"*) echo node ;; ${inspected(labels)} esac`);
-      const restore = useFakeDocker(docker.folder);
-      return await deployedPlan(name).finally(restore);
+    const machine = useFakeMachine();
+    /** Finds the cluster by its record alone, on an engine that still has one of its containers. */
+    const foundPlan = (): Promise<ClusterPlan> => {
+      machine.add("node", { labels: { ...recordedPlan(name)?.plan.labels } });
+      return deployedPlan(name);
     };
-
-    before(() => {
-      scratch = process.env.XDG_STATE_HOME = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-stored-"));
-      const stack = path.join(scratch, "mesos-matrix", "stacks", name);
-      mkdirSync(stack, { recursive: true });
-      cpSync(storedFile(release, "cluster.json"), path.join(stack, "cluster.json"));
-    });
-    after(() => {
-      if (home === undefined) delete process.env.XDG_STATE_HOME;
-      else process.env.XDG_STATE_HOME = home;
-      rmSync(scratch, { recursive: true });
-    });
+    beforeEach(() =>
+      cpSync(storedFile(release, "cluster.json"), machine.path(`mesos-matrix/stacks/${name}/cluster.json`)),
+    );
 
     it("provides the plan that the status, env, logs and down commands need", async () => {
       assert.deepEqual([readRecord(name)?.mesos, readRecord(name)?.target], [mesos, "local"]);

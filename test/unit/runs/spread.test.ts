@@ -13,8 +13,9 @@ import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { ownProcess } from "../../../core/system/process-name";
-import { stub } from "../fake-machines";
+import { replace } from "../../helpers/replace";
 import { containersOf, onHosts, useSharedHosts, writtenRange } from "../hosts/shared-hosts";
+import * as removal from "../../../automation/clusters/removal/remove-cluster";
 
 describe("cells that are spread over hosts", () => {
   const machines = useSharedHosts();
@@ -202,7 +203,7 @@ describe("cells that are spread over hosts", () => {
     };
     beforeEach(() => {
       removals = [];
-      stub("automation/clusters/removal/remove-cluster", "removeCluster", (...args: unknown[]) => {
+      replace(removal, "removeCluster", (...args) => {
         removals.push(args);
         return Promise.resolve([]);
       });

@@ -11,9 +11,6 @@ import {
   recreateRemedy,
   withoutLeader,
 } from "../../../core/checks/stopped-nodes";
-import { DockerError } from "../../../core/engine/docker";
-import type { Filters, QueryOptions } from "../../../core/engine/docker-queries";
-import { HostError } from "../../../core/engine/ssh/link";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import { recordProgramPlace } from "../../../core/inventory/program-record";
 import { whyOf } from "../../../core/plan/changes/losses/nodes";
@@ -24,9 +21,15 @@ import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import { LABEL } from "../../../core/plan/labels";
 import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/plan/types";
 import type { NodeObservation } from "../../../core/readiness/observation";
-import { stub, useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
+import { replace } from "../../helpers/replace";
 import { agentGroup, clusterSpec } from "../fixtures";
 import * as c from "./fixtures";
+import * as wait from "../../../core/base/wait";
+import * as containerFiles from "../../../core/engine/container-files";
+import * as client from "../../../core/engine/docker";
+import * as agentRights from "../../../core/plan/kept/agent-rights";
+import type { Reply } from "../fake/programs";
 
 const plan = c.planOf({}, { agents: [agentGroup({ count: 2 })] });
 const remote = c.planOf({}, c.onHostsSpec([1, 2, 3]));
@@ -40,7 +43,7 @@ const loss = (what: Loss["what"], more: Partial<Loss> = {}): Loss => ({
 });
 
 describe("the nodes that are down", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const cases: [
     status: string | undefined,
     user: object | undefined,
@@ -118,9 +121,11 @@ describe("the nodes that are down", () => {
   });
 
   it("are recreated only if they were asked about, and their host answers", async () => {
-    stub("core/base/wait", "waitUntil", async (read: () => Promise<object>) => ({ value: await read() }));
-    stub("core/readiness/observe", "observe", ({ nodes }: ClusterPlan["readiness"]) =>
-      Promise.resolve(nodes.map((node) => ({ node, healthy: node.key === "master-1" }))),
+    // An unhealthy node gets 15 seconds to recover.
+    replace(wait, "waitUntil", async (read) => ({ value: await read(), ended: "deadline", seconds: 15 }));
+    await machines.serve(
+      remote.readiness.nodes.find(({ key }) => key === "master-1")!,
+      () => ({}),
     );
     const keys = new Set(["master-1", "agent-1"]);
     machines.silent = ["h3"];
@@ -131,7 +136,7 @@ describe("the nodes that are down", () => {
 });
 
 describe("what a running cluster would lose", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const volume = { name: "disk", type: "SCALAR", scalar: { value: 1 }, disk: { persistence: { id: "db" } } };
   const agent = (key: string, reserved?: object[]): object => {
     const { address, port } = nodeOf(key);
@@ -163,19 +168,35 @@ describe("what a running cluster would lose", () => {
       .join();
   let leader: Record<string, object | Error | undefined>;
   let asked: string[];
-  let onDisk: string | undefined;
 
-  beforeEach(() => {
+  /** Gives every container these files. By default, it has written into each of its volumes and beside them. */
+  function fill(
+    of: ClusterPlan,
+    files = ({ mounts }: ContainerPlan) => [
+      "/tmp/a",
+      ...mounts.map(({ path }) => `${path}/volumes/roles/r/db`),
+    ],
+  ): void {
+    for (const one of of.containers)
+      machines.engines[one.host]!.find(({ name }) => name === one.name)!.files = Object.fromEntries(
+        files(one).map((file) => [file, ""]),
+      );
+  }
+  const empty = (): void => fill(plan, () => []);
+
+  beforeEach(async () => {
     leader = {};
     asked = [];
-    onDisk = "something";
-    stub("core/readiness/ask", "queryLeader", (_: unknown, path: string) => {
-      asked.push(path);
-      return leader[path] instanceof Error ? Promise.reject(leader[path]) : Promise.resolve(leader[path]);
+    machines.engines = {
+      local: c.objectsOf(plan),
+      h1: c.objectsOf(remote, "h1"),
+      h2: c.objectsOf(remote, "h2"),
+    };
+    fill(plan);
+    await machines.serve(nodeOf("master-1"), (url) => {
+      if (["/slaves", "/frameworks"].includes(url)) return (asked.push(url), leader[url]);
+      return { "master/elected": Number(Object.values(leader).some(Boolean)), version: "1.11.0" };
     });
-    stub("core/engine/container-files", "firstEntry", () => Promise.resolve(onDisk));
-    stub("core/engine/container-files", "anonymousVolumes", () => Promise.resolve(new Map()));
-    stub("core/engine/container-files", "hasWrittenFiles", () => Promise.resolve(onDisk !== undefined));
   });
 
   const withAcls = c.planOf(
@@ -209,7 +230,7 @@ describe("what a running cluster would lose", () => {
     });
 
   it("believes an empty disk only if the master does not list the agent", async () => {
-    onDisk = undefined;
+    empty();
     assert.equal(summary(await inspect([loss("persistent-volumes")])), "");
     assert.deepEqual((await inspectRemoval(plan, changeWith(loss("persistent-volumes")))).losses, []);
     leader["/slaves"] = { slaves: [agent("agent-1", [volume])] };
@@ -229,7 +250,7 @@ describe("what a running cluster would lose", () => {
     const nodes = async (after?: ClusterPlan): Promise<unknown> =>
       (await inspect(losses, after)).changes[0]!.losses.map(({ node }) => node);
     assert.deepEqual(await nodes(), ["agent-2", "agent-1", "master-1"]);
-    onDisk = undefined;
+    empty();
     assert.deepEqual(await nodes(), ["master-1"]);
     assert.deepEqual(await nodes(upgraded), ["agent-1", "master-1"]);
     assert.deepEqual(asked, []);
@@ -255,27 +276,29 @@ describe("what a running cluster would lose", () => {
     // Tasks on an agent that the leader does not list may be on any that restarts.
     leader["/slaves"] = new Error("HTTP 500");
     assert.equal(summary(await inspect(losses)), "agent-1 if-any tasks-lost,agent-2 if-any tasks-lost");
-    for (const [failure, warnings] of [
-      [new Error("HTTP 500"), 1],
-      [new HostError("silent"), 0],
-      [undefined, 0],
+    for (const [leaderNow, warnings] of [
+      [{ "/frameworks": new Error("HTTP 500") }, 1],
+      [{}, 0],
     ] as const) {
-      leader["/frameworks"] = failure;
+      leader = leaderNow;
       const danger = warnings === 0 ? "" : " tasks-lost";
       const unsure = await inspect(losses, restarting("agent"));
       assert.deepEqual(
         [
           summary(unsure),
-          unsure.tasksAtRisk.filter((line) => line.includes("HTTP 500")).length,
+          unsure.tasksAtRisk.filter((line) => line.includes("500")).length,
           unsure.tasksAtRisk.length,
         ],
         [`agent-1 if-any${danger},agent-2 if-any${danger}`, warnings, warnings],
       );
     }
+    machines.silent = ["h1"];
+    const unreachable = await inspect(losses.slice(0, 1), restarting("agent"), remote);
+    assert.deepEqual([summary(unreachable), unreachable.tasksAtRisk], ["agent-1 if-any", []]);
   });
 
   it("includes checkpointed tasks too, if there are any, on agents that share a cgroup root", async () => {
-    stub("core/plan/kept/agent-rights", "shareCgroupRoot", () => true);
+    replace(agentRights, "shareCgroupRoot", () => true);
     leader["/frameworks"] = { frameworks: [{ name: "idle" }] };
     assert.deepEqual((await inspect([restartOf("agent-1")], restarting("agent"))).tasksAtRisk, []);
     leader["/frameworks"] = { frameworks: [{ name: "safe", checkpoint: true, tasks: [{}] }] };
@@ -287,9 +310,7 @@ describe("what a running cluster would lose", () => {
 
   it("counts as a container's files only those outside its mounts", async () => {
     const master = plan.containers.find(({ key }) => key === "master-1")!;
-    stub("core/engine/container-files", "hasWrittenFiles", (_: string, ignored: string[]) =>
-      Promise.resolve(!ignored.includes(master.mounts[0]!.path)),
-    );
+    fill(plan, () => [master.mounts[0]!.path]);
     assert.equal((await emptyAmong([loss("files", { node: "master-1" })], plan)).length, 1);
   });
 
@@ -309,9 +330,8 @@ describe("what a running cluster would lose", () => {
       { name: "cpus", type: "SCALAR", scalar: { value }, reservations: [{ type: "DYNAMIC", role: "r" }] },
     ];
     assert.deepEqual([await outgrownAgents({ plan } as Deployed, plan), asked], [[], []]);
-    stub("core/checks/work-dir", "runInWorkDir", () => Promise.resolve(""));
     assert.deepEqual(await outgrownAgents({ plan } as Deployed, smaller), []);
-    stub("core/checks/work-dir", "runInWorkDir", () => Promise.resolve("reserved"));
+    machines.on(/^docker run/, { stdout: "reserved" });
     await assert.rejects(
       outgrownAgents({ plan } as Deployed, smaller),
       /nothing changed: no master lists the reservations of agent-1 and agent-2/,
@@ -325,22 +345,17 @@ describe("what a running cluster would lose", () => {
 
   it("counts nothing as empty that could not be inspected", async () => {
     const losses = [loss("persistent-volumes"), loss("files", { node: "master-1" })];
-    onDisk = undefined;
     assert.equal((await emptyAmong(losses, remote)).length, 2);
     assert.deepEqual(machines.logins, ["h1", "h2"]);
     assert.deepEqual(await emptyAmong([loss("volume", { volume: "not mounted" })], remote), []);
     machines.silent = ["h1"];
     assert.deepEqual(await emptyAmong(losses, remote), losses.slice(0, 1));
-    stub("core/engine/container-files", "firstEntry", () =>
-      Promise.reject(new DockerError("no such container")),
-    );
-    let volumes = remote.volumes.map(({ name }) => ({ Name: name }));
-    stub("core/engine/docker-queries", "listVolumes", () => Promise.resolve(volumes));
+    machines.fail(/docker cp/, "no such container");
     assert.deepEqual(await emptyAmong(losses, remote), []);
     // The engine shows that there is nothing left to lose.
-    volumes = [];
+    machines.engines.h2 = [];
     assert.deepEqual(await emptyAmong(losses, remote), losses.slice(0, 1));
-    stub("core/engine/container-files", "firstEntry", () => Promise.reject(new TypeError("a bug")));
+    replace(containerFiles, "firstEntry", () => Promise.reject(new TypeError("a bug")));
     await assert.rejects(emptyAmong(losses, remote), /a bug/);
   });
 
@@ -352,17 +367,16 @@ describe("what a running cluster would lose", () => {
       disk: { source: { type: "MOUNT", mount: { root: "/mnt/a" } } },
     };
     const withDisk = c.planOf({}, { agents: [agentGroup({ resources: JSON.stringify([disk]) })] });
-    for (const filled of [/\/volumes\/roles 2$/, /^\/mnt\/a 1$/]) {
-      stub("core/engine/container-files", "firstEntry", (_: string, path: string, depth: number) =>
-        Promise.resolve(filled.test(`${path} ${depth}`) ? "db" : undefined),
-      );
+    const workDir = withDisk.containers.at(-1)!.mounts[0]!.path;
+    for (const file of [`${workDir}/volumes/roles/r/db`, "/mnt/a/db"]) {
+      fill(withDisk, () => [file]);
       assert.deepEqual(await emptyAmong([loss("persistent-volumes")], withDisk), []);
     }
   });
 });
 
 describe("the data on a former host", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const [host] = sshHostsOf(remote);
   const volume = (name: string, role: string, kind = "volume"): ClusterObject =>
     ({ kind, name, labels: { [LABEL.role]: role } }) as unknown as ClusterObject;
@@ -373,26 +387,10 @@ describe("the data on a former host", () => {
     volume("c-db", "user", "container"),
   ];
 
-  async function lost(listing: string | Error, all = objects): Promise<string[]> {
-    // The cluster's first container holds every volume.
-    stub(
-      "core/engine/docker-queries",
-      "listContainers",
-      ({ label, volume }: Filters, { engine }: QueryOptions) => {
-        assert.deepEqual(
-          [engine, label?.[0], label?.length],
-          ["tcp://h1.invalid", `${LABEL.cluster}=c`, volume ? 2 : 1],
-        );
-        return Promise.resolve(machines.engines.h1?.map((one) => ({ ...one, imageId: "i" })) ?? []);
-      },
-    );
-    stub("core/engine/docker", "runAsRoot", (image: string, command: string[], options: string[]) => {
-      assert.match(
-        [...options, image, ...command].join(" "),
-        /--volume c-[\w-]+:\/volume:ro i sh -c cd \/volume && ls -A/,
-      );
-      return listing instanceof Error ? Promise.reject(listing) : Promise.resolve(listing);
-    });
+  async function lost(listing: string | Reply, all = objects): Promise<string[]> {
+    const command =
+      /^h1: docker run .*--volume c-[\w-]+:\/volume:ro --entrypoint sh image-of-\S+ -c cd \/volume && ls -A/;
+    machines.on(command, typeof listing === "string" ? { stdout: listing } : listing);
     return (await dataOnFormerHost("c", undefined, host!, all)).map(({ what }) => what);
   }
 
@@ -403,7 +401,8 @@ describe("the data on a former host", () => {
     assert.deepEqual(await lost(""), []);
     assert.deepEqual(await lost("slaves\n"), ["volume"]);
     assert.deepEqual(await lost("volumes\nvolumes/roles/r/db\n"), ["volume", "persistent-volumes"]);
-    assert.deepEqual(await lost(new DockerError("failed")), ["volume", "persistent-volumes"]);
-    await assert.rejects(lost(new TypeError("a bug")), /a bug/);
+    assert.deepEqual(await lost({ code: 1 }), ["volume", "persistent-volumes"]);
+    replace(client, "runAsRoot", () => Promise.reject(new TypeError("a bug")));
+    await assert.rejects(lost(""), /a bug/);
   });
 });

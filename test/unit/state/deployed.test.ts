@@ -21,9 +21,11 @@ import type { StackState, StateResource } from "../../../core/pulumi/state";
 import { abandonedApps } from "../../../core/plan/abandoned-apps";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { stateOf, storedStacks } from "../../fixtures/stored/stacks";
-import { stub, useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
+import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
 import { digestEnvironment } from "../../../core/pulumi/short-diff";
+import * as programState from "../../../core/pulumi/program-state";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });
@@ -247,7 +249,7 @@ describe("the ownership of a deployed cluster", () => {
 });
 
 describe("what the CLI reads of a deployed cluster", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   it("is nothing for a free name, and a refusal for a namesake's, a program's or an unreadable one", async () => {
     assert.equal(await deployed.readDeployed("c"), undefined);
@@ -359,12 +361,10 @@ describe("what the CLI reads of a deployed cluster", () => {
 });
 
 describe("what a program reads of its own stack", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const other = c.planOf({ id: c.theirId }, { name: "b" });
   const inStack = (...all: StateResource[]): void =>
-    stub("core/pulumi/program-state", "ownState", () =>
-      Promise.resolve([...c.stateOf(other).resources, ...all]),
-    );
+    replace(programState, "ownState", () => Promise.resolve([...c.stateOf(other).resources, ...all]));
 
   it("is its cluster's plan, without the containers that the state has lost", async () => {
     inStack();
@@ -480,7 +480,7 @@ describe("what a program reads of its own stack", () => {
 });
 
 describe("the copy of a damaged state", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const copyOf = (state: StackState, file: string | undefined, record = c.recordOf(remote)): StackOfCluster =>
     describeStack("c", c.team, { name: "c", state, copy: { file } }, record, undefined);
 

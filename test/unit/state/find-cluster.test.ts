@@ -20,7 +20,7 @@ import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
-import { localEngine, stub, useFakeMachines } from "../fake-machines";
+import { localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 
 const ours = c.planOf();
@@ -118,7 +118,7 @@ describe("the engines that may have a cluster", () => {
 });
 
 describe("finding a cluster by its name", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const found = async (): Promise<FoundCluster> => {
     const cluster = await findCluster("c");
     assert.equal(cluster.kind, "found");
@@ -293,7 +293,7 @@ describe("finding a cluster by its name", () => {
       const socket = machines.write("docker.sock", "");
       symlinkSync(socket, `${socket}.link`);
       using _ = withEnv({ DOCKER_HOST: `unix://${socket}.link` });
-      stub("core/inventory/labelled-clusters", "labelledClusters", () => assert.fail("asked the engine"));
+      machines.on(/^docker/, () => assert.fail("asked the engine"));
       assert.equal(await selectedEngine(), `unix://${socket}`);
       machines.record(c.recordOf(ours, { engine: `unix://${socket}.link` }));
       await requireOwnEngine("c");

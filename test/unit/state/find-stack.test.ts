@@ -13,7 +13,7 @@ import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
-import { useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import { removeStackFolder } from "../../../core/pulumi/stack-folder";
 
@@ -133,7 +133,7 @@ describe("a stack and this machine's record", () => {
 });
 
 describe("the search for a cluster's stack", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   /** Returns the backend and whether it has the cluster, or else the reason. */
   async function search(options: FindOptions = {}): Promise<string> {

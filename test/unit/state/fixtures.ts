@@ -9,7 +9,8 @@ import { logicalName } from "../../../core/plan/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import type { StackState, StateResource } from "../../../core/pulumi/state";
-import { type FakeObject, localEngine } from "../fake-machines";
+import type { FakeObject } from "../fake/docker";
+import { localEngine } from "../fake/machine";
 import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
 
 export const ourId = "aaaaaaaaaaaaaaaa";

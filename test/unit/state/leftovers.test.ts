@@ -14,9 +14,12 @@ import { ownershipIn } from "../../../core/plan/identity";
 import { LABEL } from "../../../core/plan/labels";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { ownProcess } from "../../../core/system/process-name";
-import { type FakeObject, stub, useFakeMachines } from "../fake-machines";
+import type { FakeObject } from "../fake/docker";
+import { useFakeMachine } from "../fake/machine";
+import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
 import { namesakesAmong, namesakeText } from "../../../core/inventory/sighting";
+import * as hostCleanup from "../../../core/engine/host-cleanup";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });
@@ -29,13 +32,13 @@ function volume(name: string, labels: Record<string, string>): FakeObject {
 }
 
 describe("removing what is left of a cluster", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const task: FakeObject = {
     kind: "container",
     id: "t",
     name: "mesos-task",
     labels: {},
-    mounts: ["/var/lib/docker/volumes/c-agent-1-work-0a1b2c3d/_data/slaves"],
+    mounts: [{ Source: "/var/lib/docker/volumes/c-agent-1-work-0a1b2c3d/_data/slaves", Destination: "/mnt" }],
   };
   const neighbour = c.objectsOf(c.planOf({}, { name: "other" }));
   const namesake = [volume("c-theirs", theirs.labels)];
@@ -43,14 +46,10 @@ describe("removing what is left of a cluster", () => {
 
   beforeEach(() => {
     cleaned = [];
-    stub(
-      "core/engine/host-cleanup",
-      "cleanAfterAgents",
-      (_: string, agents: { ids: string[]; volumes: [] }) => {
-        cleaned.push([agents.ids, agents.volumes.length]);
-        return Promise.resolve([]);
-      },
-    );
+    replace(hostCleanup, "cleanAfterAgents", (_, { ids, volumes }) => {
+      cleaned.push([ids, volumes.length]);
+      return Promise.resolve([]);
+    });
   });
 
   it("takes its objects and its agents' tasks from one engine, and nothing else", async () => {
@@ -110,15 +109,15 @@ describe("removing what is left of a cluster", () => {
         `volume rm --force ${volumes.join(" ")}`,
       ];
       assert.deepEqual(
-        machines.dockerCalls,
-        [...first, ...rest].map((call) => `h1: ${call}`),
+        machines.changes,
+        [...first, ...rest].map((call) => `h1: docker ${call}`),
       );
     });
 
   it("waits for a removal that is already in progress", async () => {
     machines.engines.local = [{ ...recorder, stuck: "removal is already in progress" }];
     const removal = removeLeftovers("c");
-    while (machines.dockerCalls.length < 2)
+    while (machines.changes.length < 2)
       await Promise.race([setImmediate(), removal.then(() => assert.fail("gave up"))]);
     machines.engines.local = [];
     assert.deepEqual(await removal, []);
@@ -128,7 +127,7 @@ describe("removing what is left of a cluster", () => {
     const [network] = c.objectsOf(ours).filter(({ kind }) => kind === "network");
     machines.engines.local = [network!, volume("c-late", ours.labels)];
     await removeLeftovers("c", undefined, { keepNetwork: true, listed: [] });
-    assert.deepEqual(machines.dockerCalls, ["local: volume rm --force c-late"]);
+    assert.deepEqual(machines.changes, ["docker volume rm --force c-late"]);
   });
 
   it("explains a network that an old Docker takes for occupied", async () => {
@@ -172,7 +171,7 @@ describe("removing what is left of a cluster", () => {
 });
 
 describe("a cluster as its labels describe it", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const plan = c.planOf({ owner: "1.1@x", expires: c.past });
   const lease = (kind: string, expires: string): FakeObject =>
     volume(`c-${kind}`, { ...plan.labels, [LABEL.lease]: kind, [LABEL.expires]: expires });
@@ -251,7 +250,7 @@ describe("a cluster as its labels describe it", () => {
 });
 
 describe("reserving a cluster's name", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const remote = c.planOf({}, c.onHostsSpec([3, 2, 1]));
   const reservation = (process: string, until: string): FakeObject =>
     volume("c-reservation", { ...theirs.labels, [reserverLabel]: process, [untilLabel]: until });

@@ -25,7 +25,8 @@ import { ownershipIn } from "../../../core/plan/identity";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { ownProcess } from "../../../core/system/process-name";
-import { type FakeObject, localEngine, useFakeMachines } from "../fake-machines";
+import type { FakeObject } from "../fake/docker";
+import { localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import { findCluster, usable } from "../../../core/inventory/find-cluster";
 import { LABEL } from "../../../core/plan/labels";
@@ -159,7 +160,7 @@ describe("what gc decides about an expired cluster", () => {
 });
 
 describe("the clusters that this machine knows", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   function deploy(plan: ClusterPlan, change: Partial<ClusterRecord> = {}): void {
     machines.record(c.recordOf(plan, change));
@@ -383,7 +384,7 @@ describe("the clusters that this machine knows", () => {
       ["volume c-kept", "volume c-until-29980101000000000", "volume c-until-29990101000000000"],
     );
     assert.ok(leases.every(({ labels }) => !(LABEL.id in labels)));
-    assert.ok(machines.dockerCalls.every((call) => call.startsWith("local: volume create")));
+    assert.ok(machines.changes.every((call) => call.startsWith("docker volume create")));
   });
 
   it("are not extended during their removal, nor through another cluster", async () => {
@@ -408,7 +409,7 @@ describe("the clusters that this machine knows", () => {
   it("get no expiry from an extension if they have none", async () => {
     deploy(c.planOf());
     assert.equal(await extendCluster("c", soon), undefined);
-    assert.deepEqual([(await inventory())[0]?.expires, machines.dockerCalls], [undefined, []]);
+    assert.deepEqual([(await inventory())[0]?.expires, machines.changes], [undefined, []]);
   });
 
   it("can be extended without their stack, but not if nothing shows them", async () => {
@@ -463,7 +464,7 @@ describe("the clusters that this machine knows", () => {
 });
 
 describe("a warm cluster's status", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   for (const [state, purpose, expected] of [
     ["ready", undefined, "ready"],

@@ -15,7 +15,7 @@ import type { Search } from "../../../core/pulumi/backend-search";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
-import { useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 
 const plan = c.planOf();
@@ -104,7 +104,7 @@ describe("the place that a program records for its stack", () => {
 });
 
 describe("the search among a project's stacks", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   let folder: string;
   beforeEach(() => {
     machines.logIn(c.team);
@@ -190,7 +190,7 @@ describe("the search among a project's stacks", () => {
 });
 
 describe("this machine's record of a program's cluster", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   it("keeps the plan, the place and the registry until it is forgotten", () => {
     const place = { folder: "/infra", stack: "dev", backend: c.team };

@@ -18,13 +18,13 @@ import type { Ownership } from "../../../core/plan/inputs";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import { useBackend } from "../../../core/pulumi/backend-choice";
 import { removeStackFolder, stackFolder } from "../../../core/pulumi/stack-folder";
-import { useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
 import { sshTarget } from "../fixtures";
 import * as c from "./fixtures";
 import { readHostRecord } from "../../../core/engine/ssh/stored-login";
 
 describe("a cluster's record", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const plan = c.planOf({ expires: c.past });
   const ownership = ownershipIn(plan);
   const record = (owner: Partial<Ownership> = {}, spec: Partial<ClusterSpec> = {}, engine?: string): void =>
@@ -143,7 +143,7 @@ describe("a cluster's record", () => {
 });
 
 describe("a cluster's recorded hosts", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const plan = c.planOf({}, c.onHostsSpec([1, 2, 3]));
   const [h1, h2, h3] = sshHostsOf(plan) as [SshHostPlan, SshHostPlan, SshHostPlan];
   const withHosts = (...list: SshHostPlan[]): ClusterPlan => ({

@@ -12,14 +12,17 @@ import { findStack, openStack } from "../../../core/pulumi/stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import * as stacks from "../../../core/pulumi/stack-state";
 import { withEnv } from "../../helpers/with-env";
-import { stub, useFakeMachines } from "../fake-machines";
+import { useFakeMachine } from "../fake/machine";
+import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
+import * as fullDisk from "../../../core/system/full-disk";
+import * as stackLock from "../../../core/pulumi/stack-lock";
 
 const state = c.stateOf(c.planOf());
 const known = { name: "c", state };
 
 describe("opening a stack", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const open = (): ReturnType<typeof openStack> => openStack("c", () => Promise.resolve());
   let created: string[];
   let environment: Disposable;
@@ -61,7 +64,9 @@ describe("opening a stack", () => {
 
   it("goes on with the full name of a stack that it has created in Pulumi Cloud", async () => {
     useBackend("c", c.cloud);
-    stub("core/pulumi/stack-state", "inDefaultOrganization", () => Promise.resolve("jane/mesos-matrix/c"));
+    machines.on(/^pulumi stack --show-name/, () =>
+      created.length > 0 ? { stdout: "jane/mesos-matrix/c" } : undefined,
+    );
     assert.equal((await open()).stack.name, "jane/mesos-matrix/c");
     assert.deepEqual([backendOf("c"), nameInPulumi("c")], [c.cloud, "jane/mesos-matrix/c"]);
   });
@@ -81,7 +86,7 @@ describe("opening a stack", () => {
 });
 
 describe("the backends in which a stack is searched", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const located = async (query: StackQuery = {}): Promise<string> => {
     const answer = await locateStack("c", query);
     if (answer.kind !== "found") return answer.kind;
@@ -183,7 +188,7 @@ describe("the backends in which a stack is searched", () => {
 });
 
 describe("the commands that change a stack", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
   const unattended = "--yes --skip-preview --suppress-outputs";
 
   /** Puts the stack into a backend, and returns the file that stands for its backups if that is a folder. */
@@ -222,7 +227,7 @@ describe("the commands that change a stack", () => {
     ["Pulumi Cloud", false, "stack rm --yes --force --stack c"],
   ] as const)
     it(`delete ${isDamaged ? "a damaged" : "an intact"} stack in ${kind} ${call ? "with" : "without"} Pulumi`, async () => {
-      stub("core/system/full-disk", "isNearlyFull", () => false);
+      replace(fullDisk, "isNearlyFull", () => false);
       const backup = inBackend(kind);
       await (isDamaged ? stacks.removeStack(known, true) : stacks.removeStack(known));
       assert.deepEqual([machines.pulumiCalls[0], existsSync(backup)], [call, call !== undefined]);
@@ -230,7 +235,7 @@ describe("the commands that change a stack", () => {
     });
 
   it("delete a stack without Pulumi if the backend's disk is full", async () => {
-    stub("core/system/full-disk", "isNearlyFull", (folder: string) => folder.includes("shared"));
+    replace(fullDisk, "isNearlyFull", (folder) => folder.includes("shared"));
     const backup = inBackend("a folder");
     await stacks.removeStack(known);
     assert.deepEqual([machines.pulumiCalls, existsSync(backup)], [[], false]);
@@ -284,8 +289,10 @@ describe("the commands that change a stack", () => {
 
   it("may cancel a dead process's lock on the CLI's stack, but never on a program's", async () => {
     inBackend("a bucket");
-    stub("core/pulumi/stack-lock", "withStackLock", (_: string, _run: unknown, cancel: () => unknown) =>
-      cancel(),
+    replace(
+      stackLock,
+      "withStackLock",
+      async (_, run, cancel) => (await cancel?.(), undefined as Awaited<ReturnType<typeof run>>),
     );
     await stacks.restoreState(known);
     await stacks.restoreState({
@@ -306,7 +313,7 @@ describe("the commands that change a stack", () => {
 });
 
 describe("reading a backend in a folder", () => {
-  const machines = useFakeMachines();
+  const machines = useFakeMachine();
 
   it("needs no Pulumi for ours, and takes it for empty before its first use", async () => {
     assert.deepEqual(await stacks.listStacks(localBackend()), []);
@@ -340,9 +347,7 @@ describe("reading a backend in a folder", () => {
     const copy = (name: string, latest: object): string =>
       machines.write(`${base}/backups/mesos-matrix/c/${name}`, { checkpoint: { latest } });
     machines.write(`${base}/stacks/mesos-matrix/c.json`, "{");
-    stub("core/engine/program", "runProgram", () =>
-      Promise.resolve({ code: 255, stderr: "error: unexpected end of JSON input" }),
-    );
+    machines.fail(/^pulumi/, "error: unexpected end of JSON input");
     assert.deepEqual(await stacks.readStack("c", localBackend()), {
       kind: "found",
       state: {},

@@ -1,9 +1,5 @@
 // relocation.test.ts checks the decisions. This checks that the steps before and after Pulumi carry them out.
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
-import { text } from "node:stream/consumers";
 import { finishUpdate, settleAgents } from "../../../core/change/after-change";
 import { readyToChange } from "../../../core/change/before-change";
 import { downWarning } from "../../../core/change/drift";
@@ -16,12 +12,13 @@ import { LABEL } from "../../../core/plan/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { clusterSpec, image, marathon, planInputs } from "../fixtures";
-import { ScriptedMachine } from "../removal/scripted-machine";
+import { useFakeMachine } from "../fake/machine";
 
 const images = { ...planInputs().images, "agents[0]": { ...image("agent"), keeper: true } } as const;
 const prepared = preparedCluster(clusterSpec({ name: "c", readyTimeout: 0 }), planInputs(1, { images }));
 const { plan } = prepared;
 const agents = plan.readiness.nodes.filter(({ role }) => role === "agent");
+const crashed = { state: "exited", exitCode: 1 };
 const quiet = { onProgress: (): void => undefined };
 
 function changeWith(
@@ -49,8 +46,7 @@ describe("the end of Marathon", () => {
 });
 
 describe("on a cluster with a leading master,", () => {
-  let machine: ScriptedMachine;
-  let master: Server;
+  const machine = useFakeMachine();
   /** The master's list of agents, and the ids that it was told are gone. */
   let listed: object;
   let gone: string[];
@@ -64,30 +60,19 @@ describe("on a cluster with a leading master,", () => {
       })),
     };
     gone = [];
-    master = createServer((request, response) => {
-      void text(request).then((body) => {
+    await machine.serve(
+      plan.readiness.nodes.find(({ role }) => role === "master")!,
+      (url, body) => {
         gone.push(...(/"agent_id":\{"value":"(.*?)"/.exec(body)?.slice(1) ?? []));
-        response.end(
-          JSON.stringify(
-            request.url === "/slaves"
-              ? listed
-              : {
-                  "master/elected": 1,
-                  version: "1.11.0",
-                  minimum_capabilities: [{ capability: "QUOTA_V2" }],
-                },
-          ),
-        );
-      });
-    }).listen(0, "127.0.0.1");
-    await once(master, "listening");
-    machine = new ScriptedMachine();
-    machine.container("c-master-1", { ports: { 5050: (master.address() as AddressInfo).port } });
-    for (const { container } of agents) machine.container(container);
-  });
-  afterEach(() => {
-    machine[Symbol.dispose]();
-    master.close().closeAllConnections();
+        const leader = {
+          "master/elected": 1,
+          version: "1.11.0",
+          minimum_capabilities: [{ capability: "QUOTA_V2" }],
+        };
+        return url === "/slaves" ? listed : leader;
+      },
+    );
+    for (const { container } of agents) machine.add(container);
   });
 
   /** Makes the master wait for an agent, as it does after a failover. */
@@ -98,22 +83,22 @@ describe("on a cluster with a leading master,", () => {
   describe("the start of an update", () => {
     const begin = (change: ClusterChange, isRetry = false): Promise<void> =>
       readyToChange(change, { ...quiet, isRetry });
-    const starts = (): string[] => machine.calls().filter((call) => !call.startsWith("docker run"));
+    const starts = (): string[] => machine.changes.filter((call) => !call.startsWith("docker run"));
 
     it("marks an agent that has lost its disk as gone, and no other", async () => {
       await begin(changeWith({ lost: ["agent-2"] }));
-      assert.deepEqual([gone, machine.calls()], [["agent-2"], []]);
+      assert.deepEqual([gone, machine.changes], [["agent-2"], []]);
     });
 
     it("restarts a leader that would still wait for that agent", async () => {
       awaitAgent("old", agents[1]!.address);
       await begin(changeWith({ lost: ["agent-2"] }));
-      assert.deepEqual([gone, machine.calls()], [["old"], ["docker restart -t 1 c-master-1"]]);
+      assert.deepEqual([gone, machine.changes], [["old"], ["docker restart -t 1 c-master-1"]]);
     });
 
     for (const isRetry of [false, true])
       it(`starts a stopped node ${isRetry ? "in a retry" : "first"}`, async () => {
-        machine.container("c-agent-1", { status: "exited" });
+        machine.add("c-agent-1", crashed);
         await begin(changeWith(), isRetry);
         assert.deepEqual([gone, starts()], [[], ["docker start c-agent-1"]]);
       });
@@ -124,14 +109,14 @@ describe("on a cluster with a leading master,", () => {
       const readiness = { ...plan.readiness, nodes: without(plan.readiness.nodes) };
       const smaller = { plan: { ...plan, containers: without(plan.containers), readiness } };
       beforeEach(() => {
-        machine.container("c-agent-2", { labels: { [LABEL.role]: "agent" } });
-        machine.volume("c-agent-2-work-0a1b");
+        machine.add("c-agent-2", { labels: { [LABEL.role]: "agent" } });
+        machine.add("c-agent-2-work-0a1b", { kind: "volume" });
       });
 
       it("stops it, makes it forget its id, and marks it as gone", async () => {
         await begin(changeWith(smaller));
         assert.match(
-          machine.calls().join("\n"),
+          machine.changes.join("\n"),
           /^docker stop c-agent-2\n.* c-agent-2-work.* rm -f meta\/slaves\/latest$/,
         );
         assert.deepEqual(gone, ["agent-2"]);
@@ -149,32 +134,30 @@ describe("on a cluster with a leading master,", () => {
       ["1.8.1", "1.11.0", false],
     ] as const)
       it(`${deletes ? "deletes" : "keeps"} a newer agent's list of volumes if ${from} becomes ${to}`, async () => {
-        machine.container("c-agent-1", { labels: { [LABEL.role]: "agent" } });
-        machine.volume("c-agent-1-work-0a1b");
+        machine.add("c-agent-1", { labels: { [LABEL.role]: "agent" } });
+        machine.add("c-agent-1-work-0a1b", { kind: "volume" });
         await begin(changeWith({ plan: withVersion(to) }, [], withVersion(from)));
-        assert.equal(/rm -f \S+resources_and_operations\.state/.test(machine.calls().join()), deletes);
+        assert.equal(/rm -f \S+resources_and_operations\.state/.test(machine.changes.join()), deletes);
       });
 
     it("gives a new id to an agent that a master keeps shutting down in its running container", async () => {
-      const line = (text: string): string => `2026-01-31T12:00:00.000000000Z ${text}\n`;
-      const refused = line(
-        "Agent asked to shut down by master@192.0.2.1:5050 because 'Agent has been marked gone'",
-      );
+      const refused =
+        "Agent asked to shut down by master@192.0.2.1:5050 because 'Agent has been marked gone'";
       listed = { slaves: (listed as { slaves: object[] }).slaves.slice(1) };
-      machine.write("log", refused + line("Registered with master master@192.0.2.1:5050; given agent ID S2"));
+      machine.add("c-agent-1", {
+        log: [refused, "Registered with master master@192.0.2.1:5050; given agent ID S2"],
+      });
       await begin(changeWith(), true);
       assert.deepEqual(starts(), []);
-      machine.write("log", refused);
+      machine.add("c-agent-1", { log: [refused] });
       await begin(changeWith(), true);
       assert.deepEqual(starts(), ["docker stop -t 1 c-agent-1", "docker start c-agent-1"]);
     });
 
     it("gives a new id only to a stopped agent whose log shows that its own is useless", async () => {
-      machine.container("c-agent-1", { status: "exited" });
-      machine.write(
-        "log",
-        "2026-01-31T12:00:00.000000000Z Failed to perform recovery: Detected duplicate pid 7\n",
-      );
+      machine.add("c-agent-1", { ...crashed, log: ["Failed to perform recovery: Detected duplicate pid 7"] });
+      // It exits again at once.
+      machine.on(/^docker start/, {});
       await begin(changeWith(), true);
       assert.deepEqual(starts(), [
         "docker start c-agent-1",
@@ -182,8 +165,8 @@ describe("on a cluster with a leading master,", () => {
         "docker start c-agent-1",
       ]);
       assert.match(
-        machine.calls().at(-2) ?? "",
-        /--volumes-from c-agent-1 --entrypoint rm image -f \/\S+\/latest$/,
+        machine.changes.at(-2) ?? "",
+        /--volumes-from c-agent-1 --entrypoint rm image-of-c-agent-1 -f \/\S+\/latest$/,
       );
     });
 
@@ -196,13 +179,13 @@ describe("on a cluster with a leading master,", () => {
       const older = { plan: { ...withVersion("1.7.3"), containers } };
       const change = changeWith(older, [{ kind: "container", operation: "replace", key: "db" }]);
       await assert.rejects(begin(change), /not changed: masters of Mesos 1\.7\.3 would refuse/);
-      assert.deepEqual(machine.calls(), []);
+      assert.deepEqual(machine.changes, []);
     });
 
     it("kills what still runs in a stopped node", async () => {
-      machine.container("c-agent-1", { status: "exited" });
+      machine.add("c-agent-1", crashed);
       await begin(changeWith());
-      assert.match(machine.calls().join(), /^docker run --rm --user 0 --network none --pid host /);
+      assert.match(machine.changes.join(), /^docker run --rm --user 0 --network none --pid host /);
     });
 
     it("touches no node if the network moves to another subnet", async () => {
@@ -217,14 +200,14 @@ describe("on a cluster with a leading master,", () => {
 
     it("leaves a recreated agent alone if no old pid has misled it", async () => {
       await settleAgents(changeWith({}, replaced), quiet);
-      assert.deepEqual(machine.calls(), []);
+      assert.deepEqual(machine.changes, []);
     });
 
     it("restarts Mesos on a recreated agent that was misled, and then requires the cluster to be ready", async () => {
-      machine.write("log", "2026-01-31T12:00:00.000000000Z Killing un-reregistered executor 'web'\n");
+      machine.add("c-agent-1", { log: ["Killing un-reregistered executor 'web'"] });
       await assert.rejects(settleAgents(changeWith({}, replaced), quiet), /c is not ready/);
       assert.match(
-        machine.calls().join(),
+        machine.changes.join(),
         /^docker exec c-agent-1 .*forked\.pid.*,docker exec c-agent-1 \S+ --use[^,]*$/,
       );
     });
@@ -236,7 +219,7 @@ describe("on a cluster with a leading master,", () => {
       awaitAgent("old", "192.0.2.1");
       const change = changeWith({}, [], { ...plan, readiness: { ...plan.readiness, nodes } });
       await assert.rejects(finishUpdate(change, { ...quiet, isRetry: false }), /c is not ready/);
-      assert.deepEqual([gone, machine.calls()], [["old"], ["docker restart -t 1 c-master-1"]]);
+      assert.deepEqual([gone, machine.changes], [["old"], ["docker restart -t 1 c-master-1"]]);
     });
 
     it("marks an agent's old id as gone only once it has returned with a new one", async () => {
@@ -269,7 +252,7 @@ describe("on a cluster with a leading master,", () => {
     });
 
     it("of stopped nodes", async () => {
-      for (const name of ["c-zookeeper-1", "c-agent-1"]) machine.container(name, { status: "exited" });
+      for (const name of ["c-zookeeper-1", "c-agent-1"]) machine.add(name, crashed);
       assert.equal(
         await downWarning(changeWith(), false, []),
         "zookeeper-1, agent-1 of c are down\nstart them with: mesos-matrix start c",
@@ -287,9 +270,9 @@ describe("on a cluster with a leading master,", () => {
       ["unless the error is another one", {}, ["no such image"], false],
     ] as const)
       it(what, async () => {
-        machine.container(id, { labels });
+        machine.add(id, { labels });
         assert.equal(await removeOrphanedContainers(plan, errors), removes);
-        assert.deepEqual(machine.calls(), removes ? [`docker container rm --force ${id}`] : []);
+        assert.deepEqual(machine.changes, removes ? [`docker container rm --force ${id}`] : []);
       });
   });
 });

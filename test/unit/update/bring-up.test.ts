@@ -7,7 +7,7 @@ import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../fixtures";
-import { ScriptedMachine } from "../removal/scripted-machine";
+import { useFakeMachine } from "../fake/machine";
 
 describe("bringing up a test's cluster", () => {
   const ownership = { run: "0a1b2c3d", cell: "c", owner: "1.1@here", expires: undefined };
@@ -19,15 +19,15 @@ describe("bringing up a test's cluster", () => {
     diff: { operations: [] },
     ownIds: { identities: [ownership.run] },
   } as unknown as ClusterChange;
-  let machine: ScriptedMachine;
-  beforeEach(() => (machine = new ScriptedMachine()));
-  afterEach(() => machine[Symbol.dispose]());
+  const machine = useFakeMachine();
 
-  const updateExisting = (): ReturnType<typeof bringUp> =>
-    bringUp(
+  const updateExisting = (): ReturnType<typeof bringUp> => {
+    machine.addStack("c", {});
+    return bringUp(
       { ...creation, before: { ...reconcile(undefined, undefined), ownership } },
       { ...options, found: { ...fromRecord("c"), state: {} } },
     );
+  };
 
   it("records the stack and the applied plan once Pulumi has succeeded", async () => {
     assert.equal((await bringUp(creation, options)).kind, "ready");
@@ -35,14 +35,14 @@ describe("bringing up a test's cluster", () => {
   });
 
   it("records an update that fails as unfinished", async () => {
-    machine.pulumi('up*) echo "error: no such image" >&2; exit 255 ;;');
+    machine.fail(/^pulumi up/, "error: no such image");
     assert.match(JSON.stringify(await bringUp(creation, options)), /"kind":"error".*no such image/);
     assert.equal(lastUpdateFailed("c"), true);
   });
 
   it("records nothing, and has the caller leave the cluster alone, if Pulumi refuses an existing stack", async () => {
-    machine.pulumi('up*) echo "error: incorrect passphrase" >&2; exit 255 ;;');
-    assert.deepEqual([(await updateExisting()).kind, machine.remains()], ["locked", []]);
+    machine.fail(/^pulumi up/, "error: incorrect passphrase");
+    assert.deepEqual([(await updateExisting()).kind, machine.remains()], ["locked", ["stack"]]);
   });
 
   it("checks an existing cluster itself, because Pulumi may have had nothing to do", async () => {

@@ -6,42 +6,39 @@ import { withHosts } from "../../../core/engine/hosts";
 import { planCluster } from "../../../core/plan/cluster";
 import { membersOf } from "../../../core/readiness/zookeeper-members";
 import { clusterSpec, planInputs } from "../fixtures";
-import { ScriptedMachine } from "../removal/scripted-machine";
+import { useFakeMachine } from "../fake/machine";
+import { lines } from "../fake/docker";
 
 describe("a ZooKeeper ensemble before an update", () => {
   const zookeeper = { count: 3, version: "3.5", image: undefined };
   const planned = planCluster(clusterSpec({ name: "c", zookeeper }), planInputs());
   const servers = membersOf(planned.readiness);
-  let machine: ScriptedMachine;
+  const machine = useFakeMachine();
   let server: Server;
 
   beforeEach(async () => {
     server = createServer((socket) => socket.resume().end("Mode: follower\n")).listen(0, "127.0.0.1");
     await once(server, "listening");
-    machine = new ScriptedMachine();
-    for (const { container } of servers) machine.container(container);
-    for (const { name } of planned.volumes) machine.volume(name);
+    for (const { container } of servers) machine.add(container);
+    for (const { name } of planned.volumes) machine.add(name, { kind: "volume" });
   });
-  afterEach(() => {
-    machine[Symbol.dispose]();
-    server.close();
-  });
+  afterEach(() => server.close());
 
   /** Returns what is done to an ensemble that has these members, without the text of scripts. */
   async function mend(members: readonly string[]): Promise<string[]> {
-    machine.write("members", members.join("\n"));
+    machine.on(/^docker exec .* list$/s, lines(members));
     const { port } = server.address() as AddressInfo;
     const nodes = servers.map((node) => ({ ...node, address: "127.0.0.1", port }));
     const plan = { ...planned, readiness: { ...planned.readiness, nodes } };
     await withHosts(plan.hosts, (links) =>
       mendEnsemble({ plan, links, readdressed: [], onProgress: () => undefined }),
     );
-    return machine
-      .calls()
+    return machine.changes
+      .filter((call) => !call.endsWith(" list"))
       .map((call) =>
         call
-          .replace(/^docker run .*--volume (\S+):.* sh (reset) .*/, "$2 $1")
-          .replace(/^docker exec .* add (server\.\d).*/, "add $1"),
+          .replace(/^docker run .*--volume (\S+):.* sh (reset) .*/s, "$2 $1")
+          .replace(/^docker exec .* add (server\.\d).*/s, "add $1"),
       );
   }
 

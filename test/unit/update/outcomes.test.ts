@@ -16,7 +16,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
 import { Scratch } from "../../helpers/harness";
 import { cluster, clusterFile } from "../config/problems";
-import { ScriptedMachine } from "../removal/scripted-machine";
+import { useFakeMachine } from "../fake/machine";
 
 const progress = { signal: new AbortController().signal, onProgress: (): void => undefined };
 
@@ -36,12 +36,10 @@ describe("a cluster whose user's container has failed", () => {
     };
     return preparedCluster(spec, unresolvedInputs(spec));
   };
-  let machine: ScriptedMachine;
+  const machine = useFakeMachine();
   beforeEach(() => {
-    machine = new ScriptedMachine();
-    machine.container("c-db", { status: "exited" });
+    machine.add("c-db", { state: "exited", exitCode: 1 });
   });
-  afterEach(() => machine[Symbol.dispose]());
 
   it("is not ready after a reset, if its apps need that container", async () => {
     const outcome = await startApps(prepare({ apps }), "master-1", progress);

@@ -11,7 +11,7 @@ import type { StackState } from "../../../core/pulumi/state";
 import { graphOf } from "../../helpers/resource-graph";
 import { clusterSpec, planInputs } from "../fixtures";
 import { ownId, resource } from "../removal/fixtures";
-import { ScriptedMachine } from "../removal/scripted-machine";
+import { useFakeMachine } from "../fake/machine";
 
 interface Monitor {
   registerResource(
@@ -41,9 +41,7 @@ function previewing(events: readonly EngineEvent[], failure?: Error): Stack {
 }
 
 describe("an update of a stack", () => {
-  let machine: ScriptedMachine;
-  beforeEach(() => (machine = new ScriptedMachine()));
-  afterEach(() => machine[Symbol.dispose]());
+  const machine = useFakeMachine();
 
   it("repeats protect and retainOnDelete for exactly the Docker resources that have them in the state", async () => {
     const resources = [
@@ -119,7 +117,8 @@ describe("an update of a stack", () => {
       ownership: prepared.ownership,
       attempted: undefined,
     };
-    const note = (text: string): void => machine.write("calls", [...machine.calls(), text, ""].join("\n"));
+    const note = (text: string): void => void machine.changes.push(text);
+    beforeEach(() => machine.addStack("c", {}));
 
     /** Returns the order in which things happen. The stack's `up` starts the program, as Pulumi does once it has the lock. */
     async function order(
@@ -141,7 +140,7 @@ describe("an update of a stack", () => {
         ...more,
       } as unknown as ClusterChange;
       await updateExisting(opened, { ...fromRecord("c"), state }, change, { ...progress, begin, errors: [] });
-      return machine.calls().map((call) => call.replace(/ --force| --volumes/g, ""));
+      return machine.changes.map((call) => call.replace(/ --force| --volumes/g, ""));
     }
 
     const ofTest = { ...prepared, ownership: { ...prepared.ownership, owner: "1.1@here" } };
@@ -158,10 +157,9 @@ describe("an update of a stack", () => {
 
     for (const trouble of [{ attempted: prepared.plan }, { doubts: ["Pulumi was killed"] }])
       it(`first removes the containers that the state lacks, given ${Object.keys(trouble).join()}`, async () => {
-        machine.container("c-master-1");
-        machine.container("c-new");
-        const exported = JSON.stringify({ deployment: { resources: [resource("Container", "c-master-1")] } });
-        machine.pulumi(`*export*) echo '${exported}' ;;`);
+        machine.add("c-master-1");
+        machine.add("c-new");
+        machine.addStack("c", { resources: [resource("Container", "c-master-1")] });
         const calls = await order({ before: { ...before, ...trouble } });
         assert.deepEqual(
           [calls[0], ...calls.slice(-3)],
@@ -171,7 +169,7 @@ describe("an update of a stack", () => {
 
     it("does not begin if it would delete a protected resource", async () => {
       await assert.rejects(order({}, { resources: [master] }), /Pulumi protects/);
-      assert.deepEqual(machine.calls(), []);
+      assert.deepEqual(machine.changes, []);
     });
 
     it("fails with the reason why it could not begin", async () => {
