@@ -18,19 +18,26 @@ export interface Registered {
   readonly options: pulumi.ResourceOptions;
 }
 
+export interface MockStack {
+  readonly resources?: readonly Registered[];
+  readonly isPreview?: boolean;
+}
+
 /**
  * Runs a program against Pulumi's mocks and returns every resource that it registered.
  * @param outputs overrides for the default mock outputs, keyed by resource name without the cluster prefix
  * @param onCreate called when the inputs of a resource are complete
+ * @param stack what the program finds in its stack, and whether it runs in a preview
  */
 export function graphOf(
   program: () => Promise<void> | void,
   outputs: Readonly<Record<string, object>> = {},
   onCreate?: (type: string) => void,
+  stack: MockStack = {},
 ): Promise<Registered[]> {
   // Test files share a process, and mocks that stayed set would make the library skip its real work in later files.
   return withLocalStorage(() =>
-    runOnMocks(program, outputs, onCreate).finally(pulumi.runtime.disconnectSync),
+    runOnMocks(program, outputs, onCreate, stack).finally(pulumi.runtime.disconnectSync),
   );
 }
 
@@ -38,6 +45,7 @@ async function runOnMocks(
   program: () => Promise<void> | void,
   outputs: Readonly<Record<string, object>>,
   onCreate: ((type: string) => void) | undefined,
+  { resources: stored = [], isPreview = false }: MockStack,
 ): Promise<Registered[]> {
   const seen: { type: string; name: string; inputs: Record<string, unknown> }[] = [];
   await pulumi.runtime.setMocks(
@@ -51,11 +59,14 @@ async function runOnMocks(
           state: { ...plain, ...answers(type, bare(name)), ...outputs[bare(name)] },
         };
       },
-      call: ({ inputs }) => inputs as Record<string, unknown>,
+      call: ({ token, inputs }) =>
+        token.endsWith("readStackResourceOutputs")
+          ? { outputs: Object.fromEntries(stored.map(({ urn, type, outputs }) => [urn, { type, outputs }])) }
+          : (inputs as Record<string, unknown>),
     },
     "mesos-matrix",
     "test",
-    false,
+    isPreview,
     "organization",
   );
   const monitor = pulumi.runtime.getMonitor() as unknown as MockMonitor;

@@ -1,4 +1,4 @@
-// Stand-ins answer for the hosts. test/e2e/host-swap.test.ts uses the lab's.
+// test/e2e/host-swap.test.ts uses the lab's hosts.
 import assert from "node:assert/strict";
 import {
   reachLeavingHosts,
@@ -7,10 +7,8 @@ import {
   withWayPastDeadHosts,
 } from "../../../core/change/leaving-hosts";
 import { HostError } from "../../../core/engine/ssh/host-error";
-import { onHosts as askHosts } from "../../../core/inventory/all-engines";
-import { lookFor } from "../../../core/inventory/sighting";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf } from "../plan/edits";
 import { deployedWith, onHosts } from "../plan/requests";
 
@@ -27,16 +25,8 @@ function changingHost(of: ClusterPlan, n: number, change: object): ClusterPlan {
   };
 }
 
-function silent(...numbers: number[]): void {
-  standIn(askHosts, (hosts: SshHostPlan[]) => ({
-    unreachable: hosts
-      .filter((host) => numbers.map(ip).includes(host.ip))
-      .map((host) => ({ host, why: `${host.ip} timed out` })),
-  }));
-}
-
 describe("the hosts that leave a cluster", () => {
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
   const made = deployedWith(changingHost(plan, 3, { machine: "e2-small" }), { hosts: deployed.hosts! });
   const rows = [
     ["are none if the hosts stay", deployed, plan, [3], []],
@@ -46,7 +36,7 @@ describe("the hosts that leave a cluster", () => {
   ] as const;
   for (const [title, before, after, dead, expected] of rows)
     it(title, async () => {
-      silent(...dead);
+      machine.silent = dead.map(ip);
       assert.deepEqual(
         (await reachLeavingHosts(before, after)).map((host) => host.ip),
         expected,
@@ -54,15 +44,14 @@ describe("the hosts that leave a cluster", () => {
     });
 
   it("stop the update if one is silent, since its nodes may still run", async () => {
-    silent(3);
+    machine.silent = [ip(3)];
     await assert.rejects(
       reachLeavingHosts(deployed, swapped),
-      /192\.0\.2\.3 timed out\nnothing changed, because test may still run on 192\.0\.2\.3\n[^]*forget-host/,
+      /h3 does not answer\nnothing changed, because test may still run on 192\.0\.2\.3\n[^]*forget-host/,
     );
   });
 
   it("stop it if one's login now leads to another machine, but not if only the address is the same", async () => {
-    silent();
     const { login } = plan.hosts[2] as SshHostPlan;
     await assert.rejects(
       reachLeavingHosts(deployed, changingHost(swapped, 4, { login })),
@@ -79,7 +68,7 @@ describe("the hosts that leave a cluster", () => {
   it("suggest a new address only for a silent host that has nodes", async () => {
     const messageFor = (before: typeof deployed) => reachLeavingHosts(before, swapped).then(String, String);
     const idle = { ...plan, containers: plan.containers.filter(({ host }) => host !== "h3") };
-    silent(3);
+    machine.silent = [ip(3)];
     const [withNodes, without] = [await messageFor(deployed), await messageFor({ ...deployed, plan: idle })];
     assert.deepEqual(
       [withNodes.includes("address"), without.includes("address"), without.includes("forget-host")],
@@ -88,14 +77,13 @@ describe("the hosts that leave a cluster", () => {
   });
 
   it("include one that answers beside a silent machine, and one that only the applied plan has", async () => {
-    silent(3);
+    machine.silent = [ip(3)];
     const one = planAfter(plan, onHosts(1, 4, 5));
     assert.deepEqual(
       (await reachLeavingHosts(made, one)).map((host) => host.ip),
       [ip(2)],
     );
-    restoreFunctions();
-    silent();
+    machine.silent = [];
     assert.deepEqual(
       (await reachLeavingHosts({ ...deployed, plan: swapped }, swapped)).map((host) => host.ip),
       [ip(3)],
@@ -112,9 +100,7 @@ describe("the hosts that leave a cluster", () => {
   });
 
   it("do not suggest forgetting a host that answers with an unknown key", async () => {
-    standIn(askHosts, (hosts: SshHostPlan[]) => ({
-      unreachable: hosts.map((host) => ({ host, why: "its host key is not known", lacksKey: true })),
-    }));
+    machine.untrusted = ["h1", "h2", "h3"];
     const error = new HostError("its host key is not known");
     assert.equal(await withWayPastDeadHosts(error, deployed), error);
     await assert.rejects(reachLeavingHosts(deployed, swapped), /may still run on 192\.0\.2\.3$/);
@@ -122,7 +108,7 @@ describe("the hosts that leave a cluster", () => {
 
   it("add the way on to an error about hosts, if one of them is silent", async () => {
     const [ofHost, other] = [new HostError("cannot log in"), new Error("a bug")];
-    silent(3);
+    machine.silent = [ip(3)];
     assert.match(String(await withWayPastDeadHosts(ofHost, deployed)), /cannot log in\n[^]*forget-host/);
     assert.equal(await withWayPastDeadHosts(other, deployed), other);
     assert.equal(await withWayPastDeadHosts(ofHost, undefined), ofHost);
@@ -131,7 +117,7 @@ describe("the hosts that leave a cluster", () => {
 });
 
 describe("a host that joins a cluster", () => {
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
   const rows = [
     ["is refused if it has the cluster's containers", deployed, swapped, ["volume", "container"], true],
     ["is accepted with only its volumes", deployed, swapped, ["volume"], false],
@@ -153,8 +139,8 @@ describe("a host that joins a cluster", () => {
   ] as const;
   for (const [title, before, after, kinds, isRefused] of rows)
     it(title, async () => {
-      standIn(lookFor, () => ({ objects: kinds.map((kind) => ({ kind })) }));
-      const check = requireCleanNewHosts(before, after, { identities: [] });
+      for (const host of after.hosts) for (const kind of kinds) machine.add(kind, { kind }, host.key);
+      const check = requireCleanNewHosts(before, after, { identities: ["0a1b2c3d"] });
       await (isRefused
         ? assert.rejects(
             check,

@@ -1,45 +1,99 @@
-// Stand-ins answer for the engine and the hosts. The tests of the other tiers plan with real ones.
 import assert from "node:assert/strict";
 import { PreconditionError } from "../../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
-import { dockerInputs } from "../../../core/checks/docker-client";
-import { listContainers } from "../../../core/engine/docker-queries";
-import { type ResolveOptions } from "../../../core/images/resolve";
 import { changingPrograms } from "../../../core/plan/living-containers";
-import type { ContainerPlan } from "../../../core/plan/types";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import type { ClusterPlan } from "../../../core/plan/types";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
-import { keyLogs } from "../../../core/checks/preloads";
 import { gcpTarget } from "../gcp-fixtures";
-import { machine } from "./planning-machine";
+import * as wait from "../../../core/base/wait";
+import * as libmesos from "../../../core/checks/libmesos";
+import * as dockerQueries from "../../../core/engine/docker-queries";
+import * as preload from "../../../core/images/sources/preload";
+import * as addresses from "../../../core/inventory/host-addresses";
+import { engineSocket } from "../../../core/plan/containers/docker-tasks";
+import { LABEL } from "../../../core/plan/labels";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import * as certificates from "../../../core/system/certificates";
+import { json } from "../fake/docker";
+import { dangerIds } from "../plan/in-stack";
+import * as health from "../../../core/checks/failing-nodes";
 
 describe("planChange", () => {
+  const machine = useFakeMachine("test");
   let said: string[] = [];
-  const plan = (settings: object, options: Partial<ChangeOptions> = {}) =>
+  /** The images are placeholders, as in `planOf`, unless the options have `resolving`. */
+  const plan = (
+    settings: object,
+    { resolving = false, ...options }: Partial<ChangeOptions & { resolving: boolean }> = {},
+  ) =>
     planChange(specOf(settings), {
       deployed: undefined,
       ownership,
+      ...(!resolving && { images: unresolvedInputs(specOf(settings)).images }),
       say: (line) => said.push(line),
       signal: undefined,
       ...options,
     });
+  const planned = async (...args: Parameters<typeof plan>): Promise<ClusterPlan> =>
+    (await plan(...args)).after.plan;
   const twoAgents = { agents: [{ count: 2 }] };
   const before = planOf(twoAgents);
   const deployed = deployedWith(before);
-  const onThree = deployedWith(planOf(onHosts(1, 2, 3)), { hosts: ["192.0.2.1", "192.0.2.2", "192.0.2.3"] });
-  const newFlag = { ...twoAgents, flags: { logging_level: "WARNING" } };
-  const refused = [
-    { rule: "some-rule", kind: "error", path: "agents", message: "no cgroups", cure: "mount them" },
-  ];
+  const three = planOf(onHosts(1, 2, 3));
+  const onThree = deployedWith(three, {
+    hosts: ["192.0.2.1", "192.0.2.2", "192.0.2.3"],
+    ownIds: { identities: [], dockerIds: ["test-master-1", "test-master-2", "test-master-3"] },
+  });
+  const lostThird = { ...onThree, hosts: ["192.0.2.1", "192.0.2.2"] };
+  const flags = { logging_level: "WARNING" };
+  const dockerTasks = { agents: [{ count: 2, containerizers: "docker,mesos" }] };
+  const needsCgroupV1 = { agents: [{ flags: { isolation: "cgroups/cpu" } }] };
 
-  beforeEach(() => (said = []));
-  afterEach(restoreFunctions);
+  /** Runs a local cluster whose leader gives these answers, by path. */
+  async function start(
+    running: ClusterPlan,
+    answers: Record<string, object> = {},
+    failing = "",
+  ): Promise<void> {
+    machine.deploy(running);
+    for (const node of running.readiness.nodes.filter(({ key }) => key !== failing))
+      await machine.serve(node, (url) => answers[url] ?? { "master/elected": 1, version: "1.11.0" });
+  }
+
+  /** Runs the cluster on three hosts, of which the third has lost everything. */
+  function startWithoutThird(): void {
+    machine.deploy(three);
+    machine.engines.h3 = [];
+  }
+
+  /** The leader's entry for an agent with a reservation. */
+  function agent(key: string, cpus: number): object {
+    const { address, port } = before.readiness.nodes.find((node) => node.key === key)!;
+    const reserved = {
+      name: "cpus",
+      type: "SCALAR",
+      scalar: { value: cpus },
+      reservations: [{ type: "DYNAMIC", role: "r" }],
+    };
+    return { id: key, pid: `slave(1)@${address}:${port}`, reserved_resources_full: { r: [reserved] } };
+  }
+
+  beforeEach(() => {
+    said = [];
+    machine.hasImages = true;
+    // An unhealthy node would get 15 seconds to recover.
+    replace(wait, "waitUntil", async (read) => ({ value: await read() }));
+  });
 
   it("plans a new cluster with the engine's subnet and traits", async () => {
-    const { access, passwords, libmesos, leaving } = machine({
-      engine: { podman: {}, logDriver: "journald" },
-    });
+    machine.dockerVersion = { Components: [{ Name: "Podman Engine" }] };
+    machine.dockerInfo = { LoggingDriver: "journald", SecurityOptions: ["name=rootless"] };
+    machine.on(/ulimit -Hn/, { stdout: "1024" });
+    machine.add("test-net", { kind: "network", subnet: "10.192.0.0/20" });
+    replace(certificates, "checkCertificates", () => ["a certificate expires"]);
     const { before, after, dangers, unchanged, needsRefresh, tasksAtRisk } = await plan({});
     assert.deepEqual(after.plan, planOf({}));
     assert.deepEqual(after.localEngine, { openFiles: 1024, onPodman: true, logDriver: "journald" });
@@ -47,223 +101,247 @@ describe("planChange", () => {
       [before, after.lost, dangers, tasksAtRisk, unchanged, needsRefresh],
       [undefined, undefined, [], [], false, true],
     );
-    assert.deepEqual([access.length, libmesos.length, leaving.length, passwords[0]![1]], [1, 0, 0, false]);
-    assert.deepEqual(said, ["a certificate expires"]);
+    assert.deepEqual([said, machine.remains()], [["a certificate expires"], ["test-net"]]);
+  });
+
+  it("refuses a mount that an engine elsewhere cannot see", async () => {
+    machine.fail(/^docker run .*--mount/, "bind source path does not exist");
+    await assert.rejects(
+      plan({ masters: { mounts: [{ source: machine.folder, target: "/mnt" }] } }),
+      /runs elsewhere and cannot see/,
+    );
   });
 
   it("reports the rules' findings and refuses, before it looks for an image", async () => {
-    const { images } = machine({ refused });
-    const reviews: unknown[] = [];
-    await assert.rejects(plan({}, { onReview: (review) => reviews.push(review.refused) }), {
-      message: /cannot run on this machine/,
-      wasExplained: true,
-    });
-    assert.deepEqual([reviews, images], [[refused], []]);
+    machine.dockerInfo = { CgroupVersion: "2" };
+    machine.on(/^docker image/, () => assert.fail("looked for an image"));
+    let refused = 0;
+    const onReview: ChangeOptions["onReview"] = (review) => (refused = review.refused.length);
+    await assert.rejects(plan(needsCgroupV1, { onReview, resolving: true }), /cannot run on this machine/);
+    assert.equal(refused, 1);
   });
 
   it("plans a refused cluster for a preview", async () => {
-    machine({ refused });
-    assert.deepEqual((await plan({}, { reportOnly: true })).review.refused, refused);
+    machine.dockerInfo = { CgroupVersion: "2" };
+    assert.equal((await plan(needsCgroupV1, { reportOnly: true })).review.refused.length, 1);
   });
 
   it("refuses what the running cluster cannot take", async () => {
-    machine();
     await assert.rejects(plan({ zookeeper: { path: "/other" } }, { deployed }), PreconditionError);
+    machine.deploy(three);
     await assert.rejects(plan(onHosts(1, 4, 5), { deployed: onThree }), /would be replaced at once/);
   });
 
+  it("says how to go on without a host of the cluster that does not answer", async () => {
+    machine.silent = ["h3"];
+    await assert.rejects(plan(onHosts(1, 2, 3), { deployed: onThree }), /h3 does not answer[^]*forget-host/);
+  });
+
   const temporary = { ...ownership, cell: "mesos=1.11.0", owner: "a process" };
-  const names = [
-    ["no engine for a local cluster of the CLI", {}, {}, []],
-    ["the local engine for a program", {}, { stored: {} }, [["local"]]],
-    ["the hosts of a lasting cluster", onHosts(1, 2, 3), { stored: {} }, [["ssh", "ssh", "ssh"]]],
-    ["no host for a cell, whose name is unique", onHosts(1, 2, 3), { ownership: temporary }, []],
-  ] as const;
-  for (const [title, settings, options, kinds] of names)
+  for (const [title, settings, options, engine, refuses] of [
+    ["no engine for a local cluster of the CLI", {}, {}, "local", false],
+    ["the local engine for a program", {}, { stored: {} }, "local", true],
+    ["the hosts of a lasting cluster", onHosts(1, 2, 3), { stored: {} }, "h3", true],
+    ["no host for a cell, whose name is unique", onHosts(1, 2, 3), { ownership: temporary }, "h3", false],
+  ] as const)
     it(`looks for a namesake on ${title}`, async () => {
-      const { names } = machine();
-      await plan(settings, options);
+      machine.add("test-data", { kind: "volume", labels: { [LABEL.id]: "ffffffffffffffff" } }, engine);
+      const planning = plan(settings, options);
+      await (refuses ? assert.rejects(planning, /choose another name/) : planning);
+    });
+
+  // Whether it keeps its pinned image, gets a resolver, and gets a Docker proxy.
+  for (const [title, options, change, expected] of [
+    ["a cluster of an earlier release", {}, {}, [true, false, false]],
+    ["that cluster with --refresh-images", { refresh: true }, {}, [false, true, true]],
+    ["a cluster of which nothing is left", {}, { ownership: undefined }, [false, true, true]],
+  ] as const)
+    it(`finds the images of ${title}`, async () => {
+      const settings = { ...dockerTasks, mesosDns: "0.6.0" };
+      const first = await planned(settings, { resolving: true });
+      assert.ok(first.images.resolver && first.images.dockerProxy, "a new cluster gets both");
+      const containers = first.containers.filter(({ role }) => role !== "resolver");
+      const images = { ...first.images, masters: { ...first.images.masters!, id: "sha256:pinned" } };
+      if (!("ownership" in change))
+        machine.add("test-agent-1", {
+          labels: { [LABEL.role]: "agent" },
+          mounts: [{ Destination: engineSocket }],
+        });
+      const earlier = deployedWith({ ...first, containers, images }, change);
+      const { masters, resolver, dockerProxy } = (
+        await planned(settings, { ...options, deployed: earlier, resolving: true })
+      ).images;
       assert.deepEqual(
-        names.map((call) => (call[2] as { kind: string }[]).map(({ kind }) => kind)),
-        kinds,
+        [masters?.id === "sha256:pinned", resolver !== undefined, dockerProxy !== undefined],
+        expected,
       );
     });
 
-  const withDns = planOf({ mesosDns: "0.6.0" });
-  const withoutResolver = deployedWith({
-    ...withDns,
-    containers: withDns.containers.filter(({ role }) => role !== "resolver"),
-  });
-  const images = [
-    ["a new cluster", {}, false, { refresh: false, kept: undefined, resolver: true, dockerProxy: true }],
-    [
-      "a cluster of an earlier release",
-      { deployed: withoutResolver },
-      true,
-      { refresh: false, kept: withDns.images, resolver: false, dockerProxy: false },
-    ],
-    [
-      "that cluster with --refresh-images",
-      { deployed: withoutResolver, refresh: true },
-      true,
-      { refresh: true, kept: withDns.images, resolver: true, dockerProxy: true },
-    ],
-    [
-      "a cluster of which nothing is left",
-      { deployed: { ...withoutResolver, ownership: undefined } },
-      false,
-      { refresh: false, kept: undefined, resolver: true, dockerProxy: true },
-    ],
-  ] as const;
-  for (const [title, options, hasDirectSocket, expected] of images)
-    it(`asks for the images of ${title}`, async () => {
-      const { images } = machine({ hasDirectSocket });
-      await plan({ mesosDns: "0.6.0" }, options);
-      const { refresh, kept, resolver, dockerProxy } = images[0]![1] as ResolveOptions;
-      assert.deepEqual({ refresh, kept, resolver, dockerProxy }, expected);
-    });
-
   it("uses the images that the caller has resolved", async () => {
-    const { images } = machine();
-    assert.equal((await plan({}, { images: before.images })).after.plan.images, before.images);
-    assert.deepEqual(images, []);
+    assert.equal((await planned({}, { images: before.images })).images, before.images);
   });
 
-  const inPlace = [
-    ["all nodes of a healthy cluster", {}, ["master-1", "agent-1", "agent-2"]],
-    ["only the nodes that respond", { failing: ["agent-1"] }, ["master-1", "agent-2"]],
-    ["only the agents whose reservations fit", { outgrown: ["agent-2"] }, ["master-1", "agent-1"]],
-  ] as const;
-  for (const [title, facts, keys] of inPlace)
+  for (const [title, failing, keys] of [
+    ["all nodes of a healthy cluster", "", ["master-1", "agent-1", "agent-2"]],
+    ["only the nodes that respond", "agent-1", ["master-1", "agent-2"]],
+  ] as const)
     it(`changes a flag in place on ${title}`, async () => {
-      const { libmesos, passwords } = machine(facts);
-      assert.deepEqual([...changingPrograms(before, (await plan(newFlag, { deployed })).after.plan)], keys);
-      assert.deepEqual([libmesos.length, passwords[0]![1]], [1, true]);
+      await start(before, {}, failing);
+      assert.deepEqual(
+        [...changingPrograms(before, await planned({ ...twoAgents, flags }, { deployed }))],
+        keys,
+      );
     });
+
+  it("keeps the work_dir only of the smaller agents whose reservations fit", async () => {
+    const withCpus = (cpus: number) => ({ agents: [{ count: 2, resources: `cpus:${cpus};mem:512` }] });
+    const running = planOf(withCpus(2));
+    await start(running, { "/slaves": { slaves: [agent("agent-1", 0.5), agent("agent-2", 2)] } });
+    const { volumes } = await planned(withCpus(1), { deployed: deployedWith(running) });
+    const added = volumes.filter(({ name }) => running.volumes.every((old) => old.name !== name));
+    assert.match(added.map(({ name }) => name).join(), /^test-agent-2-work[^,]*$/);
+  });
+
+  it("looks for the passwords and the libmesos of a running cluster, but not of a new one", async () => {
+    machine.on(/^docker cp .*credentials/, () => void said.push("reads the credentials"));
+    const kept = replace(libmesos, "keepingLibmesos", (_, plan) => plan);
+    await plan({ authentication: true });
+    assert.deepEqual([said, kept.length], [[], 0]);
+    machine.deploy(planOf({ authentication: true }));
+    await plan({ authentication: true }, { deployed: deployedWith(planOf({ authentication: true })) });
+    assert.deepEqual([said, kept.length], [["reads the credentials"], 1]);
+  });
 
   it("holds back the nodes of later stages", async () => {
-    machine();
-    const { after } = await plan(newFlag, {
-      deployed,
-      heldBack: { from: before, keys: ["agent-1", "agent-2"] },
-    });
-    assert.deepEqual([...changingPrograms(before, after.plan)], ["master-1"]);
+    await start(before);
+    const heldBack = { from: before, keys: ["agent-1", "agent-2"] };
+    assert.deepEqual(
+      [...changingPrograms(before, await planned({ ...twoAgents, flags }, { deployed, heldBack }))],
+      ["master-1"],
+    );
   });
 
   for (const isFullyRunning of [true, false])
     it(`finds ${isFullyRunning ? "nothing to do if all containers run" : "that a stopped container needs a refresh"}`, async () => {
-      machine({ isFullyRunning });
+      machine.deploy(before);
+      if (!isFullyRunning) machine.add("test-agent-1", { state: "exited" });
       const { unchanged, needsRefresh } = await plan(twoAgents, { deployed });
       assert.deepEqual([unchanged, needsRefresh], [isFullyRunning, !isFullyRunning]);
     });
 
   it("names only the losses that the running cluster confirms", async () => {
-    machine();
-    const withDb = deployedWith(planOf({ ...twoAgents, containers: { db: { image: "postgres" } } }));
-    const { diff, dangers, tasksAtRisk } = await plan({ agents: [{ count: 1 }] }, { deployed: withDb });
-    assert.deepEqual(
-      [diff.changes.some(({ subject }) => subject === "db"), tasksAtRisk],
-      [false, ["at risk"]],
-    );
-    assert.ok(dangers.some(({ id }) => id === "tasks-lost"));
+    const withDb = planOf({
+      ...twoAgents,
+      containers: { db: { image: "postgres", volumes: ["rows:/data"] } },
+    });
+    const frameworks = [{ name: "hasty", tasks: [{ slave_id: "agent-1" }] }];
+    await start(withDb, {
+      "/slaves": { slaves: [agent("agent-1", 0), agent("agent-2", 0)] },
+      "/frameworks": { frameworks },
+    });
+    const change = await plan({ agents: [{ count: 1 }], flags }, { deployed: deployedWith(withDb) });
+    assert.deepEqual(dangerIds(change), ["tasks-lost"], "the volume of db is empty");
+    assert.match(change.tasksAtRisk.join(), /^the framework hasty/);
   });
 
   it("warns about what a cluster lacks because it keeps its containers", async () => {
-    machine();
+    machine.deploy(planOf({ tls: true }));
+    // Its nodes would answer only over TLS.
+    replace(health, "failingNodes", () => new Set<string>());
     await plan({ tls: true, mesosDns: "0.6.0" }, { deployed: deployedWith(planOf({ tls: true })) });
     assert.match(said.join("\n"), /TLS clients cannot verify master-1/);
   });
 
-  it("checks the hosts that leave and join, and passes on their traits and the nodes that lost their disk", async () => {
-    const { leaving, joining, addresses } = machine({ hosts: [{ logDriver: "local" }, {}, { volumes: [] }] });
+  it("notes the hosts' addresses, and passes on their traits and the nodes that lost their disk", async () => {
+    startWithoutThird();
+    machine.on(/^h1: docker info/, json({ LoggingDriver: "local" }));
+    const noted = replace(addresses, "noteNewAddresses", () => undefined);
     const { after } = await plan(onHosts(1, 2, 3), { deployed: onThree });
     assert.deepEqual(after.lost, ["zookeeper-3", "master-3", "agent-3"]);
     assert.deepEqual(
       [after.hostEngines?.["192.0.2.1"], after.localEngine],
-      [{ logDriver: "local" }, { openFiles: 1024, onPodman: false, logDriver: undefined }],
+      [{ logDriver: "local" }, { openFiles: undefined, onPodman: false, logDriver: undefined }],
     );
-    assert.deepEqual(
-      [leaving[0], joining[0]!.slice(0, 2)],
-      [
-        [onThree, after.plan],
-        [onThree, after.plan],
-      ],
-    );
-    assert.deepEqual(addresses, [
-      [[onThree.applied, onThree.plan], { cluster: "test", hosts: after.plan.hosts }],
-    ]);
-    assert.ok(said.includes("a host was forgotten"));
+    assert.deepEqual(noted, [[[three, three], { cluster: "test", hosts: after.plan.hosts }]]);
   });
 
-  it("lets the firewalls cut off a forgotten host", async () => {
-    machine();
-    const { after } = await plan(onHosts(1, 2, 4), {
-      deployed: { ...onThree, hosts: ["192.0.2.1", "192.0.2.2"] },
-    });
-    assert.match(JSON.stringify(after.plan.setups), /192\.0\.2\.3/);
+  it("refuses if a host that joins has the cluster's containers, or one that leaves does not answer", async () => {
+    machine.deploy(three);
+    await assert.rejects(
+      plan(onHosts(1, 2, 3), { deployed: lostThird }),
+      /is not in the stack, but has containers/,
+    );
+    startWithoutThird();
+    machine.silent = ["192.0.2.3"];
+    await assert.rejects(plan(onHosts(1, 2, 4), { deployed: onThree }), /test may still run on 192\.0\.2\.3/);
   });
 
-  const dockerTasks = { agents: [{ count: 2, containerizers: "docker,mesos" }] };
-  const cgroups = [
-    ["a local engine with cgroup v1", {}, {}, []],
-    ["a local engine with cgroup v2", {}, { engine: { cgroup: "v2" } }, ["local"]],
-    ["ssh hosts", onHosts(1, 2, 3), { hosts: [{}, { cgroupV2: true }] }, ["h2"]],
-  ] as const;
-  for (const [title, settings, facts, expected] of cgroups)
-    it(`finds the hosts that have only cgroup v2, for ${title}`, async () => {
-      machine(facts);
-      const asked = standIn(dockerInputs, () => undefined);
-      await plan(settings);
-      assert.deepEqual((asked[0]![1] as { cgroupV2Hosts: string[] }).cgroupV2Hosts, expected);
-    });
+  it("lets the firewalls cut off a forgotten host, and warns of it if there are none", async () => {
+    startWithoutThird();
+    assert.match(
+      JSON.stringify((await planned(onHosts(1, 2, 4), { deployed: lostThird })).setups),
+      /192\.0\.2\.3/,
+    );
+    const { address, port } = three.readiness.nodes.find(({ key }) => key === "master-3")!;
+    machine.onHost = (_, command) =>
+      command.includes(`${address}:${port}`) ? { stdout: `open ${address}:${port}\n` } : {};
+    const target = { kind: "ssh", hosts: ["192.0.2.1", "192.0.2.2", "192.0.2.4"], firewall: "unmanaged" };
+    await plan({ ...onHosts(1, 2, 4), target }, { deployed: lostThird });
+    assert.match(said.join("\n"), /192\.0\.2\.3 still takes part in test/);
+  });
 
-  for (const [refresh, expected] of [
-    [false, ["agent-1"]],
-    [true, []],
+  for (const [title, settings, CgroupVersion, expected] of [
+    ["a local engine with cgroup v1", {}, "1", []],
+    ["a local engine with cgroup v2", {}, "2", ["local"]],
+    ["ssh hosts", onHosts(1, 2, 3), "1", ["h2"]],
   ] as const)
-    it(
-      refresh
-        ? "tries the engine's rights again with --refresh-images"
-        : "takes running agents as proof of the engine's rights",
-      async () => {
-        const { rights } = machine({ running: ["test-agent-1"] });
-        await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)), refresh });
-        assert.deepEqual(
-          (rights[0]![2] as ContainerPlan[]).map(({ key }) => key),
-          expected,
-        );
-      },
-    );
+    it(`finds the hosts that have only cgroup v2, for ${title}`, async () => {
+      machine.dockerInfo = { CgroupVersion };
+      machine.onHost = (host, command) =>
+        `${host} ${command}` === "h2 cat /proc/mounts" ? { stdout: "none /sys/fs/cgroup cgroup2 rw" } : {};
+      replace(preload, "preloadLibrary", () => "dmlldw==");
+      const agents = [{ count: 3, containerizers: "docker,mesos" }];
+      const { containers } = await planned({ ...settings, agents }, { resolving: true });
+      const withView = containers.filter(({ uploads }) => JSON.stringify(uploads).includes("dmlldw=="));
+      assert.deepEqual([...new Set(withView.map(({ host }) => host))], expected);
+    });
+
+  for (const [title, state, refresh, tries] of [
+    ["takes running agents as proof of the engine's rights", "running", false, false],
+    ["takes no stopped agent as such proof", "exited", false, true],
+    ["tries the engine's rights again with --refresh-images", "running", true, true],
+  ] as const)
+    it(title, async () => {
+      machine.add("test-agent-1", { state });
+      machine.fail(/^docker run .*--entrypoint true/, "not a shared mount");
+      await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)), refresh });
+      assert.equal(said.join().includes("this engine cannot share mounts"), tries);
+    });
 
   it("gives a cluster that logs its TLS keys its own libraries, and any other the caller's", async () => {
-    const library = (name: string) => ({
-      masters: { processor: "x86_64", library: name, imagePreload: undefined },
+    const logging = (library: string) => ({
+      resolving: true,
+      keyLogs: { masters: { processor: "x86_64", library, imagePreload: undefined } },
     });
-    machine();
-    standIn(keyLogs, () => library("b3du"));
-    const first = (await plan({ tls: true }, { keyLogs: library("bmV3") })).after.plan;
-    const next = (await plan({ tls: true }, { deployed: deployedWith(first), keyLogs: library("bmV3") }))
-      .after.plan;
+    const first = await planned({ tls: true }, logging("b3du"));
+    const next = await planned({ tls: true }, { ...logging("bmV3"), deployed: deployedWith(first) });
     assert.deepEqual(
       [first, next].map((one) => /bmV3|b3du/.exec(JSON.stringify(one.containers))?.[0]),
-      ["bmV3", "b3du"],
+      ["b3du", "b3du"],
     );
   });
 
   it("lets a server that lost its disk join as an observer, and bars no host that is listed again", async () => {
-    machine({ hosts: [{}, {}, { volumes: [] }] });
-    const { after } = await plan(onHosts(1, 2, 3), {
-      deployed: { ...onThree, hosts: ["192.0.2.1", "192.0.2.2"] },
-    });
+    startWithoutThird();
+    const { containers, setups } = await planned(onHosts(1, 2, 3), { deployed: lostThird });
     assert.match(
-      JSON.stringify(after.plan.containers.find(({ key }) => key === "zookeeper-3")!.uploads),
+      JSON.stringify(containers.find(({ key }) => key === "zookeeper-3")!.uploads),
       /server\.3=[^\\]*observer/,
     );
-    assert.deepEqual(after.plan.setups, onThree.plan!.setups);
+    assert.deepEqual(setups, three.setups);
   });
 
   it("plans a cluster on Google Cloud without asking any host", async () => {
-    const { leaving } = machine();
     const spec = { ...specOf({}), target: gcpTarget({ count: 2 }) };
     const { after } = await planChange(spec, {
       deployed: undefined,
@@ -272,19 +350,15 @@ describe("planChange", () => {
       signal: undefined,
     });
     assert.deepEqual(
-      [after.plan.hosts.map(({ kind }) => kind), after.plan.network, leaving],
+      [after.plan.hosts.map(({ kind }) => kind), after.plan.network, machine.logins],
       [["ssh", "ssh"], undefined, []],
     );
   });
 
   it("asks the engine only for the running containers of a cluster with extra rights", async () => {
-    machine();
-    const queries = standIn(listContainers, () => []);
+    const queries = replace(dockerQueries, "listContainers", () => []);
     await plan(twoAgents, { deployed });
     await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)) });
-    assert.deepEqual(
-      queries.map(([filters]) => filters),
-      [{ label: ["mesos-matrix.cluster=test"], status: ["running"] }],
-    );
+    assert.equal(queries.filter(([{ status }]) => status?.join() === "running").length, 1);
   });
 });

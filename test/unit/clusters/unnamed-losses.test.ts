@@ -1,55 +1,49 @@
-// Stand-ins answer for the stack and the engine, and Marathon is simulated.
 import assert from "node:assert/strict";
-import { marathonOf } from "../../../core/apps/client";
 import { readyToChange } from "../../../core/change/before-change";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
-import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
-import { copyImageVolumes } from "../../../core/change/image-volumes";
-import { resumeNodes } from "../../../core/change/resume";
-import { dropStaleCheckpoints } from "../../../core/change/stale-checkpoints";
-import { vacateHosts } from "../../../core/change/vacate";
-import { emptyAmong } from "../../../core/checks/empty-volumes";
-import { inspectEngines } from "../../../core/checks/on-engines";
-import { downNodes } from "../../../core/checks/stopped-nodes";
-import { anonymousVolumes } from "../../../core/engine/container-files";
-import { snapshotOfCli } from "../../../core/inventory/stack-remains";
-import { impactsOf } from "../../../core/plan/changes/losses/impacts";
-import type { Loss } from "../../../core/plan/changes/losses/types";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
-import { queryLeader } from "../../../core/readiness/ask";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { SimulatedMarathon } from "../components/simulated-marathon";
 import { planOf, specOf } from "../plan/edits";
 import { dangerIds, snapshotOf } from "../plan/in-stack";
 import { deployedWith, ownership } from "../plan/requests";
-import { machine } from "./planning-machine";
+import * as resume from "../../../core/change/resume";
+import * as vacate from "../../../core/change/vacate";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { ClusterPlan } from "../../../core/plan/types";
+import * as lossImpacts from "../../../core/plan/changes/losses/impacts";
 
 const ofCli = { backend: "file://private" };
 
 function plan(settings: object, options: Partial<ChangeOptions>): Promise<ClusterChange> {
   const quiet = { say: () => undefined, signal: undefined };
-  return planChange(specOf(settings), { deployed: undefined, ownership, ...quiet, ...options });
+  return planChange(specOf(settings), {
+    deployed: undefined,
+    ownership,
+    images: unresolvedInputs(specOf(settings)).images,
+    ...quiet,
+    ...options,
+  });
 }
 
 describe("what an update deletes beyond the edits of its file", () => {
-  beforeEach(() => {
-    machine({ inspects: true });
-    standIn(snapshotOfCli, () => undefined);
-    standIn(queryLeader, () => Promise.resolve(undefined));
-    standIn(anonymousVolumes, () => new Map());
-    standIn(emptyAmong, () => []);
-  });
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
+  beforeEach(() => (machine.hasImages = true));
 
   const withDb = { containers: { db: { image: "postgres:16", volumes: ["rows:/data"] } } };
   const before = planOf(withDb);
   const guard = (change: ClusterChange): string | undefined =>
     deletionRefusal(change.after.plan, deletionsOf(change), snapshotOf(before));
+  /** Leaves only a network in the cluster's subnet, and these volumes. No container shows whether they are empty. */
   const engineHas = (...names: string[]): void => {
-    const volumes = new Map(names.map((name) => [name, {}]));
-    standIn(inspectEngines, () => new Map([["local", { containers: new Map(), volumes }]]));
+    const volumes = names.map((name) => ({ kind: "volume" as const, id: name, name, labels: {} }));
+    machine.engines.local = [
+      ...volumes,
+      { kind: "network", id: "n", name: "test-net", labels: {}, subnet: before.network!.subnet },
+    ];
   };
 
   describe("a volume that was restored by hand", () => {
@@ -90,15 +84,19 @@ describe("what an update deletes beyond the edits of its file", () => {
 
   describe("the last guard of the volumes", () => {
     const deployed = deployedWith(before, ofCli);
+    beforeEach(() => {
+      machine.deploy(before);
+      machine.add("test-db", { files: { "/data/rows": "" } });
+    });
 
     it("refuses to delete one that the rules have overlooked", async () => {
-      standIn(impactsOf, () => new Map());
+      replace(lossImpacts, "impactsOf", () => new Map());
       assert.match(guard(await plan({}, { deployed })) ?? "", /would delete the volume test-volume-rows,/);
     });
 
     it("lets one go that a loss names, or that is empty", async () => {
       assert.equal(guard(await plan({}, { deployed })), undefined);
-      standIn(emptyAmong, (losses: Loss[]) => losses);
+      machine.add("test-db");
       const change = await plan({}, { deployed });
       assert.deepEqual([dangerIds(change), guard(change)], [[], undefined]);
     });
@@ -110,19 +108,29 @@ describe("what an update deletes beyond the edits of its file", () => {
       marathon: "1.8.244",
       apps: [{ id: "/shop", apps: [cart] }, ...others],
     });
-    async function marathonWith(...apps: { id: string }[]): Promise<SimulatedMarathon> {
+    /** Runs the cluster of a plan, with a Marathon that has these apps. */
+    async function marathonWith(running: ClusterPlan, ...apps: { id: string }[]): Promise<void> {
       const marathon = new SimulatedMarathon();
       for (const one of apps) await marathon.byHand("PUT", `/v2/apps${one.id}`, one);
-      const ask = (method: string, path: string, body?: unknown): Promise<unknown> =>
-        path === "/v2/leader" ? Promise.resolve({ status: 200, body: {} }) : marathon.ask(method, path, body);
-      standIn(marathonOf, (_plan, _links, deletable: string[]) => ({ ask, deletable }));
-      return marathon;
+      machine.deploy(running);
+      await machine.serve(
+        running.readiness.nodes.find(({ role }) => role === "marathon")!,
+        async (url, text, method) => {
+          if (url === "/v2/leader") return {};
+          const { status, body } = await marathon.ask(
+            method,
+            url,
+            text === "" ? undefined : JSON.parse(text),
+          );
+          return Response.json(body ?? {}, { status });
+        },
+      );
     }
     const settings = withShop(app("/shop/cart"));
     const shop = planOf(settings);
 
     it("is in Pulumi's warning if a retry sends the group for a missing app", async () => {
-      await marathonWith(app("/shop/tmp"));
+      await marathonWith(shop, app("/shop/tmp"));
       const retry = async (isUnfinished: boolean): Promise<string | undefined> =>
         dangerWarning(
           await plan(settings, {
@@ -141,22 +149,22 @@ describe("what an update deletes beyond the edits of its file", () => {
       const cart = app("/shop/cart", { env: { KEY: { secret: { env: "PATH" } } } });
       const deployed = deployedWith(planOf(withShop(cart)));
       const withKey = async (KEY: string | undefined): Promise<string[]> => {
-        await marathonWith(app("/shop/cart", { env: { KEY } }), app("/shop/tmp"));
+        await marathonWith(deployed.plan!, app("/shop/cart", { env: { KEY } }), app("/shop/tmp"));
         return dangerIds(await plan(withShop(cart, app("/web")), { deployed }));
       };
       assert.deepEqual([await withKey("edited"), await withKey(process.env.PATH)], [["data-deleted"], []]);
     });
 
     it("stops `up` as soon as a Marathon that was down shows it", async () => {
-      standIn(marathonOf, () => ({ ask: () => Promise.resolve({ status: 503, body: {} }) }));
+      machine.deploy(shop);
+      const stop = (): unknown => machine.add("test-marathon-1", { state: "exited" });
+      stop();
       const change = await plan(settings, { deployed: deployedWith(shop, ofCli) });
       assert.deepEqual(dangerIds(change), []);
-      for (const step of [killUntrackedProcesses, dropStaleCheckpoints, copyImageVolumes])
-        standIn(step, () => undefined);
-      const later = standIn(vacateHosts, () => undefined);
-      standIn(downNodes, () => [{}]);
+      const later = replace(vacate, "vacateHosts", () => undefined);
       const begin = (...apps: { id: string }[]): Promise<void> => {
-        standIn(resumeNodes, () => marathonWith(app("/shop/cart"), app("/beside"), ...apps));
+        stop();
+        replace(resume, "resumeNodes", () => marathonWith(shop, app("/shop/cart"), app("/beside"), ...apps));
         const after = { ...change.after, accepted: deletionsOf(change) };
         return readyToChange({ ...change, after }, { onProgress: () => undefined, isRetry: false });
       };

@@ -1,39 +1,38 @@
-// Stand-ins answer for the stack, planChange and the worker. test/e2e/up.test.ts uses real ones.
+// planChange and the worker are replaced, because only the choice of steps matters here. test/e2e/up.test.ts runs them.
 import assert from "node:assert/strict";
-import { applyInStages, findStages } from "../../../automation/clusters/update/in-stages";
-import { proveAgain } from "../../../automation/clusters/update/prove-again";
-import { requireNeverWarm } from "../../../automation/clusters/warm/blueprint";
-import { deployedUnlessAbandoned } from "../../../automation/operations/abandoned";
 import type { Caller } from "../../../automation/operations/caller";
 import { applyUp, planUp, type UpRequest } from "../../../automation/operations/up";
 import type { UpJob } from "../../../automation/worker/protocol";
-import { startWorker, withSignalForwarding } from "../../../automation/worker/spawn";
-import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
-import { type ChangeOptions, planChange } from "../../../core/change/change";
-import { engineFacts } from "../../../core/checks/engine-review";
-import { prepareLibmesos } from "../../../core/checks/libmesos";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { changeRecord } from "../../../core/inventory/cluster-record";
-import { unchangedStack, localPlan } from "../../../core/inventory/deployed";
-import { holdCluster, requireHoldable } from "../../../core/inventory/holds/hold";
-import { extendCluster } from "../../../core/inventory/lease";
 import type { Deployed } from "../../../core/plan/cluster-change";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { installPlugins } from "../../../core/pulumi/plugins";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith, ownership } from "../plan/requests";
+import * as abandoned from "../../../automation/operations/abandoned";
+import * as appImages from "../../../core/change/app-images";
+import * as clusterRecord from "../../../core/inventory/cluster-record";
+import * as holding from "../../../core/inventory/holds/hold";
+import * as inStages from "../../../automation/clusters/update/in-stages";
+import * as inState from "../../../core/inventory/deployed";
+import * as lease from "../../../core/inventory/lease";
+import * as planner from "../../../core/change/change";
+import * as plugins from "../../../core/pulumi/plugins";
+import * as proof from "../../../automation/clusters/update/prove-again";
+import * as workers from "../../../automation/worker/spawn";
+import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
 const settings = { marathon: "1.8.244", apps: [{ id: "/web", cmd: "sleep 1", cpus: 0.1, mem: 32 }] };
 const plan = planOf(settings);
 const deployed = deployedWith(plan);
 const expiring = deployedWith(plan, { ownership: { ...ownership, expires: "2030-01-01T00:00:00Z" } });
+const ready = { kind: "ready", leader: "master-1" } as const;
 
 interface World {
   readonly deployed?: Deployed;
   readonly unchanged?: boolean;
   readonly recorded?: ClusterPlan;
-  readonly outcome?: object;
+  readonly outcome?: UpOutcome;
   readonly stages?: number;
   readonly isOvertaken?: boolean;
   readonly appProblem?: string;
@@ -43,46 +42,37 @@ interface World {
 /** Plans and applies a request, and returns the steps that could change something. */
 async function up(request: Partial<UpRequest>, world: World = {}) {
   const steps: string[] = [];
-  const nothing = (): undefined => undefined;
-  const step = (real: (...args: never[]) => unknown, answer?: unknown) =>
-    standIn(real, () => (steps.push(real.name), answer));
-  const outcome = world.outcome ?? { kind: "ready" };
-  const checks: unknown[][] = [];
-  for (const check of [requireNeverWarm, requireHoldable, engineFacts, prepareLibmesos, installPlugins])
-    standIn(
-      check,
-      (first: unknown, second: unknown) =>
-        void checks.push([
-          check.name,
-          ...[first, second].filter((one) => typeof one === "string" || Array.isArray(one)),
-        ]),
-    );
-  const holds = standIn(holdCluster, nothing);
+  const step =
+    <T>(name: string, answer: T) =>
+    (): T => (steps.push(name), answer);
+  const outcome = world.outcome ?? ready;
+  const installed = replace(plugins, "installPlugins", () => undefined);
+  const holds = replace(holding, "holdCluster", () => ({ [Symbol.dispose]: () => undefined }));
   const lines: string[] = [];
   const report =
     (kind: string) =>
     (line = "") =>
       void lines.push(`${kind} ${line}`.trim());
-  standIn(localPlan, () => world.recorded);
-  standIn(unchangedStack, () => (world.isOvertaken === true ? undefined : {}));
-  standIn(findStages, () => Array.from({ length: world.stages ?? 0 }));
-  standIn(withSignalForwarding, () =>
+  replace(inState, "localPlan", () => world.recorded);
+  replace(inState, "unchangedStack", () => (world.isOvertaken === true ? undefined : {}));
+  replace(inStages, "findStages", () => Array.from({ length: world.stages ?? 0 }, () => ({})));
+  replace(workers, "withSignalForwarding", () =>
     world.died === undefined ? { answer: outcome } : { died: world.died },
   );
-  const found = standIn(deployedUnlessAbandoned, () => world.deployed);
-  const planning = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => ({
+  const found = replace(abandoned, "deployedUnlessAbandoned", () => world.deployed);
+  const planning = replace(planner, "planChange", (spec, options) => ({
     before: options.deployed,
     after: { spec, plan },
     diff: { changes: [], operations: [] },
     unchanged: world.unchanged === true,
   }));
-  const jobs = step(startWorker);
-  step(proveAgain, outcome);
-  const staged = step(applyInStages, outcome);
-  step(pullOnHosts);
-  step(restartOutdatedApps, world.appProblem);
-  const records = step(changeRecord);
-  step(extendCluster, "tomorrow");
+  const jobs = replace(workers, "startWorker", step("startWorker", {}));
+  replace(proof, "proveAgain", step("proveAgain", outcome));
+  const staged = replace(inStages, "applyInStages", step("applyInStages", outcome));
+  replace(appImages, "pullOnHosts", step("pullOnHosts", undefined));
+  replace(appImages, "restartOutdatedApps", step("restartOutdatedApps", world.appProblem));
+  const records = replace(clusterRecord, "changeRecord", step("changeRecord", undefined));
+  replace(lease, "extendCluster", step("extendCluster", "tomorrow"));
   const caller = {
     signal: new AbortController().signal,
     say: report("say"),
@@ -96,20 +86,20 @@ async function up(request: Partial<UpRequest>, world: World = {}) {
     planned,
     applied,
     steps,
-    checks,
+    installed,
     holds,
     lines,
     records,
-    staged: staged[0]?.[2] as { to: string } | undefined,
+    staged: staged[0]?.[2],
     onNews: jobs[0]?.[1] as (news: { text: string; warning?: boolean }) => void,
     isToStay: found[0]![1],
-    options: planning[0]![1] as ChangeOptions,
+    options: planning[0]![1],
     job: jobs[0]?.[0] as UpJob | undefined,
   };
 }
 
 describe("mesos-matrix up", () => {
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
 
   const lives = [
     ["a new cluster", {}, {}, { keep: false, isTemporary: false, isToStay: true }],
@@ -149,7 +139,6 @@ describe("mesos-matrix up", () => {
       [options.ownership, options.refresh, options.fixedPorts, options.inStages],
       [deployed.ownership, true, true, true],
     );
-    restoreFunctions();
     const plain = (await up({}, { deployed })).options;
     assert.deepEqual([plain.refresh, plain.inStages], [false, false]);
   });
@@ -168,7 +157,7 @@ describe("mesos-matrix up", () => {
       assert.deepEqual([job?.startsContainers, applied.isFresh], [expected, !("deployed" in world)]);
     });
 
-  const failed = { kind: "not-ready", message: "no" };
+  const failed = { kind: "not-ready", message: "no" } as const;
   const other = planOf({});
   const ways = [
     ["runs Pulumi for a change", {}, { deployed }, ["startWorker", "changeRecord"], "ready"],
@@ -279,18 +268,25 @@ describe("mesos-matrix up", () => {
     });
 
   it("returns the plan that the worker used, if it had to choose another subnet", async () => {
-    const moved = { plan: other };
-    assert.equal((await up({}, { outcome: { kind: "ready", moved } })).applied.prepared, moved);
+    const moved = { spec: specOf({}), ownership, plan: other };
+    assert.equal((await up({}, { outcome: { ...ready, moved } })).applied.prepared, moved);
   });
 
   it("refuses a warm or busy cluster, and queries the engine, before it plans", async () => {
-    const { checks } = await up({});
-    assert.deepEqual(checks, [
-      ["requireNeverWarm", "test"],
-      ["requireHoldable", "test", "update"],
-      ["engineFacts"],
-      ["installPlugins", ["local"]],
-    ]);
+    machine.withoutEngine = ["local"];
+    await assert.rejects(up({}), /no Docker engine answers/);
+    machine.write("mesos-matrix/locks/test.1.fault", {
+      process: "1.1@elsewhere",
+      since: new Date(),
+      work: "drill",
+    });
+    await assert.rejects(up({}), /test is in use/);
+    machine.write("mesos-matrix/stacks/test/blueprint.json", {});
+    await assert.rejects(up({}), /created by run --reuse/);
+  });
+
+  it("installs the plugins of the target", async () => {
+    assert.deepEqual((await up({})).installed[0]?.[0], ["local"]);
   });
 
   it("lets --ttl override the file, and records the file", async () => {

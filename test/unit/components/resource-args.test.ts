@@ -1,71 +1,87 @@
-// Stand-ins answer for the stack and the hosts. test/integration/stored.test.ts uses Pulumi.
+// test/integration/stored.test.ts uses real Pulumi.
 import assert from "node:assert/strict";
-import { mock } from "node:test";
-import * as pulumi from "@pulumi/pulumi";
-import { resourceArgs } from "../../../components/cluster-args";
-import { connections, ownStack } from "../../../components/hosts/connections";
-import { withKeyRemoval } from "../../../components/removal-commands";
-import { adoptsRemoteCommands } from "../../../core/inventory/declarations";
-import { readSnapshot } from "../../../core/inventory/deployed";
-import { recordHosts, relyOnRecordedHosts } from "../../../core/inventory/host-record";
-import { refuseProtectedRemoval } from "../../../core/inventory/resource-history";
-import { earlierCredentials } from "../../../core/plan/kept/credentials";
-import { generatedInProgram } from "../../../core/security/generated";
-import { linkInstallation } from "../../../core/system/installation";
-import { readContents } from "../../../core/system/secrets";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { existsSync } from "node:fs";
+import { resourceArgs, type ResourceArgs } from "../../../components/cluster-args";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
 import { onHosts, ownership } from "../plan/requests";
+import { plannedCluster } from "../../../components/cluster";
+import * as hostRecord from "../../../core/inventory/host-record";
+import { graphOf, type MockStack, type Registered } from "../../helpers/resource-graph";
 
-async function argsOf(settings: object, { isOwn = false, isPreview = false, secrets = {} }) {
-  const steps: string[] = [];
-  mock.method(pulumi.runtime, "isDryRun", () => isPreview);
-  for (const step of [refuseProtectedRemoval, recordHosts, relyOnRecordedHosts, linkInstallation])
-    standIn(step, () => steps.push(step.name));
-  standIn(withKeyRemoval, (_, hosts: unknown) => (steps.push("withKeyRemoval"), hosts));
-  standIn(ownStack, () => "org/project/dev");
-  standIn(connections, () => ({ h1: { engine: "ssh://h1" } }));
-  standIn(adoptsRemoteCommands, () => false);
-  standIn(readContents, () => ({ secrets, files: { acls: "{}" } }));
-  standIn(readSnapshot, () => (steps.push("readSnapshot"), "the state"));
-  standIn(earlierCredentials, (_, __, snapshot: unknown) =>
-    snapshot === undefined ? {} : { credentials: "as deployed" },
+const preparedFor = (settings: object) => ({ spec: specOf(settings), ownership, plan: planOf(settings) });
+
+async function argsOf(settings: object, isOwn: boolean, stack: MockStack = {}) {
+  let args!: ResourceArgs;
+  const program = async (): Promise<void> =>
+    void (args = await resourceArgs(preparedFor(settings), isOwn ? {} : undefined));
+  const graph = await graphOf(program, {}, undefined, stack);
+  return { args, removesKeys: graph.some(({ name }) => name === "keys") };
+}
+
+/** The resources that an update leaves in the stack. */
+function stackAfter(
+  settings: object,
+  change: Partial<ResourceArgs> = {},
+  options = {},
+): Promise<Registered[]> {
+  return graphOf(
+    async () =>
+      void plannedCluster("test", { ...(await resourceArgs(preparedFor(settings))), ...change }, options),
   );
-  standIn(generatedInProgram, () => ({ secrets: { key: "generated" }, values: { ca: "kept" } }));
-  const args = await resourceArgs(
-    { spec: specOf(settings), ownership, plan: planOf(settings) },
-    isOwn ? {} : undefined,
-  );
-  return { args, steps };
 }
 
 describe("the arguments of a cluster's resources", () => {
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
 
-  const own = ["refuseProtectedRemoval", "recordHosts", "linkInstallation"];
-  const rows = [
-    ["only record the hosts of the CLI's stack", { tls: true }, {}, ["recordHosts"]],
-    ["check the protection of a user's stack", {}, { isOwn: true }, own],
-    ["let its destroy remove the TLS keys", { tls: true }, { isOwn: true }, [...own, "withKeyRemoval"]],
-    ["let it remove the ssh keys", onHosts(1, 2, 3), { isOwn: true }, [...own, "withKeyRemoval"]],
-    [
-      "write nothing in a preview",
-      {},
-      { isOwn: true, isPreview: true },
-      ["refuseProtectedRemoval", "relyOnRecordedHosts"],
-    ],
-  ] as const;
-  for (const [title, settings, how, expected] of rows)
-    it(title, async () => assert.deepEqual((await argsOf(settings, how)).steps, expected));
+  for (const [title, settings, isOwn, isPreview, expected] of [
+    ["only record the hosts of the CLI's stack", onHosts(1, 2, 3), false, false, [3, false, false]],
+    ["link the installation for a user's stack", {}, true, false, [0, true, false]],
+    ["let its destroy remove the TLS keys", { tls: true }, true, false, [0, true, true]],
+    ["let it remove the ssh keys", onHosts(1, 2, 3), true, false, [3, true, true]],
+    ["write nothing in a preview", onHosts(1, 2, 3), true, true, [0, false, true]],
+  ] as const)
+    it(title, async () => {
+      const { removesKeys } = await argsOf(settings, isOwn, { isPreview });
+      const isLinked = existsSync(machine.path("mesos-matrix/installation"));
+      assert.deepEqual([hostRecord.recordedHosts("test").length, isLinked, removesKeys], expected);
+    });
+
+  it("rely on the recorded hosts in a preview", async () => {
+    const relied = replace(hostRecord, "relyOnRecordedHosts", () => undefined);
+    for (const isPreview of [true, false]) await argsOf({}, true, { isPreview });
+    assert.deepEqual(relied, [["test"]]);
+  });
+
+  it("check the protection of a user's stack, also in a preview, but not of the CLI's", async () => {
+    const resources = await stackAfter({ agents: [{ count: 2 }] }, {}, { protect: true });
+    for (const isPreview of [true, false])
+      await assert.rejects(argsOf({ agents: [{ count: 1 }] }, true, { resources, isPreview }), /protect/);
+    await argsOf({ agents: [{ count: 1 }] }, false, { resources });
+  });
 
   it("keep the deployed form of a credentials file, beside the other secrets", async () => {
-    const { args } = await argsOf({}, { secrets: { credentials: "rewritten", token: "the user's" } });
-    assert.deepEqual(args.secrets, { credentials: "as deployed", token: "the user's", key: "generated" });
-    assert.deepEqual([args.files, args.generated], [{ acls: "{}" }, { ca: "kept" }]);
+    const credentials = { secret: { file: machine.write("logins", "ann pw\n") } };
+    const flags = {
+      credentials,
+      acls: { file: machine.write("acls", "{}") },
+      rate_limits: { secret: { env: "PATH" } },
+    };
+    const settings = { tls: true, masters: { flags } };
+    const asDeployed = '{ "credentials": [{ "principal": "ann", "secret": "pw" }] }';
+    const first = (await argsOf(settings, false)).args;
+    const secrets = { ...first.secrets, "masters.flags.credentials": asDeployed };
+    const resources = await stackAfter(settings, { secrets, generated: first.generated });
+    const { args } = await argsOf(settings, false, { resources });
+    assert.deepEqual([args.secrets, args.generated], [secrets, first.generated]);
+    assert.deepEqual(
+      [args.secrets["masters.flags.rate_limits"], args.files],
+      [process.env.PATH, { "masters.flags.acls": "{}" }],
+    );
   });
 
   it("tell an ssh host whether an earlier release has set it up", async () => {
-    const { hosts } = (await argsOf(onHosts(1, 2, 3), {})).args;
-    assert.deepEqual(hosts, { h1: { engine: "ssh://h1", adoptRemoteCommands: false } });
+    assert.equal((await argsOf(onHosts(1, 2, 3), false)).args.hosts.h1?.adoptRemoteCommands, false);
   });
 });

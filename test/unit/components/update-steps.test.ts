@@ -1,62 +1,67 @@
-// Stand-ins answer for the stack and the engine. test/integration/library-updates.test.ts uses real ones.
+// test/integration/library-updates.test.ts uses real Pulumi and Docker.
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { programUpdate } from "../../../components/program/update-steps";
-import { finishUpdate } from "../../../core/change/after-change";
-import { readyToChange } from "../../../core/change/before-change";
-import {
-  beginCreation,
-  endCreation,
-  removeOrphanedNetwork,
-  removeOrphans,
-} from "../../../core/engine/orphans";
-import { readSnapshot, readUpdates } from "../../../core/inventory/deployed";
-import { deleteDrillJournal } from "../../../core/inventory/fault-log";
-import { releaseName, reserveName } from "../../../core/inventory/name-reservation";
-import { recordProgramPlan } from "../../../core/inventory/program-record";
+import { programPlan } from "../../../core/inventory/program-record";
 import { diffWithStack } from "../../../core/plan/assessment";
 import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
-import { withHosts } from "../../../core/engine/hosts";
+import * as afterChange from "../../../core/change/after-change";
+import * as beforeChange from "../../../core/change/before-change";
+import * as inState from "../../../core/inventory/deployed";
+import type { ClusterPlan } from "../../../core/plan/types";
 
 const deployed = deployedWith(planOf({}));
 const finished = { begun: 4, finished: 4 };
 const unfinished = { begun: 5, finished: 4 };
 
-async function updating(before: Deployed | undefined, settings: object, updates = finished, lost?: string[]) {
-  const steps: string[] = [];
-  const said: string[] = [];
-  const effects = [
-    recordProgramPlan,
-    deleteDrillJournal,
-    readyToChange,
-    removeOrphanedNetwork,
-    beginCreation,
-    releaseName,
-    endCreation,
-    finishUpdate,
-  ];
-  for (const step of effects) standIn(step, () => Promise.resolve(steps.push(step.name)));
-  for (const step of [reserveName, removeOrphans])
-    standIn(step, () => (steps.push(step.name), Promise.resolve([])));
-  standIn(readSnapshot, () => undefined);
-  standIn(readUpdates, () => ({ ...updates, dockerIds: [] }));
-  const plan = before?.plan ? planAfter(before.plan, settings) : planOf(settings);
-  const after = { spec: specOf(settings), ownership, plan, ...(lost && { lost }) };
-  const update = await programUpdate(
-    { before, after, diff: diffWithStack(before, after) } as unknown as ClusterChange,
-    (line) => said.push(line),
-  );
-  const outcome = {
-    checked: plan.readiness.nodes,
-    containerIds: Object.fromEntries(plan.containers.map(({ key }) => [key, key])),
-  };
-  return { update, steps, said, plan, outcome };
-}
-
 describe("a program's part in an update", () => {
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
+  const note = "test-note";
+  const steps = (): string[] =>
+    machine.changes.map((call) => call.replace(/ --label \S+| --force| --volumes|docker /g, ""));
+
+  /** Leaves what an interrupted update does: its note, and a container that the stack lacks. */
+  function addOrphan({ labels }: ClusterPlan, host: string): void {
+    machine.add(note, { kind: "volume", labels: { ...labels, "mesos-matrix.existing": "" } }, host);
+    machine.add("test-agent-9", { labels }, host);
+  }
+
+  /** around-pulumi.test.ts has the steps before and after Pulumi, which are only noted here. */
+  async function updating(
+    before: Deployed | undefined,
+    settings: object,
+    updates = finished,
+    lost?: string[],
+  ) {
+    const said: string[] = [];
+    const noting =
+      (step: string) =>
+      (_: unknown, { isRetry }: { isRetry: boolean }) =>
+        Promise.resolve(void machine.changes.push(isRetry ? `${step} a retry` : step));
+    replace(beforeChange, "readyToChange", noting("prepare"));
+    replace(afterChange, "finishUpdate", noting("finish"));
+    replace(inState, "readUpdates", () => ({ ...updates, dockerIds: new Set<string>(), note }));
+    const plan = before?.plan ? planAfter(before.plan, settings) : planOf(settings);
+    const after = { spec: specOf(settings), ownership, plan, ...(lost && { lost }) };
+    const update = await programUpdate(
+      {
+        before,
+        after,
+        diff: diffWithStack(before, after),
+        ownIds: { identities: [ownership.run] },
+      } as unknown as ClusterChange,
+      (line) => said.push(line),
+    );
+    const outcome = {
+      checked: plan.readiness.nodes,
+      containerIds: Object.fromEntries(plan.containers.map(({ key }) => [key, key])),
+    };
+    return { update, said, plan, outcome };
+  }
 
   const rows = [
     ["a new cluster", undefined, {}, finished, undefined, [5, false]],
@@ -90,45 +95,46 @@ describe("a program's part in an update", () => {
       assert.equal(update.begin !== undefined, expected[0] > updates.begun);
     });
 
-  const clearing = [
-    "readyToChange",
-    "removeOrphans",
-    "removeOrphanedNetwork",
-    "beginCreation",
-    "releaseName",
-    "endCreation",
-  ];
   const orders = [
     [
       "records a new cluster before it creates anything",
       undefined,
       true,
-      ["reserveName", "recordProgramPlan", "deleteDrillJournal", ...clearing],
+      [
+        "volume create test-reservation",
+        "prepare",
+        `volume create ${note}`,
+        "volume rm test-reservation",
+        `volume rm ${note}`,
+      ],
     ],
     [
       "prepares and finishes a change of an existing one",
       deployed,
       true,
-      ["reserveName", ...clearing, "finishUpdate"],
+      ["prepare", `volume create ${note}`, `volume rm ${note}`, "finish"],
     ],
     ["touches nothing unless Pulumi really updates the cluster", deployed, false, []],
   ] as const;
   for (const [title, before, begins, expected] of orders)
     it(title, async () => {
-      const { update, steps, plan, outcome } = await updating(before, { agents: [{ count: 2 }] });
+      const { update, plan, outcome } = await updating(before, { agents: [{ count: 2 }] });
+      const journal = machine.write("mesos-matrix/stacks/test/drills/a.json", {});
       if (begins) await update.begin!();
+      const isNew = before === undefined;
+      assert.deepEqual([programPlan("test") !== undefined, existsSync(journal)], [isNew, !isNew]);
       await update.clearHost("local");
       await update.noteContainers("local");
       await update.containersRecorded();
       assert.equal((await update.applied(plan, outcome))?.update, 5);
-      assert.deepEqual(steps, expected);
+      assert.deepEqual([steps(), machine.namesOn("local")], [expected, []]);
     });
 
   it("neither finishes nor stores an update that left out a container", async () => {
-    const { update, steps, plan, outcome } = await updating(deployed, { agents: [{ count: 2 }] });
+    const { update, plan, outcome } = await updating(deployed, { agents: [{ count: 2 }] });
     await update.begin!();
     assert.equal(await update.applied(plan, { ...outcome, containerIds: {} }), undefined);
-    assert.ok(!steps.includes("finishUpdate"));
+    assert.ok(!steps().includes("finish"));
   });
 
   const app = { id: "/web", cmd: "sleep 1", cpus: 0.1, mem: 32 };
@@ -148,15 +154,13 @@ describe("a program's part in an update", () => {
 
   it("tells the user and the steps that it is a retry, and names the orphans that it removes", async () => {
     const { update, said, plan, outcome } = await updating(deployed, {}, unfinished);
-    standIn(removeOrphans, () => Promise.resolve(["test-agent-9"]));
-    const calls = [readyToChange, finishUpdate, removeOrphanedNetwork].map((step) =>
-      standIn(step, () => Promise.resolve()),
-    );
+    addOrphan(plan, "local");
+    machine.add("test-net", { kind: "network" });
     await update.begin!();
     await update.applied(plan, outcome);
     assert.deepEqual(
-      calls.map(([call]) => (call![1] as { isRetry?: boolean }).isRetry ?? call![1]),
-      [true, true, "test-net"],
+      [steps()[0], steps().at(-1), machine.namesOn("local")],
+      ["prepare a retry", "finish a retry", []],
     );
     assert.deepEqual(said, [
       "the last update of test did not finish, so its nodes may differ from its plan",
@@ -165,21 +169,22 @@ describe("a program's part in an update", () => {
   });
 
   it("records the plan on this machine once Pulumi has stored it", async () => {
-    const { update, steps, said } = await updating(deployed, {});
+    const { update, said } = await updating(deployed, {});
     update.stored();
-    assert.deepEqual([steps, said], [["recordProgramPlan"], []]);
+    assert.deepEqual([programPlan("test")?.cluster, steps(), said], ["test", [], []]);
   });
 
   it("clears each ssh host, and releases its name there, only when that host's turn comes", async () => {
-    const { update, steps, plan } = await updating(undefined, onHosts(1, 2, 3));
-    standIn(reserveName, () => Promise.resolve(plan.hosts));
-    const visits = standIn(withHosts, () => Promise.resolve());
-    const released = standIn(releaseName, () => Promise.resolve());
+    const { update, plan } = await updating(undefined, onHosts(1, 2, 3));
+    const hosts = ["h1", "h2", "h3"];
+    for (const host of hosts) addOrphan(plan, host);
     await update.begin!();
-    assert.deepEqual([visits.length, steps.includes("removeOrphans")], [0, false]);
     await update.clearHost("h2");
     await update.noteContainers("h2");
-    const second = [plan.hosts[1]];
-    assert.deepEqual([visits.map(([hosts]) => hosts), released], [[second, second], [["test", second]]]);
+    const untouched = ["test-agent-9", note, "test-reservation"];
+    assert.deepEqual(
+      hosts.map((host) => machine.namesOn(host)),
+      [untouched, [note], untouched],
+    );
   });
 });

@@ -20,14 +20,16 @@ import type { DockerInfo, DockerVersion } from "../../../core/engine/docker-type
 import { clearEngineCaches } from "../../../core/engine/remote/selection";
 import { HostError, LoginError, SshLink } from "../../../core/engine/ssh/link";
 import type { Reachable } from "../../../core/engine/ssh/login";
+import * as ownAddress from "../../../core/engine/ssh/own-address";
 import { removeRecordedHosts } from "../../../core/inventory/host-record";
 import { LABEL } from "../../../core/plan/labels";
-import type { ReadinessNode } from "../../../core/plan/types";
+import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";
 import * as backendSearch from "../../../core/pulumi/backend-search";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { project as ownProject, type StackState } from "../../../core/pulumi/state";
 import { packageRoot } from "../../../core/system/paths";
+import { replace } from "../../helpers/replace";
 import { withEnv } from "../../helpers/with-env";
 import { dockerQuery, type FakeObject, json, runDocker, runOnImages } from "./docker";
 import { type Call, fakePrograms, type Reply, socketVariable } from "./programs";
@@ -37,7 +39,7 @@ export const localEngine = "tcp://local.invalid";
 /** Returning undefined leaves the call to the machine. */
 type Answer = (call: Call) => Reply | undefined | Promise<Reply>;
 
-/** Answers an HTTP request with JSON, or with the status 500 if it returns an error. */
+/** Answers an HTTP request with JSON. An error gives the status 500, and a `Response` its own. */
 type Endpoint = (url: string, body: string, method: string) => unknown;
 
 /**
@@ -59,8 +61,9 @@ export class FakeMachine {
   dockerInfo: DockerInfo = {};
   /** Whether the engines have every image, or none. An image's id is a hash of its name. */
   hasImages = false;
-  /** The hosts that refuse a login, those whose host key is unknown, and those whose engine does not answer. */
+  /** The keys or addresses of the hosts that refuse a login. */
   silent: string[] = [];
+  /** The hosts whose host key is unknown, and those whose engine does not answer. */
   untrusted: string[] = [];
   withoutEngine: string[] = [];
   /** The backends and stacks that Pulumi cannot read, or `ls` for the list of stacks. */
@@ -73,7 +76,7 @@ export class FakeMachine {
   logins: string[] = [];
   /** The warnings that other modules passed to `warnOf`, which prints each only once in a process. */
   warnings: string[] = [];
-  /** Answers the commands that run on a host. */
+  /** Answers the commands that run on a host. By default, it is an empty x86-64 machine at the address of its login. */
   onHost: (host: string, command: string) => Reply | Promise<Reply> = () => ({});
   private answers: [RegExp, Reply | Answer][] = [];
   private stacks: { url: string; project: string; name: string; state: StackState }[] = [];
@@ -107,8 +110,13 @@ export class FakeMachine {
     clearEngineCaches();
     fakePrograms((call) => this.answer(call));
     mock.method(SshLink, "open", (host: Reachable) => this.link(host));
-    mock.method(backendSearch, "warnOf", ({ why }: { why: string }, instead: string) =>
-      this.warnings.push(`${why}\n${instead}`),
+    replace(ownAddress, "ownAddress", () => ({ address: "192.0.2.254", reached: true }));
+    replace(
+      backendSearch,
+      "warnOf",
+      ({ why }, instead) =>
+        void this.warnings.push(`${why}
+${instead}`),
     );
     await this.listen(
       http.createServer((_, response) => response.end("OK")),
@@ -177,14 +185,23 @@ export class FakeMachine {
     return object;
   }
 
+  /** Adds the containers, the volumes and the network of a plan. */
+  deploy({ containers, volumes, network, labels }: ClusterPlan): void {
+    for (const one of containers) this.add(one.name, { labels: one.labels, argv: one.argv }, one.host);
+    for (const { name, host } of volumes) this.add(name, { kind: "volume", labels }, host);
+    if (network !== undefined) this.add(network.name, { kind: "network", labels, subnet: network.subnet });
+  }
+
   /** Lets a node's container answer HTTP requests. */
   async serve({ container, host, address, port }: ReadinessNode, endpoint: Endpoint): Promise<void> {
     const server = http.createServer(({ url = "", method = "" }, response) => {
       void consumers.text(response.req).then(async (body) => {
         const answer = await endpoint(url, body, method);
-        response
-          .writeHead(answer instanceof Error ? 500 : 200, { connection: "close" })
-          .end(JSON.stringify(answer));
+        const reply =
+          answer instanceof Response
+            ? answer
+            : Response.json(answer ?? {}, { status: answer instanceof Error ? 500 : 200 });
+        response.writeHead(reply.status, { connection: "close" }).end(await reply.text());
       });
     });
     const object =
@@ -320,7 +337,8 @@ export class FakeMachine {
 
   private link(host: Reachable): Promise<Partial<SshLink>> {
     const { key } = host;
-    if (this.silent.includes(key)) return Promise.reject(new HostError(`${key} does not answer`));
+    if (this.silent.includes(key) || this.silent.includes(host.login.address))
+      return Promise.reject(new HostError(`${key} does not answer`));
     if (this.untrusted.includes(key))
       return Promise.reject(new LoginError("untrusted", `the host key of ${key} is unknown`));
     this.logins.push(key);
@@ -328,6 +346,8 @@ export class FakeMachine {
       code: 0,
       stdout: "",
       stderr: "",
+      ...(args[0] === "uname" && { stdout: "x86_64\n" }),
+      ...(args.includes("/proc/net/fib_trie") && { stdout: `|-- ${host.login.address}\n /32 host LOCAL\n` }),
       ...(await this.onHost(key, args.join(" "))),
     });
     return Promise.resolve({

@@ -14,7 +14,6 @@ import { useFakeMachine } from "../fake/machine";
 import { replace } from "../../helpers/replace";
 import { gcpTarget } from "../gcp-fixtures";
 import * as c from "../state/fixtures";
-import * as ownAddress from "../../../core/engine/ssh/own-address";
 import * as clientConfig from "../../../core/hosts/gcp/client-config";
 import * as google from "../../../core/hosts/gcp/google-apis";
 import * as history from "../../../core/inventory/resource-history";
@@ -40,7 +39,6 @@ describe("inspecting a cluster's hosts", () => {
       command.includes("fib_trie")
         ? { stdout: routes(...addresses[host]!) }
         : (Object.entries(answers).find(([part]) => RegExp(part).exec(`${host} ${command}`))?.[1] ?? {});
-    replace(ownAddress, "ownAddress", () => Promise.resolve({ address: "192.0.2.99", reached: true }));
   });
 
   it("gives the planner their addresses, and the volumes that they have", async () => {
@@ -54,7 +52,7 @@ describe("inspecting a cluster's hosts", () => {
         ["h2", "192.0.2.2", volumes],
       ],
     );
-    assert.equal(callerIp, "192.0.2.99");
+    assert.equal(callerIp, "192.0.2.254");
   });
 
   it("does not take a host whose engine fails for an empty one", async () => {

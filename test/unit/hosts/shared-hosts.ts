@@ -6,8 +6,6 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
-import { replace } from "../../helpers/replace";
-import * as ownAddress from "../../../core/engine/ssh/own-address";
 
 export const writtenRange = 'agents: [{ count: 1, resources: "cpus:1;ports:[31000-31099]" }]';
 
@@ -33,7 +31,7 @@ export function containersOf(spec: ClusterSpec, ownership: Partial<Ownership> = 
   return containers.map(({ name, labels, argv }) => ({ kind: "container", id: name, name, labels, argv }));
 }
 
-/** Like `useFakeMachine`, with hosts that pass their inspection. */
+/** Like `useFakeMachine`, with hosts on which ports can be in use. */
 export function useSharedHosts(): ReturnType<typeof useFakeMachine> & {
   listening: Record<string, number[]>;
 } {
@@ -42,11 +40,9 @@ export function useSharedHosts(): ReturnType<typeof useFakeMachine> & {
   beforeEach(() => {
     machines.listening = {};
     machines.onHost = (host, command) => {
-      if (command.includes("fib_trie")) return { stdout: `|-- 192.0.2.${host.slice(1)}\n /32 host LOCAL\n` };
       const ports = command.includes("/proc/net/tcp") ? (machines.listening[host] ?? []) : [];
       return { stdout: ports.map((port) => `0: 00000000:${port.toString(16)} 00000000:0000 0A`).join("\n") };
     };
-    replace(ownAddress, "ownAddress", () => Promise.resolve({ address: "192.0.2.99", reached: true }));
   });
   return machines;
 }

@@ -1,46 +1,46 @@
 // Runs the preview, `mesos-matrix up` and a Pulumi program up to their verdicts, each through its own entry point.
-// Stand-ins answer for the stack, the engine, Mesos and Marathon.
+// The readers of the stack, of Mesos and of Marathon are replaced, because the property has 200 runs.
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
-import { deployedUnlessAbandoned } from "../../../automation/operations/abandoned";
 import type { Caller } from "../../../automation/operations/caller";
 import { planUp } from "../../../automation/operations/up";
-import { compareWithPulumi } from "../../../automation/preview/agreement";
 import { previewDeployed } from "../../../automation/preview/preview";
-import { pulumiPreview } from "../../../automation/preview/pulumi";
 import { previewExitCode } from "../../../automation/preview/report";
 import { textPreview } from "../../../automation/preview/formats/text";
-import { resourceArgs } from "../../../components/cluster-args";
-import { ownStack } from "../../../components/hosts/connections";
-import { noteCluster } from "../../../components/program/declared-clusters";
 import { planInProgram } from "../../../components/program/plan-in-program";
-import { programUpdate } from "../../../components/program/update-steps";
-import { appDrift } from "../../../core/apps/apply";
-import { allApps } from "../../../core/apps/guard";
-import { tryRequest } from "../../../core/apps/requests";
 import { dangerRefusal } from "../../../core/change/danger-text";
 import { appDefinitions } from "../../../core/config/services/app-definition";
-import { anonymousVolumes, firstEntry, hasWrittenFiles } from "../../../core/engine/container-files";
-import { containerStates } from "../../../core/engine/container-state";
-import { readDeclarations } from "../../../core/inventory/declarations";
-import { readDeployed, readIdentity, readSnapshot } from "../../../core/inventory/deployed";
-import { requireHoldable } from "../../../core/inventory/holds/hold";
-import { snapshotOfCli } from "../../../core/inventory/stack-remains";
 import { rowLines } from "../../../core/plan/changes/rows/text";
 import { previewRows } from "../../../automation/preview/formats/summary";
-import type { Content } from "../../../core/plan/contents";
 import { deletionsOf } from "../../../core/plan/guards/deletions";
 import type { ClusterPlan } from "../../../core/plan/types";
-import { findStack } from "../../../core/pulumi/stack";
-import { queryLeader } from "../../../core/readiness/ask";
-import { readContents } from "../../../core/system/secrets";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
-import { machine } from "../clusters/planning-machine";
+import { replace } from "../../helpers/replace";
+import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
 import { snapshotOf } from "../plan/in-stack";
 import { deployedWith, ownership } from "../plan/requests";
+import * as health from "../../../core/checks/failing-nodes";
+import * as images from "../../../core/images/resolve";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import * as rollout from "../../../core/readiness/rollout";
+import * as abandoned from "../../../automation/operations/abandoned";
+import * as agreement from "../../../automation/preview/agreement";
+import * as appGuard from "../../../core/apps/guard";
+import * as appUpdates from "../../../core/apps/apply";
+import * as ask from "../../../core/readiness/ask";
+import * as clusterArgs from "../../../components/cluster-args";
+import * as declared from "../../../core/inventory/declarations";
+import * as declaredClusters from "../../../components/program/declared-clusters";
+import * as hostConnections from "../../../components/hosts/connections";
+import * as inPulumi from "../../../automation/preview/pulumi";
+import * as inState from "../../../core/inventory/deployed";
+import * as requests from "../../../core/apps/requests";
+import * as secrets from "../../../core/system/secrets";
+import * as stackRemains from "../../../core/inventory/stack-remains";
+import * as stacks from "../../../core/pulumi/stack";
+import * as updateSteps from "../../../components/program/update-steps";
 
 const some = <T>(...values: T[]) => fc.constantFrom(...values);
 const acls = { acls: { file: "acls.json" } };
@@ -100,17 +100,34 @@ function written({ services, ...rest }: Settings): object {
 }
 
 /** @returns a function that chooses whose stack the cluster is in */
-function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (isCli: boolean) => void {
+function setUp(
+  machine: FakeMachine,
+  { first, failed, changedFiles, leader, hasData }: Situation,
+): (isCli: boolean) => void {
   const applied = planOf(written(first));
   const attempted = failed === null ? undefined : planAfter(applied, written(edited(first, failed)));
   const snapshot = attempted === undefined ? snapshotOf(applied) : snapshotOf(applied, attempted);
   const newest: ClusterPlan = attempted ?? applied;
   let deployed = deployedWith(applied, { plan: newest, attempted });
 
-  machine({ inspects: true });
-  for (const read of [readDeployed, deployedUnlessAbandoned]) standIn(read, () => deployed);
-  for (const read of [readSnapshot, snapshotOfCli]) standIn(read, () => snapshot);
-  standIn(readContents, (contents: Content[]) => ({
+  machine.hasImages = true;
+  machine.engines = {};
+  for (const plan of [applied, newest]) machine.deploy(plan);
+  const mounts = [...applied.containers, ...newest.containers].flatMap((one) => one.mounts);
+  const files = hasData ? ["/tmp/a", ...mounts.map(({ path }) => `${path}/volumes/roles/r/db`)] : [];
+  for (const one of machine.engines.local!) one.files = Object.fromEntries(files.map((file) => [file, ""]));
+  replace(images, "resolveImages", (spec) => unresolvedInputs(spec).images);
+  replace(health, "failingNodes", () => new Set<string>());
+  replace(rollout, "pendingAgents", () => Promise.resolve(new Map()));
+  replace(inState, "readDeployed", () => deployed);
+  replace(abandoned, "deployedUnlessAbandoned", () => deployed);
+  replace(inState, "readIdentity", () => ({
+    identity: {},
+    ownIds: { identities: [], dockerIds: ["test-master-1"] },
+  }));
+  replace(inState, "readSnapshot", () => snapshot);
+  replace(stackRemains, "snapshotOfCli", () => snapshot);
+  replace(secrets, "readContents", (contents) => ({
     secrets: {},
     files: Object.fromEntries(
       contents.map(({ name }) => [name, changedFiles.includes(name) ? "new" : "old"]),
@@ -124,23 +141,22 @@ function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (is
       reserved_resources_full: {},
     }));
   const frameworks = leader === "idle" ? [] : [{ name: "hasty", tasks: [{ slave_id: "agent-1" }] }];
-  standIn(queryLeader, () => Promise.resolve(leader === "silent" ? undefined : { slaves, frameworks }));
-  standIn(firstEntry, () => Promise.resolve(hasData ? "data" : undefined));
-  standIn(hasWrittenFiles, () => hasData);
-  standIn(anonymousVolumes, () => new Map());
-  standIn(tryRequest, () => ({ status: 200 }));
-  standIn(appDrift, () => undefined);
+  replace(ask, "queryLeader", () =>
+    Promise.resolve(leader === "silent" ? undefined : { slaves, frameworks }),
+  );
+  replace(requests, "tryRequest", () => ({ status: 200 }));
+  replace(appUpdates, "appDrift", () => undefined);
   const apps = [...applied.apps, ...newest.apps].flatMap(({ definition }) => appDefinitions(definition));
-  standIn(allApps, () => new Map([...apps, ["/by-hand", {}]]));
+  replace(appGuard, "allApps", () => new Map([...apps, ["/by-hand", {}]]));
 
-  standIn(findStack, () => ({ workspace: {} }));
-  standIn(pulumiPreview, () => []);
-  standIn(containerStates, () => new Map());
-  standIn(compareWithPulumi, () => ({ more: [], disagreements: [] }));
-  standIn(ownStack, () => "org/project/dev");
-  standIn(readIdentity, () => ({ identity: {}, ownIds: { identities: [] } }));
-  for (const step of [readDeclarations, resourceArgs, programUpdate]) standIn(step, () => ({}));
-  for (const step of [requireHoldable, noteCluster]) standIn(step, () => undefined);
+  replace(stacks, "findStack", () => ({ workspace: {} }));
+  replace(inPulumi, "pulumiPreview", () => []);
+  replace(agreement, "compareWithPulumi", () => ({ more: [], disagreements: [] }));
+  replace(hostConnections, "ownStack", () => "org/project/dev");
+  replace(declared, "readDeclarations", () => ({}));
+  replace(clusterArgs, "resourceArgs", () => ({}));
+  replace(updateSteps, "programUpdate", () => ({}));
+  replace(declaredClusters, "noteCluster", () => undefined);
   mock.method(pulumi.runtime, "isDryRun", () => true);
   mock.method(pulumi.log, "info", () => Promise.resolve());
   return (isCli) => {
@@ -152,13 +168,12 @@ function setUp({ first, failed, changedFiles, leader, hasData }: Situation): (is
 const toConfirm = (text: string | undefined): string => /confirm: \[(.*)\]/.exec(text ?? "")?.[1] ?? "";
 
 describe("the preview, its exit code, the refusal of `up` and Pulumi's warning", () => {
-  afterEach(restoreFunctions);
+  const machine = useFakeMachine("test");
 
   it("have the same dangers, for any plans, contents and leftovers", async () => {
     const seen = new Set<string>();
     const property = fc.asyncProperty(situations, async (situation) => {
-      restoreFunctions();
-      const choose = setUp(situation);
+      const choose = setUp(machine, situation);
       const { first, failed, edit, confirm, changedFiles } = situation;
       const last = edited(first, edit);
       const spec = specOf({ ...written(last), confirm });

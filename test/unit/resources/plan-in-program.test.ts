@@ -1,39 +1,40 @@
-// Stand-ins answer for the stack, the engine and planChange. test/integration/library-updates.test.ts uses real ones.
+// planChange and the stack's readers are replaced. test/integration/library-updates.test.ts runs them.
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { resourceArgs } from "../../../components/cluster-args";
-import { displacedClusters, noteCluster } from "../../../components/program/declared-clusters";
 import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
-import { programUpdate } from "../../../components/program/update-steps";
-import { pullOnHosts, restartOutdatedApps } from "../../../core/change/app-images";
-import { type ChangeOptions, planChange } from "../../../core/change/change";
-import { downWarning } from "../../../core/change/drift";
-import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
-import { restoreImages } from "../../../core/change/restore-images";
-import { failingNodes } from "../../../core/checks/failing-nodes";
-import { inspectRemoval } from "../../../core/checks/holdings";
-import type { ClusterSpec, RuleNote } from "../../../core/config/spec";
-import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
-import { readDeclarations } from "../../../core/inventory/declarations";
-import { readApps, readDeployed, readIdentity, readSnapshot } from "../../../core/inventory/deployed";
-import { plannedExpiry } from "../../../core/inventory/planned-expiry";
-import { recordProgramPlan, recordProgramRegistry } from "../../../core/inventory/program-record";
-import { recordOwnPlace } from "../../../core/inventory/program-stack";
+import type { RuleNote } from "../../../core/config/spec";
 import { assessChange, diffWithStack } from "../../../core/plan/assessment";
 import type { Deployed } from "../../../core/plan/cluster-change";
 import { existingCluster } from "../../../core/plan/existing";
 import { LABEL } from "../../../core/plan/labels";
-import { recovered, recoveryRefusal } from "../../../core/plan/lost-plan";
 import { requestFor } from "../../../core/plan/request";
-import { ownStack } from "../../../components/hosts/connections";
-import { restoreFunctions, standIn } from "../../helpers/stand-in";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { withEnv } from "../../helpers/with-env";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith } from "../plan/requests";
 import { mock } from "node:test";
-import { noteChange } from "../../../components/program/preview-notes";
-import { openPortsOf } from "../../../core/hosts/open-ports";
-import { ttlNotes } from "../../../core/plan/notes";
+import * as appImages from "../../../core/change/app-images";
+import * as clusterArgs from "../../../components/cluster-args";
+import * as declared from "../../../core/inventory/declarations";
+import * as declaredClusters from "../../../components/program/declared-clusters";
+import * as drift from "../../../core/change/drift";
+import * as expiry from "../../../core/inventory/planned-expiry";
+import * as firewalls from "../../../core/hosts/restore-firewalls";
+import * as forgottenProcesses from "../../../core/change/forgotten-processes";
+import * as health from "../../../core/checks/failing-nodes";
+import * as holdings from "../../../core/checks/holdings";
+import * as hostConnections from "../../../components/hosts/connections";
+import * as imageRepair from "../../../core/change/restore-images";
+import * as inState from "../../../core/inventory/deployed";
+import * as lostPlan from "../../../core/plan/lost-plan";
+import * as notes from "../../../core/plan/notes";
+import * as openPorts from "../../../core/hosts/open-ports";
+import * as planner from "../../../core/change/change";
+import * as previewNotes from "../../../components/program/preview-notes";
+import * as programRecord from "../../../core/inventory/program-record";
+import * as programStack from "../../../core/inventory/program-stack";
+import * as updateSteps from "../../../components/program/update-steps";
 
 interface Stack {
   readonly deployed?: Deployed;
@@ -62,33 +63,34 @@ async function inProgram(
   for (const level of ["info", "warn"] as const)
     mock.method(pulumi.log, level, (line: string) => Promise.resolve(logs.push(`${level}: ${line}`)));
   mock.method(pulumi.runtime, "isDryRun", () => stack.isPreview === true);
-  standIn(ownStack, () => "org/project/dev");
-  const sources = standIn(readDeployed, () => stack.deployed);
-  standIn(readSnapshot, () => stack.labels && { labels: stack.labels, containers: new Map() });
-  standIn(readApps, () => []);
-  standIn(readIdentity, () => ({ identity: undefined, ownIds: { identities: [] } }));
-  standIn(readDeclarations, () => stack.declarations ?? {});
-  standIn(plannedExpiry, ({ ttl }: ClusterSpec) => (ttl === undefined ? undefined : "from the ttl"));
-  standIn(displacedClusters, () => stack.displaced ?? []);
-  standIn(inspectRemoval, (_, change: unknown) => change);
-  standIn(programUpdate, () => ({
+  replace(hostConnections, "ownStack", () => "org/project/dev");
+  const sources = replace(inState, "readDeployed", () => stack.deployed);
+  replace(inState, "readSnapshot", () => stack.labels && { labels: stack.labels, containers: new Map() });
+  replace(declared, "readDeclarations", () => stack.declarations ?? {});
+  replace(expiry, "plannedExpiry", ({ ttl }) => (ttl === undefined ? undefined : "from the ttl"));
+  replace(declaredClusters, "displacedClusters", () => stack.displaced ?? []);
+  replace(holdings, "inspectRemoval", (_, change) => change);
+  replace(updateSteps, "programUpdate", () => ({
     isRetry: false,
-    begin: stack.hasSteps === true ? () => undefined : undefined,
+    begin: stack.hasSteps === true ? () => Promise.resolve() : undefined,
   }));
-  standIn(downWarning, () => Promise.resolve(stack.isQuiet === true ? undefined : "something has drifted"));
-  const noted = [noteCluster, noteChange].map((note) => standIn(note, () => undefined));
-  const effects = [
-    recordOwnPlace,
-    restoreFirewalls,
-    restoreImages,
-    pullOnHosts,
-    restartOutdatedApps,
-    killUntrackedProcesses,
-    recordProgramPlan,
-    recordProgramRegistry,
+  replace(drift, "downWarning", () =>
+    Promise.resolve(stack.isQuiet === true ? undefined : "something has drifted"),
+  );
+  const noted = [
+    replace(declaredClusters, "noteCluster", () => undefined),
+    replace(previewNotes, "noteChange", () => undefined),
   ];
-  for (const step of effects) standIn(step, () => void steps.push(step.name));
-  const planned = standIn(planChange, (spec: ClusterSpec, options: ChangeOptions) => {
+  const step = (name: string) => (): undefined => void steps.push(name);
+  replace(programStack, "recordOwnPlace", step("recordOwnPlace"));
+  replace(firewalls, "restoreFirewalls", step("restoreFirewalls"));
+  replace(imageRepair, "restoreImages", step("restoreImages"));
+  replace(appImages, "pullOnHosts", step("pullOnHosts"));
+  replace(appImages, "restartOutdatedApps", step("restartOutdatedApps"));
+  replace(forgottenProcesses, "killUntrackedProcesses", step("killUntrackedProcesses"));
+  replace(programRecord, "recordProgramPlan", step("recordProgramPlan"));
+  replace(programRecord, "recordProgramRegistry", step("recordProgramRegistry"));
+  const planned = replace(planner, "planChange", (spec, options) => {
     const after = { spec, ownership: options.ownership, plan: planOf(settings) };
     const review = { refused: [], warnings: [] };
     options.onReview?.({ ...review, warnings: stack.warnings ?? [] });
@@ -101,7 +103,7 @@ async function inProgram(
       needsRefresh: true,
     });
   });
-  const passed = standIn(resourceArgs, () => ({}));
+  const passed = replace(clusterArgs, "resourceArgs", () => ({}));
   const args = await planInProgram(specOf(settings), configured, own ?? undefined);
   if (stack.isQuiet !== true) await args.warnOfDrift?.({}, pulumi.output("master-1"));
   await new Promise(setImmediate);
@@ -111,13 +113,13 @@ async function inProgram(
     noted,
     sources,
     log: logs.join("\n"),
-    options: planned.map((call) => call[1] as ChangeOptions),
+    options: planned.map((call) => call[1]),
     own: passed[0]![1],
   };
 }
 
 describe("planning in a Pulumi program", () => {
-  afterEach(restoreFunctions);
+  useFakeMachine("test");
 
   const labels = { [LABEL.run]: "old-run", [LABEL.cell]: "old-cell" };
   const config = { run: "configured", expires: "from the config" };
@@ -171,7 +173,6 @@ describe("planning in a Pulumi program", () => {
         { plan: { ...deployed.plan, cluster: "old" }, isDeleted: Promise.resolve(isDeleted) },
       ];
       assert.equal((await inProgram({}, { displaced })).log.includes("to keep it, set name: old"), isDeleted);
-      restoreFunctions();
       assert.doesNotMatch((await inProgram(twoAgents, { deployed, displaced })).log, /set name: old/);
     });
 
@@ -221,7 +222,7 @@ describe("planning in a Pulumi program", () => {
     });
 
   it("plans again from the containers if the stack has lost its plan, but records only a stored plan", async () => {
-    standIn(recovered, () => deployed);
+    replace(lostPlan, "recovered", () => deployed);
     const { options, log, steps } = await inProgram(twoAgents, { labels });
     assert.deepEqual(
       options.map((one) => one.deployed),
@@ -233,10 +234,9 @@ describe("planning in a Pulumi program", () => {
 
   it("then refuses to replace a container unless it is failing", async () => {
     const attempt = (failing: string[]) => {
-      restoreFunctions();
-      standIn(recovered, () => deployed);
-      standIn(failingNodes, (_, keys: Set<string>) => new Set(failing.filter((key) => keys.has(key))));
-      standIn(recoveryRefusal, (_, __, keys: Set<string>) =>
+      replace(lostPlan, "recovered", () => deployed);
+      replace(health, "failingNodes", (_, keys) => new Set(failing.filter((key) => keys.has(key))));
+      replace(lostPlan, "recoveryRefusal", (_, __, keys) =>
         keys.has("agent-2") ? undefined : "agent-2 would be replaced",
       );
       return inProgram(twoAgents, { labels });
@@ -254,20 +254,19 @@ describe("planning in a Pulumi program", () => {
     const warnings = [
       { rule: "some-rule", path: "agents", message: "a doubt", cure: "check it" },
     ] as RuleNote[];
-    standIn(openPortsOf, () => ({ lines: ["open:", "80"] }));
+    replace(openPorts, "openPortsOf", () => ({ lines: ["open:", "80"] }));
     assert.match((await inProgram({}, { warnings })).log, /^warn: .*a doubt[^]*^info: open:\n80$/m);
   });
 
   it("says that a new ttl has no effect on a cluster that never expires", async () => {
-    standIn(ttlNotes, () => ["the ttl is ignored"]);
+    replace(notes, "ttlNotes", () => ["the ttl is ignored"]);
     assert.match((await inProgram(twoAgents, { deployed })).log, /the ttl is ignored/);
-    restoreFunctions();
-    standIn(ttlNotes, () => ["the ttl is ignored"]);
+    replace(notes, "ttlNotes", () => ["the ttl is ignored"]);
     assert.doesNotMatch((await inProgram({ ttl: "1h" })).log, /the ttl is ignored/);
   });
 
   it("takes a cluster for new if its remains are no cluster", async () => {
-    standIn(recovered, () => undefined);
+    replace(lostPlan, "recovered", () => undefined);
     assert.equal((await inProgram(twoAgents, { labels })).options.length, 1);
   });
 });

@@ -363,7 +363,7 @@ describe("what the CLI reads of a deployed cluster", () => {
 describe("what a program reads of its own stack", () => {
   const machines = useFakeMachine();
   const other = c.planOf({ id: c.theirId }, { name: "b" });
-  const inStack = (...all: StateResource[]): void =>
+  const inStack = (...all: StateResource[]): unknown =>
     replace(programState, "ownState", () => Promise.resolve([...c.stateOf(other).resources, ...all]));
 
   it("is its cluster's plan, without the containers that the state has lost", async () => {

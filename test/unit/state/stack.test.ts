@@ -289,11 +289,7 @@ describe("the commands that change a stack", () => {
 
   it("may cancel a dead process's lock on the CLI's stack, but never on a program's", async () => {
     inBackend("a bucket");
-    replace(
-      stackLock,
-      "withStackLock",
-      async (_, run, cancel) => (await cancel?.(), undefined as Awaited<ReturnType<typeof run>>),
-    );
+    replace(stackLock, "withStackLock", (_, _run, cancel) => cancel?.());
     await stacks.restoreState(known);
     await stacks.restoreState({
       ...known,
