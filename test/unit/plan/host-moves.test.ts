@@ -13,6 +13,7 @@ import { logicalName } from "../../../core/plan/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
+import { batchesOf } from "../../helpers/batches";
 
 interface Settings {
   /** The last part of each host's address, and the roles that it lacks. */
@@ -200,29 +201,30 @@ describe("any sequence of changes to hosts, counts, roles and versions", () => {
   );
   const updates = fc.array(fc.array(edit, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 4 });
 
-  it("keeps each node on its host, and loses no quorum or data unless it names that or is refused", () => {
-    let safeMoves = 0;
-    const property = fc.property(fc.constantFrom("3.4", "3.5", "3.5"), updates, (servers, sequence) => {
-      let settings: Settings = { ...three, servers };
-      let before = planOf(settings);
-      for (const edits of sequence) {
-        const next = edits.reduce((now, one) => one(now), settings);
-        if (placements.some((role) => next.hosts.every((host) => host.includes(role)))) continue;
-        const after = planOf(next, before);
-        assertStays(before, after, next);
-        if (moveRefusal(before, after, []) !== undefined) continue;
-        const changes = changesBetween(before, after);
-        const named = dangersIn(changes);
-        for (const loss of lossesOf(before, after, changes))
-          assert.ok(named.includes(loss), `${loss} is not named`);
-        if (named.join() === "tasks-lost" && /master-\d moves/.test(JSON.stringify(changes.changes)))
-          safeMoves++;
-        [settings, before] = [next, after];
-      }
+  for (const batch of batchesOf(2000))
+    it(`keeps each node on its host, and loses no quorum or data unless it names that or is refused (seed ${batch.seed})`, () => {
+      let safeMoves = 0;
+      const property = fc.property(fc.constantFrom("3.4", "3.5", "3.5"), updates, (servers, sequence) => {
+        let settings: Settings = { ...three, servers };
+        let before = planOf(settings);
+        for (const edits of sequence) {
+          const next = edits.reduce((now, one) => one(now), settings);
+          if (placements.some((role) => next.hosts.every((host) => host.includes(role)))) continue;
+          const after = planOf(next, before);
+          assertStays(before, after, next);
+          if (moveRefusal(before, after, []) !== undefined) continue;
+          const changes = changesBetween(before, after);
+          const named = dangersIn(changes);
+          for (const loss of lossesOf(before, after, changes))
+            assert.ok(named.includes(loss), `${loss} is not named`);
+          if (named.join() === "tasks-lost" && /master-\d moves/.test(JSON.stringify(changes.changes)))
+            safeMoves++;
+          [settings, before] = [next, after];
+        }
+      });
+      fc.assert(property, batch);
+      assert.ok(safeMoves > 40, `only ${safeMoves} moves of a master went without a danger to its data`);
     });
-    fc.assert(property, { numRuns: 2000 });
-    assert.ok(safeMoves > 200, `only ${safeMoves} moves of a master went without a danger to its data`);
-  });
 });
 
 function assertStays(before: ClusterPlan, after: ClusterPlan, { hosts }: Settings): void {

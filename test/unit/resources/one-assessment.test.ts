@@ -41,6 +41,7 @@ import * as secrets from "../../../core/system/secrets";
 import * as stackRemains from "../../../core/inventory/stack-remains";
 import * as stacks from "../../../core/pulumi/stack";
 import * as updateSteps from "../../../components/program/update-steps";
+import { batchesOf } from "../../helpers/batches";
 
 const some = <T>(...values: T[]) => fc.constantFrom(...values);
 const acls = { acls: { file: "acls.json" } };
@@ -170,75 +171,80 @@ const toConfirm = (text: string | undefined): string => /confirm: \[(.*)\]/.exec
 describe("the preview, its exit code, the refusal of `up` and Pulumi's warning", () => {
   const machine = useFakeMachine("test");
 
-  it("have the same dangers, for any plans, contents and leftovers", async () => {
-    const seen = new Set<string>();
-    const property = fc.asyncProperty(situations, async (situation) => {
-      const choose = setUp(machine, situation);
-      const { first, failed, edit, confirm, changedFiles } = situation;
-      const last = edited(first, edit);
-      const spec = specOf({ ...written(last), confirm });
-      const { signal } = new AbortController();
-      const quiet = (): void => undefined;
+  const batches = batchesOf(200);
+  const seen = new Set<string>();
+  let finished = 0;
 
-      choose(true);
-      const report = await previewDeployed(spec, {
-        file: "test.yaml",
-        against: undefined,
-        yes: false,
-        say: quiet,
-        signal,
+  for (const batch of batches)
+    it(`have the same dangers, for any plans, contents and leftovers (seed ${batch.seed})`, async () => {
+      const property = fc.asyncProperty(situations, async (situation) => {
+        const choose = setUp(machine, situation);
+        const { first, failed, edit, confirm, changedFiles } = situation;
+        const last = edited(first, edit);
+        const spec = specOf({ ...written(last), confirm });
+        const { signal } = new AbortController();
+        const quiet = (): void => undefined;
+
+        choose(true);
+        const report = await previewDeployed(spec, {
+          file: "test.yaml",
+          against: undefined,
+          yes: false,
+          say: quiet,
+          signal,
+        });
+        const caller = { say: quiet, working: quiet, signal } as unknown as Caller;
+        const { change } = await planUp(spec, { given: undefined }, caller);
+        const refusal = dangerRefusal(change, { file: "c.yaml" });
+        // The last guard must never stop an update that the rules have judged.
+        assert.deepEqual(deletionsOf(change), deletionsOf({ diff: change.diff }));
+        choose(false);
+        const warnings: string[] = [];
+        mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));
+        await planInProgram(spec, { run: ownership.run });
+
+        const shown = textPreview(report);
+        const ids = toConfirm(shown);
+        assert.equal(previewExitCode(report, true) === 11, ids !== "");
+        assert.equal(toConfirm(refusal), ids);
+        assert.equal(toConfirm(warnings.find((line) => line.includes("is dangerous"))), ids);
+        const rows = rowLines(previewRows(report));
+        assert.ok(shown.includes(rows.join("\n")));
+        if (refusal !== undefined) {
+          assert.ok(refusal.includes(rows.map((line) => `  ${line}`).join("\n")), refusal);
+          for (const { volume, node, danger } of report.cluster!.changes.flatMap(({ losses }) => losses))
+            if (danger === "data-deleted") assert.ok(refusal.includes(volume ?? node ?? ""), refusal);
+        }
+
+        // They must also be right, which these two rules check without the product's.
+        const all: string[] = report.cluster!.dangers.map(({ id }) => id);
+        const stored = failed === null ? first : edited(first, failed);
+        const hasRows = ({ containers }: Settings): boolean => JSON.stringify(containers).includes("rows:");
+        if (situation.hasData && (hasRows(first) || hasRows(stored)) && !hasRows(last)) {
+          assert.ok(all.includes("data-deleted"));
+          seen.add(hasRows(first) ? "an applied volume" : "a leftover volume");
+        }
+        if (
+          changedFiles.includes("agents[0].flags.acls") &&
+          [stored, last].every(({ agents }) => "acls" in agents[0].flags)
+        ) {
+          assert.ok(all.includes("tasks-lost"));
+          seen.add("a changed file");
+        }
+        for (const one of [...all, ids === "" ? "no danger" : "a danger"]) seen.add(one);
+        if (report.cluster!.tasksAtRisk !== undefined) seen.add("a restart");
       });
-      const caller = { say: quiet, working: quiet, signal } as unknown as Caller;
-      const { change } = await planUp(spec, { given: undefined }, caller);
-      const refusal = dangerRefusal(change, { file: "c.yaml" });
-      // The last guard must never stop an update that the rules have judged.
-      assert.deepEqual(deletionsOf(change), deletionsOf({ diff: change.diff }));
-      choose(false);
-      const warnings: string[] = [];
-      mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));
-      await planInProgram(spec, { run: ownership.run });
-
-      const shown = textPreview(report);
-      const ids = toConfirm(shown);
-      assert.equal(previewExitCode(report, true) === 11, ids !== "");
-      assert.equal(toConfirm(refusal), ids);
-      assert.equal(toConfirm(warnings.find((line) => line.includes("is dangerous"))), ids);
-      const rows = rowLines(previewRows(report));
-      assert.ok(shown.includes(rows.join("\n")));
-      if (refusal !== undefined) {
-        assert.ok(refusal.includes(rows.map((line) => `  ${line}`).join("\n")), refusal);
-        for (const { volume, node, danger } of report.cluster!.changes.flatMap(({ losses }) => losses))
-          if (danger === "data-deleted") assert.ok(refusal.includes(volume ?? node ?? ""), refusal);
-      }
-
-      // They must also be right, which these two rules check without the product's.
-      const all: string[] = report.cluster!.dangers.map(({ id }) => id);
-      const stored = failed === null ? first : edited(first, failed);
-      const hasRows = ({ containers }: Settings): boolean => JSON.stringify(containers).includes("rows:");
-      if (situation.hasData && (hasRows(first) || hasRows(stored)) && !hasRows(last)) {
-        assert.ok(all.includes("data-deleted"));
-        seen.add(hasRows(first) ? "an applied volume" : "a leftover volume");
-      }
-      if (
-        changedFiles.includes("agents[0].flags.acls") &&
-        [stored, last].every(({ agents }) => "acls" in agents[0].flags)
-      ) {
-        assert.ok(all.includes("tasks-lost"));
-        seen.add("a changed file");
-      }
-      for (const one of [...all, ids === "" ? "no danger" : "a danger"]) seen.add(one);
-      if (report.cluster!.tasksAtRisk !== undefined) seen.add("a restart");
+      await fc.assert(property, batch);
+      if (++finished < batches.length) return;
+      const kinds = [
+        "an applied volume",
+        "a leftover volume",
+        "a changed file",
+        "a restart",
+        "a danger",
+        "no danger",
+      ];
+      for (const kind of [...kinds, "quorum-loss", "marathon-state-loss"])
+        assert.ok(seen.has(kind), `no run had ${kind}`);
     });
-    await fc.assert(property, { numRuns: 200 });
-    const kinds = [
-      "an applied volume",
-      "a leftover volume",
-      "a changed file",
-      "a restart",
-      "a danger",
-      "no danger",
-    ];
-    for (const kind of [...kinds, "quorum-loss", "marathon-state-loss"])
-      assert.ok(seen.has(kind), `no run had ${kind}`);
-  });
 });
