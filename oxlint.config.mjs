@@ -261,7 +261,7 @@ export default defineConfig({
     ),
     {
       files: ["core/mesos/**/*.ts", "core/config/**/*.ts", "core/plan/**/*.ts"],
-      excludeFiles: ["core/config/load.ts", "core/config/compose/run.ts"],
+      excludeFiles: ["core/config/load.ts", "core/config/similar-files.ts", "core/config/compose/run.ts"],
       rules: {
         "no-restricted-globals": ["error", "process", "Date"],
         "no-restricted-properties": ["error", { object: "Date", property: "now" }],

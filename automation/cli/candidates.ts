@@ -5,12 +5,13 @@ import type { readRecord } from "../../core/inventory/cluster-record";
 import type * as programs from "../../core/inventory/program-record";
 import type * as stacks from "../../core/pulumi/stack-folder";
 import { namesIn } from "../../core/system/try-read";
+import type * as runs from "../runs/results/run-folder";
 import type { Candidates } from "./usage";
 
 const largestFile = 1 << 20;
 
 /* eslint-disable @typescript-eslint/no-require-imports -- the parser reports errors synchronously, and `--help` must not load these */
-export const localCandidates: Candidates & { readonly fileOf: (cluster: string) => string | undefined } = {
+export const localCandidates: Candidates = {
   clusters: () => [
     ...new Set([
       ...(require("../../core/pulumi/stack-folder") as typeof stacks).stackNames(),
@@ -23,6 +24,7 @@ export const localCandidates: Candidates & { readonly fileOf: (cluster: string) 
         cluster,
       ),
     )?.given?.file,
+  runs: () => (require("../runs/results/run-folder") as typeof runs).runFolders(),
   files: () =>
     namesIn(".")
       .filter((name) => /\.ya?ml$/.test(name))

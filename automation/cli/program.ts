@@ -33,20 +33,28 @@ export function program(act: Act): Command {
       showGlobalOptions: true,
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/^\[options\] ?/, "")}`,
     })
-    .configureOutput({ outputError: (text, write) => write(withOurCommand(text)) })
     .exitOverride()
     .showHelpAfterError("(run with --help for all options)");
   addMatrixCommands(root, act);
   addInfoCommands(root, act);
   addClusterCommands(root, act);
   addHelp(root);
-  for (const command of root.commands)
+  for (const command of [root, ...root.commands])
     command.configureOutput({ outputError: (text, write) => write(withAdvice(text, command)) });
   return root;
 }
 
 function withAdvice(error: string, command: Command): string {
-  const remedy = usageRemedy(error, command, process.argv.slice(2), localCandidates);
-  const said = error.replace(/missing required argument 'name'/, `$&; to see the names: ${advise("ls")}`);
-  return remedy === undefined ? error : forThisShell(`${said}${remedy}\n`);
+  const parser = (): Command => program(() => Promise.resolve());
+  const remedy = usageRemedy(error, command, process.argv.slice(2), localCandidates, parser);
+  if (remedy === undefined) return withOurCommand(error);
+  // The remedy replaces Commander's guess, which goes by spelling alone.
+  const said = remedy.startsWith("you may mean") ? withOurCommand(error) : error;
+  const guess = /^\(Did you mean (?:one of )?(.*)\?\)\n/m.exec(said);
+  const fits =
+    remedy.startsWith("leave it out;") ||
+    (remedy.startsWith("you may mean") && remedy.includes(` ${guess?.[1] ?? ""}`));
+  const names = remedy.startsWith("for example") ? `$&; to see the names: ${advise("ls")}` : "$&";
+  const shown = guess === null || fits ? said : said.replace(guess[0], "");
+  return forThisShell(`${shown.replace(/missing required argument 'name'/, names)}${remedy}\n`);
 }

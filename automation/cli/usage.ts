@@ -2,9 +2,10 @@
 import * as path from "node:path";
 import type { Command } from "commander";
 import { advise, type Verb } from "../../core/base/advice";
-import { list, oneOf, printable } from "../../core/base/text";
-import { show } from "../../core/config/problems/fault";
+import { oneOf, printable } from "../../core/base/text";
+import { show, yamlText } from "../../core/config/problems/fault";
 import { withoutPassword } from "../../core/pulumi/backend-url";
+import { corrected, looksLikeVersion, versionOptions } from "./corrections";
 import { exampleOf } from "./help";
 
 /** What the user may have meant by an argument that they left out. */
@@ -13,59 +14,129 @@ export interface Candidates {
   clusters(): readonly string[];
   /** The matrix and cluster files in the working directory. */
   files(): readonly { readonly name: string; readonly kind: string }[];
+  /** The folders of the runs in the working directory, newest first. */
+  runs(): readonly string[];
+  /** The file from which a cluster was created. */
+  readonly fileOf: (cluster: string) => string | undefined;
 }
 
 /**
  * Returns the advice to print below a usage error, if we have any.
  * @param given the whole command line
+ * @param parser creates a parser whose commands do nothing
  */
 export function usageRemedy(
   error: string,
   command: Command,
   given: readonly string[],
   candidates: Candidates,
+  parser: () => Command,
 ): string | undefined {
   const verb = command.name();
-  if (verb === "down" && error.startsWith("error: unknown option '--all'"))
-    return `remove each cluster by its name; to see the names: ${advise("ls")}`;
-  if (verb === "run" && /^error: unknown option '--mesos\b/.test(error))
-    return "the versions are in the file; to run one of them, write --only mesos=VERSION";
+  const kindOf = (file: string): string | undefined =>
+    candidates.files().find(({ name }) => name === file)?.kind;
+  const own = elsewhere(error, verb, given, candidates);
+  if (own !== undefined) return own;
+  const line = corrected(given, parser, kindOf);
+  if (line !== undefined) return `you may mean: ${commandLine(line)}`;
   const bare = command.options.find(({ flags }) =>
     error.startsWith(`error: option '${flags}' argument missing`),
   );
   if (bare !== undefined)
     return bare.argChoices === undefined
-      ? `--${bare.name()}: ${bare.description}`
+      ? `add its value: ${bare.description}`
       : `add ${oneOf(bare.argChoices)} after it`;
-  const unnamed = error.startsWith("error: required option") ? unnamedValues(command) : undefined;
-  if (unnamed !== undefined) return unnamed;
+  if (error.startsWith("error: unknown option") && command.parent !== null) {
+    const names = command.options.map(({ long = "" }) => long);
+    return `leave it out; ${verb} takes ${names.length === 0 ? "no options" : names.join(", ")}`;
+  }
+  if (error.includes("cannot be used with option")) return "leave out one of the two";
   if (!/^error: (?:missing required argument|too many arguments|required option)/.test(error))
     return undefined;
+  const rest = given.toSpliced(given.indexOf(verb), 1);
+  if (error.includes("too many") && command.registeredArguments.length === 1 && !given.includes("--"))
+    return `${verb} takes one at a time, as in: ${commandLine(given.filter((word) => !command.args.slice(1).includes(word)))}`;
   const values = error.includes("missing required argument") ? leftOut(command, candidates) : [];
+  if (values.length === 0) return `for example: ${completed(error, command, given) ?? exampleOf(verb)}`;
   // `down` and `upgrade` refuse some clusters, and must not act on a guess.
-  if (values.length === 0 || verb === "down" || verb === "upgrade") return `for example: ${exampleOf(verb)}`;
-  const rest = given.toSpliced(given.indexOf(verb), 1).map(withoutPassword);
+  if (verb === "down" || verb === "upgrade") return `add the cluster's name: ${oneOf(values)}`;
   return values
     .slice(0, 3)
-    .map((first) => printable(advise(verb as Exclude<Verb, "down" | "upgrade">, first, ...rest)))
-    .map((guess, i) => `${i === 0 ? "you may mean" : "or"}: ${guess}`)
+    .map((first, i) => `${i === 0 ? "you may mean" : "or"}: ${commandLine([verb, first, ...rest])}`)
     .join("\n");
 }
 
-/** Names the required options, if their values were given as arguments. */
-function unnamedValues(command: Command): string | undefined {
-  const values = command.args.slice(command.registeredArguments.length).map(printable);
-  const missing = command.options.filter(
-    (option) => option.mandatory && command.getOptionValue(option.attributeName()) === undefined,
-  );
-  if (values.length !== missing.length || values.some((value) => value.startsWith("-"))) return undefined;
-  return `put ${list(missing.map((option, i) => `--${option.name()} before ${values[i] ?? ""}`))}`;
+function commandLine([verb, ...rest]: readonly string[]): string {
+  return printable(advise(verb as Exclude<Verb, "down" | "upgrade">, ...rest.map(withoutPassword)));
+}
+
+/** Answers a request that no command line can express. */
+function elsewhere(
+  error: string,
+  verb: string,
+  given: readonly string[],
+  candidates: Candidates,
+): string | undefined {
+  const [, word = ""] = /^error: unknown (?:option|command) '([^'=]*)/.exec(error) ?? [];
+  const at = given.findIndex((one) => one.startsWith(`${word}=`) || one === word);
+  const next = given[at]?.split(/=(.*)/s)[1] ?? given[at + 1];
+  const value = yamlText(next ?? "VALUE").replace(/^"(\d+[hms]?)"$/, "$1");
+  if (verb === "down" && word === "--all") {
+    const names = candidates.clusters();
+    return `remove each cluster by its name${names.length === 0 ? `; to see the names: ${advise("ls")}` : `: ${names.join(", ")}`}`;
+  }
+  if (verb === "down" && word === "--dry-run")
+    return `down has no dry run; to see what the cluster has: ${commandLine(["status", given.find((one) => one !== verb && !one.startsWith("-")) ?? "NAME"])}`;
+  if (/^(?:exec|ssh|shell|attach)$/.test(word))
+    return `each node is a container, so use: docker exec -it ${printable(next ?? "NAME")}-master-1 bash`;
+  if (word === "restart")
+    return `kill stops a node and starts it again: ${commandLine(["kill", next ?? "NAME", given[at + 2] ?? "leader"])}`;
+  if (/^(?:scale|resize)$/.test(word))
+    return `change count under agents in the cluster's file, and run: ${advise("up", candidates.fileOf(next ?? "") ?? "FILE")}`;
+  if (verb === "run" && error.includes("too many") && given.includes("--")) {
+    const command = given.slice(given.indexOf("--") + 1).map(yamlText);
+    return `leave out -- and what follows, and write this under test in the file: command: [${command.join(", ")}]`;
+  }
+  if (verb === "run" && /^--(?:format|junit|html|reporter)$/.test(word))
+    return `leave it out: every run writes junit.xml and report.html to its folder, which is in --out`;
+  const settings: Readonly<Record<string, readonly [section: string, entry: string]>> = {
+    "--timeout": verb === "run" ? ["test", `timeout: ${value}`] : ["cluster", `readyTimeout: ${value}`],
+    "--agents": ["cluster", `agents: [{ count: ${value} }]`],
+    "--masters": ["cluster", `masters: { count: ${value} }`],
+    "--zookeeper": ["cluster", `zookeeper: { count: ${value} }`],
+    "--image": ["cluster", `mesos: { image: ${value} }`],
+    "--marathon": ["cluster", `marathon: ${looksLikeVersion(next ?? "") ? value : '"1.8.244"'}`],
+    "--tls": ["cluster", "tls: true"],
+    "--drill": ["test", `drill: ${value}`],
+    "--env": ["test", `env: { ${printable(next?.split("=")[0] ?? "NAME")}: ... }`],
+  };
+  const [section, entry] = settings[word === "-e" ? "--env" : word] ?? [];
+  if (section === undefined || !(verb === "run" || (verb === "up" && section === "cluster")))
+    return undefined;
+  const hasFile = given.some((one) => /\.ya?ml$/.test(one));
+  const create = hasFile ? "" : `\nto create a file: ${advise("init", "cluster.yaml")}`;
+  return `leave it out, and write this under ${section} in the file: ${entry}${create}`;
+}
+
+/** Adds what is missing at the end of the user's line, with the value that the command's example has. */
+function completed(error: string, command: Command, given: readonly string[]): string | undefined {
+  const example = exampleOf(command.name()).split(" ").slice(2);
+  const missing = command.options.filter(({ mandatory, long = "" }) => mandatory && !given.includes(long));
+  if (command.args.length === 0 || error.includes("too many")) return undefined;
+  const options = missing.flatMap(({ long = "" }) => [long, example[example.indexOf(long) + 1] ?? ""]);
+  const required = command.registeredArguments.filter((one) => one.required).length;
+  const isNameless = command.args[0] === example[1] || /^\w+-\d+$/.test(command.args[0] ?? "");
+  return isNameless
+    ? undefined
+    : commandLine([...given, ...example.slice(command.args.length, required), ...options]);
 }
 
 /** Returns the possible values of the first argument, if that is the only one that is missing. */
 function leftOut(command: Command, candidates: Candidates): readonly string[] {
-  const wanted = command.registeredArguments.filter(({ required }) => required);
+  const wanted = command.registeredArguments.filter(({ required }) => required || command.name() === "down");
   if (command.args.length !== wanted.length - 1) return [];
+  if (wanted[0]?.argChoices !== undefined) return wanted[0].argChoices;
+  if (command.name() === "report") return candidates.runs().slice(0, 1);
   if (wanted[0]?.name() === "name") {
     const names = candidates.clusters();
     return names.includes(command.args[0] ?? "") ? [] : names;
@@ -78,18 +149,11 @@ function leftOut(command: Command, candidates: Candidates): readonly string[] {
   return files.includes("matrix.yaml") && !takesAnyFile ? ["matrix.yaml"] : files;
 }
 
-/** How each command takes a version of Mesos. */
-const versionOptions: Readonly<Record<string, string>> = {
-  up: "--mesos ",
-  lend: "--mesos ",
-  upgrade: "--to ",
-  run: "--only mesos=",
-};
-
 /** Explains a `--version` that is followed by a version of Mesos. It would print ours, and exit with 0. */
 export function misusedVersion(given: readonly string[]): string | undefined {
   const own = given.includes("--") ? given.slice(0, given.indexOf("--")) : given;
-  const version = own.includes("--version") ? own[own.indexOf("--version") + 1] : undefined;
+  const at = own.findIndex((word) => word === "--version" || word === "-V");
+  const version = at < 0 ? undefined : own[at + 1];
   const [, option] = Object.entries(versionOptions).find(([verb]) => own.includes(verb)) ?? [];
   if (version === undefined || option === undefined || !/^v?\d[\w.-]*$/.test(version)) return undefined;
   return `error: --version prints our own version, and takes no value\nwrite ${option}${version} instead`;

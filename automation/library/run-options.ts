@@ -117,6 +117,8 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
     only: 'write select: { only: ["mesos=1.11.0"] }',
     shard: "write select: { shard: { index: 1, count: 2 } }",
     rerun: "write select: { failedIn: report }",
+    timeout: "remove it, and write timeout under test in the matrix",
+    dryRun: "call readMatrixFile or matrixSpec instead, which return the cells and start nothing",
     junit: writtenReports,
     format: writtenReports,
     onProgress: 'pass onEvent, or reporter: "terminal" to print the progress',

@@ -1,6 +1,7 @@
 // Turns what a script passes for a cluster or a matrix into a spec.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { show } from "../../core/config/problems/fault";
 import { composeOnDisk } from "../../core/config/compose/run";
 import { loadMatrixFile, loadSettings, readNamedCluster, withDiskFiles } from "../../core/config/load";
 import { parseMatrix } from "../../core/config/matrix";
@@ -27,15 +28,26 @@ export type ClusterSource = string | ClusterSettings | ClusterSpec;
 /** A matrix: the path of its file, its settings, or the result of `readMatrixFile` or `matrixSpec`. */
 export type MatrixSource = string | RunMatrixSettings | ReleasedMatrix;
 
-const source: ArgumentKind = {
-  wanted: "the path of a file, or an object with the settings",
+const source = (example: string): ArgumentKind => ({
+  wanted: `the path of a file, or an object with the settings, such as ${example}`,
   accepts: (value) => text.accepts(value) || isMapping(value),
-};
+});
 
 /** @throws ConfigError that names the function `call` */
 export function clusterFrom(call: string, cluster: ClusterSource, options?: ArgumentKind): ClusterSpec {
-  checkArgument(call, "cluster", cluster, source);
+  checkArgument(call, "cluster", cluster, source('{ mesos: "1.11.0" }'));
+  refuseWrappedPath(call, cluster);
   refuseVersion(call, "cluster", cluster, (version) => `{ mesos: ${version} }`);
+  if (
+    typeof cluster === "string" &&
+    /^[\w-]+$/.test(cluster) &&
+    !existsSync(cluster) &&
+    !existsSync(`${cluster}.yaml`)
+  ) {
+    const message = `there is no such file as ${show(cluster)}, and a string must be the path of one`;
+    const cure = `pass the settings as the first argument, with name: ${show(cluster)} among them`;
+    throw new ConfigError([argumentProblem(call, ["cluster"], message, cure)]);
+  }
   if (typeof cluster === "string") return loadClusterOrStack(cluster);
   if (isClusterSpec(cluster)) return cluster;
   refuseOptions(call, cluster, options);
@@ -47,7 +59,13 @@ export function clusterFrom(call: string, cluster: ClusterSource, options?: Argu
 
 /** @throws ConfigError that names the function `call` */
 export function matrixFrom(call: string, matrix: MatrixSource, options?: ArgumentKind): MatrixSpec {
-  checkArgument(call, "matrix", matrix, source);
+  checkArgument(
+    call,
+    "matrix",
+    matrix,
+    source('{ axes: { mesos: ["1.11.0"] }, test: { command: ["npm", "test"] } }'),
+  );
+  refuseWrappedPath(call, matrix);
   refuseVersion(
     call,
     "matrix",
@@ -70,6 +88,17 @@ export function matrixFrom(call: string, matrix: MatrixSource, options?: Argumen
   );
   const parsing = { compose: composeOnDisk(file), readCluster: () => readNamedCluster(file) };
   return withoutLines(call, () => withDiskFiles(parseMatrix(text, call, parsing), file));
+}
+
+/** Recognises `{ file: "matrix.yaml" }` and the like. */
+function refuseWrappedPath(call: string, given: unknown): void {
+  const isPath = ([key, value]: [string, unknown]): boolean =>
+    /^(?:file|path|config|matrix)/.test(key) && typeof value === "string" && /\.ya?ml$/.test(value);
+  const [key, file] = Object.entries(isMapping(given) ? given : {}).find(isPath) ?? [];
+  if (key === undefined) return;
+  const options = Object.keys(given as object).length > 1 ? ", { ... }" : "";
+  const cure = `write ${call}(${show(file)}${options})`;
+  throw new ConfigError([argumentProblem(call, [key], "a file's path is an argument of its own", cure)]);
 }
 
 function refuseVersion(

@@ -1,5 +1,5 @@
 import { stepAxis, withoutStep } from "../../core/config/axes/axis-names";
-import { nearest } from "../../core/config/problems/nearest";
+import { meantBy } from "../../core/config/problems/other-words";
 import { ConfigError, optionError } from "../../core/config/problems/problem";
 import type { ClusterSpec, CellSpec, MatrixSpec } from "../../core/config/spec";
 import { show } from "../../core/config/problems/fault";
@@ -142,13 +142,26 @@ function matchesNothing(only: readonly string[], cells: readonly CellSpec[]): Co
   return optionError(
     "--only",
     `${only.map(show).join(", ")} matches none of the ${cells.length} cells`,
-    offered.join("; "),
+    [...only.flatMap((text) => closestFilters(text, cells)), ...offered].join("; "),
   );
+}
+
+/** Corrects a filter whose value is incomplete, or is several values. */
+function closestFilters(text: string, cells: readonly CellSpec[]): string[] {
+  const [, axis = "", written = ""] = /^([\w.]+)=([\w.,-]+)$/.exec(text) ?? [];
+  const values = cells.flatMap(({ coordinates }) => coordinates[axis] ?? []);
+  const meant = written
+    .split(",")
+    .map((part) => values.find((one) => `${one}.`.startsWith(`${part.replace(/^v(?=\d)|\.x$/, "")}.`)));
+  if (values.length === 0) return [];
+  return meant.includes(undefined)
+    ? [`add ${printable(written)} to ${axis} under axes, or choose another value`]
+    : [`write ${meant.map((one) => `--only ${axis}=${one ?? ""}`).join(" ")}`];
 }
 
 function unknownAxis(text: string, pair: string, axes: readonly string[]): ConfigError {
   const [name = ""] = pair.split("=", 1);
-  const near = nearest(name, axes);
+  const [near] = meantBy(name, axes);
   const cure = near === undefined ? `the axes are ${oneOf(axes)}` : `did you mean ${near}?`;
   if (!pair.includes("=")) {
     return optionError(

@@ -20,7 +20,9 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
     const place = { file: isNamed ? shownName(component) : kind, line: 0, column: 0 };
     return configRefusal(new ConfigError([{ place, path: formatPath(path), message, cure }]));
   };
-  const usage = `write new ${kind}("ci", { ${kind === "GcpHosts" ? 'region: "europe-west1"' : 'mesos: "1.11.0"'} })`;
+  const version = typeof args === "string" && /^\d+\.\d/.test(args) ? args : "1.11.0";
+  const settings = kind === "GcpHosts" ? 'region: "europe-west1"' : `mesos: ${show(version)}`;
+  const usage = `write new ${kind}(${show(isNamed ? name : "ci")}, { ${settings} })`;
   if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);
   if (kind === "Cluster" && typeof args === "function")
     throw problem([], "the second argument is a function", "call it, and pass the settings that it returns");

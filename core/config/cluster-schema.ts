@@ -1,8 +1,10 @@
 import { z } from "zod";
+import { yamlText } from "./problems/fault";
+import { flowText } from "./problems/reshape";
 import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
-import { isMapping } from "../base/json";
+import { isMapping, type Mapping } from "../base/json";
 import { customIssue, field, optional, withRule, recordWithKeyRule } from "./problems/hints";
 import { mesosImageSchema } from "./images/image-schema";
 import { commitFaults, commitRule } from "./fields/mesos-commit";
@@ -12,10 +14,9 @@ import { mountsSchema } from "./fields/mounts";
 import { nameRule } from "./fields/name";
 import { attributeNameRule, attributesRule, attributeValueRule } from "./fields/attributes";
 import { resourceListRule } from "./fields/resource-list";
-import { resourcesRule } from "./fields/resources";
+import { correctedResources, isStandardResource, resourcesRule } from "./fields/resources";
 import { zookeeperPathRule } from "./fields/zookeeper-path";
-import { findDanger } from "../mesos/dangers";
-import { allRules, findRule, ruleIdRule } from "./compatibility/rules";
+import { allRules, ruleIdRule } from "./compatibility/rules";
 import { registrySchema } from "./images/registry";
 import { targetSchema } from "./targets/target-schema";
 import {
@@ -100,7 +101,11 @@ export const nameSchema = field(withRule(z.string(), nameRule), {
 /** Accepts the same formats as the agent's `--resources` flag: text, a file path, or a JSON list. */
 const resources = field(
   z.union([withRule(z.string(), resourcesRule), withRule(z.array(z.json()), resourceListRule)]),
-  { wanted: "the resources of each agent, in quotes", example: '"cpus:1;mem:512"' },
+  {
+    wanted: "the resources of each agent, in quotes",
+    example: '"cpus:1;mem:512"',
+    remedyFor: resourcesRemedy,
+  },
 );
 
 /** Accepts a mapping, or text in the format of the agent's `--attributes` flag. */
@@ -162,7 +167,11 @@ export const clusterSchema = field(
       needed: true,
       samples: ["1.11.0", { version: "1.8.1", image: "apache" }],
       wanted: "a Mesos version in quotes, or its version and image",
-      example: '{ version: "1.11.0", image: mesosphere }',
+      example: '"1.11.0"',
+      remedyFor: (value) =>
+        Array.isArray(value) && value.length > 1
+          ? `${flowText(value, [])} under axes: of a matrix file, or one version here`
+          : undefined,
     }),
     zookeeper: optional(
       z.union([
@@ -212,7 +221,6 @@ export const clusterSchema = field(
         samples: [{ count: 3 }],
         wanted: "a mapping with the masters' count",
         example: "{ count: 1 }",
-        remedyFor: countRemedy,
       },
     ),
     agents: optional(
@@ -249,8 +257,7 @@ export const clusterSchema = field(
                 see: "configuration.md#your-own-software-on-agents",
                 wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
-                remedyFor: (value) =>
-                  Array.isArray(value) ? "a multi-line string: install: | and the lines below" : undefined,
+                remedyFor: (value) => (Array.isArray(value) ? flowText(value.join(" && "), []) : undefined),
               }),
               containerizers: optional(withRule(z.string(), containerizersRule), {
                 about: "`docker,mesos` enables Docker tasks.",
@@ -267,8 +274,8 @@ export const clusterSchema = field(
             {
               wanted: "a mapping with the group's count",
               example: "{ count: 1 }",
-              remedyFor: countRemedy,
-              otherKeyRemedy: resourceRemedy,
+
+              otherKeyRemedy: groupKeyRemedy,
             },
           ),
         ),
@@ -281,7 +288,7 @@ export const clusterSchema = field(
         samples: [[{ count: 2, resources: "cpus:1;mem:512" }]],
         wanted: "a list of groups of agents",
         example: "[{ count: 2 }]",
-        remedyFor: groupsRemedy,
+
         editor: { minItems: 1, maxItems: MAX_GROUPS },
       },
     ),
@@ -369,7 +376,6 @@ export const clusterSchema = field(
         see: "configuration.md#compatibility-rules",
         wanted: "a list of rules to switch off",
         example: "[agent-newer-than-master]",
-        remedyFor: allowRemedy,
       },
     ),
     confirm: optional(
@@ -383,7 +389,6 @@ export const clusterSchema = field(
         type: "readonly DangerId[]",
         wanted: "a list of dangers that you accept in a change",
         example: "[tasks-lost]",
-        remedyFor: confirmRemedy,
       },
     ),
     readyTimeout: optional(durationSchema("2m"), {
@@ -409,38 +414,30 @@ export const clusterSchema = field(
 
 export type ClusterInput = z.output<typeof clusterSchema>;
 
-function countRemedy(value: unknown): string | undefined {
-  return typeof value === "number" ? `{ count: ${value} }` : undefined;
-}
-
 /**
  * Suggests a fix if `zookeeper:` is set to a small integer, which was probably meant as the server count. Returns
  * undefined for a number such as 3.8, because that is an unquoted version and the generic advice applies.
  */
 function serversRemedy(value: unknown): string | undefined {
   const isCount = Number.isInteger(value) && zookeeperCountRule(Number(value)) === undefined;
-  return isCount ? countRemedy(value) : undefined;
+  return isCount ? `{ count: ${Number(value)} }` : undefined;
 }
 
-function confirmRemedy(value: unknown): string | undefined {
-  return typeof value === "string" && findDanger(value) !== undefined ? `[${value}]` : undefined;
+/** Recognises the settings of a group that belong in `resources` or `containerizers`. */
+function groupKeyRemedy(key: string, group: Mapping): string | undefined {
+  if (key === "docker") return 'write containerizers: "docker,mesos" instead';
+  const amounts = Object.entries(group).filter(([name]) => isStandardResource(name));
+  if (!isStandardResource(key)) return undefined;
+  const present = typeof group.resources === "string" ? `${group.resources};` : "";
+  const text = correctedResources(present + pairsText(amounts)) ?? "cpus:1;mem:512";
+  return `remove it, and write resources: ${yamlText(text)}`;
 }
 
-function allowRemedy(value: unknown): string | undefined {
-  return typeof value === "string" && findRule(value) !== undefined ? `[${value}]` : undefined;
+function resourcesRemedy(value: unknown): string | undefined {
+  const text = isMapping(value) ? correctedResources(pairsText(Object.entries(value))) : undefined;
+  return text === undefined ? undefined : yamlText(text);
 }
 
-function groupsRemedy(value: unknown): string | undefined {
-  if (typeof value === "number") return `[{ count: ${value} }]`;
-  if (!isMapping(value)) return undefined;
-  // The other keys are not quoted, because they may contain a password.
-  const { count, ...others } = value;
-  if (typeof count !== "number") return "[{ ... }]";
-  return `[{ count: ${count}${Object.keys(others).length > 0 ? ", ..." : ""} }]`;
-}
-
-function resourceRemedy(key: string): string | undefined {
-  return /^(?:cpus?|mem|memory|disk|gpus?|ports)$/.test(key)
-    ? 'remove it, and give the amount in resources, as in "cpus:1;mem:512"'
-    : undefined;
+function pairsText(pairs: readonly (readonly [string, unknown])[]): string {
+  return pairs.map(([name, amount]) => `${name}:${String(amount)}`).join(";");
 }

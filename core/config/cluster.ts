@@ -1,6 +1,6 @@
-import { withVersionKey, wrappedSettings } from "./problems/misplaced-settings";
-import { defaultZookeeperPath } from "./fields/zookeeper-path";
 import type { z } from "zod";
+import { wrappedSettings } from "./problems/misplaced-settings";
+import { defaultZookeeperPath } from "./fields/zookeeper-path";
 import { defaultSource } from "../mesos/images/availability";
 import { isVendor } from "../mesos/images/images";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
@@ -57,7 +57,7 @@ export function checkCluster(written: View, home: z.ZodType, options: FlagCheckO
   const view = withCoercedValues(withoutTagPrefixes(written), clusterSchema);
   const { output, faults: schemaFaults } = checkSchema(clusterSchema, view, home);
   const faults = [
-    ...schemaFaults.map((fault) => withVersionKey(fault, view)),
+    ...schemaFaults,
     ...unlistedVersionFaults(view),
     ...checkFlags(view, options),
     ...checkMarathonFlags(view),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { flowText } from "./problems/reshape";
 import { isVersion } from "../mesos/versions";
 import { clusterSchema, upgradeBuildSchema, mesosBuildSchema, nameSchema } from "./cluster-schema";
 import { drillSchema } from "./drills/drill-schema";
@@ -116,6 +117,8 @@ const testSchema = field(
         see: "matrix.md#taking-turns",
         wanted: "false if two tests cannot run in this folder at once, so that the cells take turns",
         example: "false",
+        remedyFor: (value) =>
+          typeof value === "number" ? `true here, and pass --concurrency ${value} to run` : undefined,
       }),
       framework: optional(z.boolean(), {
         about:
@@ -209,13 +212,16 @@ const testSchema = field(
   {
     wanted: "a mapping with the command",
     example: "{ command: [node, my-test.js] }",
-    remedyFor: commandOnly,
   },
 );
 
 const axesHint: Hint = {
   wanted: "a mapping from what differs between the cells to its values",
   example: '{ mesos: ["1.8.0-rc3", "1.11.0"] }',
+  remedyFor: (value) =>
+    [value].flat().every((one) => typeof one === "string" && isVersion(one))
+      ? flowText({ mesos: [value].flat() }, [])
+      : undefined,
 };
 
 const included = z.enum(["include", "exclude"]);
@@ -396,10 +402,4 @@ function argumentListRemedy(value: unknown): string | undefined {
   const line = value.trim();
   const words = /[|&;<>$`"'\\*?(){}~#\n]/.test(line) ? ["sh", "-c", line] : line.split(/\s+/);
   return `[${words.map(yamlText).join(", ")}]`;
-}
-
-function commandOnly(value: unknown): string | undefined {
-  if (Array.isArray(value)) return "{ command: [...] } with this list";
-  const words = argumentListRemedy(value);
-  return words === undefined ? undefined : `{ command: ${words} }`;
 }

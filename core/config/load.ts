@@ -4,7 +4,6 @@ import {
   existsSync,
   fstatSync,
   openSync,
-  readdirSync,
   readFileSync,
   readSync,
   realpathSync,
@@ -32,7 +31,7 @@ import { fileSettings, type NamedCluster, stackSettings } from "./named-cluster"
 import type { Finding } from "./problems/fault";
 import { STILL_ENCRYPTED } from "./stack/encrypted-values";
 import { decrypt } from "./stack/passphrase";
-import { nearest } from "./problems/nearest";
+import { fileInFolderRemedy, neighbours, similarFileRemedy } from "./similar-files";
 import { ConfigError, fileError } from "./problems/problem";
 import { withoutFile } from "./problems/without-file";
 import { parseSettings, type Settings } from "./settings";
@@ -229,7 +228,7 @@ function isCluster(document: unknown): boolean {
   const kind = documentKind(document);
   if (kind !== undefined) return kind === "Cluster";
   const has = (key: string): boolean => valueAt(document, [key]) !== undefined;
-  return has("cluster") && !has("axes") && !has("test");
+  return ["cluster", "mesos", "masters", "agents"].some(has) && !has("axes") && !has("test");
 }
 
 /** The stack config key that holds the cluster definition. */
@@ -436,7 +435,7 @@ function readBytes(file: string): Uint8Array {
   const descriptor = open(file);
   try {
     const stat = fstatSync(descriptor);
-    if (stat.isDirectory()) throw fileError(file, "this is a directory", "give the path of a file in it");
+    if (stat.isDirectory()) throw fileError(file, "this is a directory", fileInFolderRemedy(file));
     if (!stat.isFile())
       throw fileError(
         file,
@@ -477,18 +476,4 @@ function open(file: string): number {
       { cause: error },
     );
   }
-}
-
-/** Builds the hint for a missing file, which suggests a similarly named file in the same folder. */
-function similarFileRemedy(file: string): string {
-  const found = nearest(basename(file), neighbours(dirname(file)));
-  return found === undefined
-    ? "check the path and the directory you are in"
-    : `did you mean ${printable(found)}?`;
-}
-
-function neighbours(folder: string): string[] {
-  // If the file's folder cannot be read either, there are no similar names to suggest.
-  const names = orUndefined(() => readdirSync(folder)) ?? [];
-  return names.filter((name) => /\.ya?ml$/.test(name)).slice(0, 1000);
 }

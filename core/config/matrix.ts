@@ -35,7 +35,7 @@ import {
   withUpgradeReview,
 } from "./test-upgrade";
 import { targetName, upgradeTarget } from "./upgrade-target";
-import { shellSyntaxWarnings } from "./shell-words";
+import { shellSyntaxWarnings, unexpandedVariables } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
 import { testAddressFaults } from "./containers/container-rules";
 import { withLeaderAddressFor } from "./leader-address";
@@ -71,9 +71,9 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const frame = checkSchema(matrixFrame, source, matrixFileSchema);
   const cluster = expand();
   const written = viewAt(source, ["axes"]);
-  // Required cluster fields may be set by an axis. If `axes` is missing or misspelt, we therefore cannot tell which
+  // Required cluster fields may be set by an axis. If `axes` is missing or malformed, we therefore cannot tell which
   // required fields are really missing.
-  const hasAxes = written.value !== undefined;
+  const hasAxes = isMapping(written.value);
   const { axes, faults: axisFaults, notes } = readAxes(written, cluster.value);
   const { cells, faults: cellFaults } = readCells(axes, axisFaults.length === 0, source);
   const name = frame.output?.name ?? nearestName(stemOf(file));
@@ -144,6 +144,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
       ...notes,
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
+      ...unexpandedVariables(frame.output.test.env),
       ...gradleWarnings(command),
       ...drillNotes(specs),
       ...(typeof upgradeTo === "string" ? upgradeNotes(specs, upgradeTo) : []),
@@ -194,7 +195,9 @@ function testSpec({
     image: typeof image === "object" ? builtImage(image.build, "") : image,
     timeout: parseDuration(timeout ?? "") ?? TEST_TIMEOUT,
     env: buildEnv(env),
-    ...(service === undefined ? { junit } : serviceSettings(service, junit)),
+    ...(service === undefined
+      ? { junit: junit?.replace(/^\$\{?MESOS_MATRIX_OUT\}?\//, "") }
+      : serviceSettings(service, junit)),
     ...(parallel === false ? { parallel } : {}),
     ...(framework === false ? { framework } : {}),
     ...(untested === "fail" ? { untested } : {}),

@@ -1,5 +1,5 @@
 import { testValueRule } from "./fields/test-variables";
-import { show } from "./problems/fault";
+import { show, yamlText } from "./problems/fault";
 
 /** Shell operators. Users almost never intend to pass these as literal arguments. */
 const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
@@ -12,6 +12,15 @@ const password = /\$\{MESOS_MATRIX_SECRET\}|\$MESOS_MATRIX_SECRET\b/g;
  */
 export function shellSyntaxWarnings(key: string, command: readonly string[]): string[] {
   return [...(key === "command" ? passwordWarnings(command) : []), ...syntaxWarnings(key, command)];
+}
+
+/** Warns of a variable whose value is meant to come from the user's shell. */
+export function unexpandedVariables(env: Readonly<Record<string, unknown>> = {}): string[] {
+  return Object.entries(env).flatMap(([key, value]) => {
+    const [, name] = /^\$\{?(?!MESOS_)([A-Z]\w*)\}?$/.exec(typeof value === "string" ? value : "") ?? [];
+    if (name === undefined) return [];
+    return `test.env.${key}: ${show(value)} reaches the test unchanged, because no shell reads it\n  write { secret: { env: ${name} } }`;
+  });
 }
 
 /** We do not replace the password in a command, so only the script after a shell's `-c` can refer to it. */
@@ -41,7 +50,12 @@ function syntaxWarnings(key: string, command: readonly string[]): string[] {
   }
   if (!/^[\w.-]+\s+\S/.test(program)) return variables;
   const parts = program.split(/\s+/);
-  const meant = parts.some((part) => shellOperators.includes(part)) ? ["sh", "-c", show(program)] : parts;
+  // Each item may be a command of its own, as in the script of a CI job.
+  const isScript = command.every((word) => /^[\w./][\w./-]* /.test(word));
+  const needsShell = (isScript && command.length > 1) || /[|&;<>$"']/.test(program);
+  const meant = needsShell
+    ? ["sh", "-c", show(command.join(isScript ? " && " : " "))]
+    : [...parts, ...command.slice(1).map(yamlText)];
   return [
     `test.${key}: the program is called ${show(program)}, with the space\n  write [${meant.join(", ")}]`,
   ];

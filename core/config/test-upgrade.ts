@@ -11,6 +11,8 @@ import { plural } from "../base/text";
 /** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {
   if (apacheLibrary(version) !== undefined) return undefined;
+  if (apacheLibrary(`${version}.0`) !== undefined)
+    return { message: `${show(version)} is not a known Mesos version`, cure: `write "${version}.0"` };
   const message = isVersion(version)
     ? `image: apache has no Mesos ${version}`
     : `${show(version)} is not a known Mesos version`;

@@ -163,7 +163,7 @@ export function atLeast(tag: string, first: string): boolean {
 export function nearestVersions(wrong: string, count = 3): string[] {
   const [, release] = /^v?\d+\.\d+\.\d+-\d+\.(\d+)/.exec(wrong) ?? [];
   if (release !== undefined) return nearestClusterd(Number(release), count);
-  const wanted = parse(wrong.replace(/^v/, ""), { loose: true });
+  const wanted = parse(wrong.replace(/^v/, "").replace(/^\d+\.\d+$/, "$&.0"), { loose: true });
   const released = all.filter(({ kind }) => kind === "release" || kind === "candidate");
   if (wanted === null) return released.slice(-count).map((v) => v.tag);
   const distance = (tag: string): number => {

@@ -1,10 +1,11 @@
 // Checks the arguments of a script, which no compiler may have seen.
 import { parseDuration } from "../config/fields/duration";
 import { formatPath, type Path, show } from "../config/problems/fault";
-import { nearest } from "../config/problems/nearest";
+import { meantBy, sharingWords } from "../config/problems/other-words";
+import { asBoolean, asNumber } from "../config/problems/scalars";
 import { ConfigError, type Problem } from "../config/problems/problem";
 import { oneOf } from "../base/text";
-import { inJavaScript } from "../config/problems/script-hints";
+import { inJavaScript, literal } from "../config/problems/script-hints";
 import { isMapping } from "../base/json";
 
 /** What an argument or option must be. */
@@ -12,6 +13,8 @@ export interface ArgumentKind {
   /** Completes the sentence "pass ...". */
   readonly wanted: string;
   readonly accepts: (value: unknown) => boolean;
+  /** The only values that are accepted. */
+  readonly values?: readonly string[];
   /** The kinds of an object's keys, all of which are optional. */
   readonly keys?: Readonly<Record<string, ArgumentKind>>;
   /** The remedies for keys that users expect, but that do not exist. */
@@ -50,7 +53,7 @@ export function inSeconds(time: number | string | undefined): number | undefined
 }
 
 export function choice(values: readonly string[]): ArgumentKind {
-  return { wanted: oneOf(values.map(show)), accepts: (value) => values.some((one) => one === value) };
+  return { wanted: oneOf(values.map(show)), values, accepts: (value) => values.some((one) => one === value) };
 }
 
 export function listOf(item: ArgumentKind): ArgumentKind {
@@ -86,10 +89,13 @@ export function checkArgument(
 ): void {
   const problems: Problem[] = [];
   const ignored = unknownKeys === "warn" ? [] : problems;
-  const check = (path: Path, given: unknown, { wanted, accepts, keys, instead }: ArgumentKind): void => {
-    if (!accepts(given))
-      problems.push(argumentProblem(call, path, `${described(given)} was given`, `pass ${wanted}`));
-    else if (keys !== undefined) {
+  const check = (path: Path, given: unknown, own: ArgumentKind): void => {
+    const { wanted, accepts, keys, instead } = own;
+    if (!accepts(given)) {
+      const meant = fitting(given, own);
+      const cure = meant === undefined ? `pass ${wanted}` : `pass ${literal(meant)}; it must be ${wanted}`;
+      problems.push(argumentProblem(call, path, `${described(given)} was given`, cure));
+    } else if (keys !== undefined) {
       for (const [key, inner] of Object.entries(given as object)) {
         const known = Object.hasOwn(keys, key) ? keys[key] : undefined;
         if (inner === undefined || inner === null) continue;
@@ -100,7 +106,7 @@ export function checkArgument(
               call,
               [...path, key],
               "there is no such option",
-              instead?.get(key) ?? suggestion(key, keys),
+              suggestion(key, inner, keys, instead?.get(key)),
             ),
           );
       }
@@ -160,10 +166,58 @@ export function argumentProblem(call: string, path: Path, message: string, cure:
   return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure };
 }
 
-function suggestion(key: string, keys: Readonly<Record<string, ArgumentKind>>): string {
-  const known = Object.keys(keys).filter((one) => keys[one]?.isHidden !== true);
-  const near = nearest(key, known);
-  return near === undefined ? `the options are ${known.join(", ")}` : `did you mean ${near}?`;
+function suggestion(
+  key: string,
+  value: unknown,
+  keys: Readonly<Record<string, ArgumentKind>>,
+  otherwise: string | undefined,
+): string {
+  const known = Object.entries(keys).filter(([, { isHidden }]) => isHidden !== true);
+  const names = known.map(([name]) => name);
+  const meant = [...meantBy(key, names), ...(otherwise === undefined ? sharingWords(key, names) : [])];
+  const [near] = meant;
+  if (near !== undefined && keys[near]?.accepts(value) === true) return `did you mean ${near}?`;
+  const entries = [
+    ...meant.map((name) => [name, keys[name] && fitting(value, keys[name])] as const),
+    // The key may be that of an inner object, or a value, as in `verbose: true`.
+    ...known.map(([name, kind]) => [name, kind.keys?.[key] && fitting({ [key]: value }, kind)] as const),
+    ...known.map(
+      ([name, { values }]) => [name, values?.find((one) => value === true && one === key)] as const,
+    ),
+  ];
+  const [name, found] = entries.find(([, one]) => one !== undefined) ?? [];
+  if (name !== undefined) return `write ${name}: ${literal(found)} instead`;
+  if (otherwise !== undefined) return otherwise;
+  return near === undefined
+    ? `remove it; the options are ${names.join(", ")}`
+    : `did you mean ${near}? It must be ${keys[near]?.wanted ?? ""}`;
+}
+
+/** Converts a simple value to one that `kind` accepts, if that keeps its meaning. */
+function fitting(value: unknown, kind: ArgumentKind): unknown {
+  const { accepts, keys = {}, values = [] } = kind;
+  const below = (key: string, inner: unknown): unknown => {
+    const own = Object.hasOwn(keys, key) ? keys[key] : undefined;
+    const found = own && fitting(inner, own);
+    return found === undefined ? undefined : { [key]: found };
+  };
+  if (isMapping(value)) {
+    const [[key, inner] = [], ...others] = Object.entries(value);
+    return key === undefined || others.length > 0 ? undefined : below(key, inner);
+  }
+  if (![value].flat().every((one) => ["string", "number", "boolean"].includes(typeof one))) return undefined;
+  const written = String(value);
+  const [, index, count] = /^(\d+)\/(\d+)$/.exec(written) ?? [];
+  const exact = Object.keys(keys).filter((key) => key === "only" || keys[key]?.values?.includes(written));
+  return [
+    value,
+    [value],
+    ...(typeof value === "string" ? [asNumber(value), asBoolean(value)] : []),
+    ...(value === true ? [1] : []),
+    ...meantBy(written, values),
+    ...(index === undefined ? [] : [{ index: Number(index), count: Number(count) }]),
+    ...exact.map((key) => below(key, value)),
+  ].find((one) => one !== undefined && accepts(one));
 }
 
 /** Never prints an object's contents, which may be secret. */

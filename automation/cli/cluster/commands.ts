@@ -1,3 +1,6 @@
+import { existsSync } from "node:fs";
+import { looksLikeVersion } from "../corrections";
+import { currentCommandLine } from "../typed";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { claimIds, drillMoments, drillNames } from "../../../core/config/drills/drill-spec";
 import { defaultOut } from "../../../core/system/paths";
@@ -333,10 +336,17 @@ function split(words: readonly string[]): { file: string | undefined; command: r
   const dashes = given.indexOf("--");
   const theirs = dashes < 0 ? 0 : given.length - dashes - 1;
   const ours = words.slice(0, words.length - theirs);
+  const [first = ""] = ours;
+  const isFile = /\.(?:ya?ml|json)$/.test(first) || existsSync(first);
+  const before = (word: string, option: string): string =>
+    currentCommandLine("up", [], given.toSpliced(given.indexOf(word, given.indexOf("up") + 1), 0, option));
   if (ours.length > 1) {
     throw new InvalidArgumentError(
-      `expected at most one FILE, but got ${ours.join(" ")}\nput -- before a command`,
+      `expected at most one FILE, but got ${ours.join(" ")}\nput -- before a command: ${before(ours[isFile ? 1 : 0] ?? "", "--")}`,
     );
   }
+  const option = looksLikeVersion(first) ? "--mesos" : /^[a-z][a-z0-9-]*$/.test(first) ? "--name" : undefined;
+  if (!isFile && option !== undefined && !existsSync(`${first}.yaml`))
+    throw new InvalidArgumentError(`${first}: there is no such file\nyou may mean: ${before(first, option)}`);
   return { file: ours[0], command: words.slice(words.length - theirs) };
 }

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
+import { outdentedSettings } from "../../../core/config/stack/stack-keys";
+import { readSource } from "../../../core/config/yaml/source";
 import { noteLine, refusedCell, reviewCluster } from "../../../core/config/compatibility/review";
-import { loadAnyFile, requireReadableByPulumi } from "../../../core/config/load";
+import { loadAnyFile, readConfigText, requireReadableByPulumi, stackKey } from "../../../core/config/load";
 import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/config/spec";
 import { count, printableLines } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
@@ -37,6 +39,8 @@ export function checkCommand(
 ): number {
   const found = loadAnyFile(file);
   requireReadableByPulumi(file);
+  for (const warning of outdentedSettings(readSource(readConfigText(file), file).value, stackKey))
+    warn(warning);
   const placeNotes =
     found.kind === "Matrix" ? checkPlace(found.matrix, parseOnOption(options.on)) : undefined;
   // Also read the files that Mesos flags refer to, because `up` and `run` would fail if one were unreadable.

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import * as path from "node:path";
-import { errorMessage, PreconditionError } from "../../../core/base/errors";
+import { errorMessage, orUndefined, PreconditionError } from "../../../core/base/errors";
 import { ConfigError, type Problem } from "../../../core/config/problems/problem";
 import { show } from "../../../core/config/problems/fault";
 import { printable } from "../../../core/base/text";
@@ -151,18 +151,20 @@ function readText(file: string, folder: string): string {
 
 /** Suggests another folder to use if the given folder contains no report. */
 function runsBelow(folder: string): string {
-  let names: string[] = [];
-  try {
-    names = readdirSync(folder).filter((name) =>
-      statSync(path.join(folder, name, dataFile), { throwIfNoEntry: false }),
-    );
-  } catch {
-    // The folder itself is missing, so there is nothing to suggest.
-  }
-  const [first] = names.sort();
-  return first === undefined
+  const [newest] = [folder, path.join(folder, "runs"), defaultOut].flatMap((one) => runFolders(one));
+  return newest === undefined
     ? "give the folder of a run, such as .mesos-matrix/runs/<run>"
-    : `give the folder of one run, such as ${show(path.join(folder, first))}`;
+    : `give the folder of one run, such as ${show(newest)}`;
+}
+
+/** Lists the folders in `out` that have a report, newest first. */
+export function runFolders(out = defaultOut): string[] {
+  const timeOf = (folder: string): number =>
+    orUndefined(() => statSync(path.join(folder, dataFile)).mtimeMs) ?? 0;
+  return (orUndefined(() => readdirSync(out)) ?? [])
+    .map((name) => path.join(out, name))
+    .filter((folder) => timeOf(folder) > 0)
+    .sort((a, b) => timeOf(b) - timeOf(a));
 }
 
 function parsed(text: string, file: string): unknown {

@@ -1,3 +1,4 @@
+import { flowText } from "../problems/reshape";
 import { buildKeys, buildName, withBuild, withSourceName, type BuildValue } from "./axis-builds";
 import { axisTargets, takesBoolean, writtenPath } from "./axis-names";
 import { axisSource, type AxisSource } from "./axis-source";
@@ -193,10 +194,11 @@ function readValues(
 ): readonly AxisValue[] {
   const items = itemsOf(name, listed, source !== undefined);
   if (items === undefined) {
-    const example =
-      typeof listed === "string" || typeof listed === "number" ? show(String(listed)) : '"1.11.0"';
     const message = `${show(listed)} was given, but the values of an axis must be a list`;
-    fault([name], "value", { message, cure: `write ${printable(name)}: [${example}]` });
+    fault([name], "value", {
+      message,
+      cure: `write ${printable(name)}: ${meantValues(listed, source !== undefined)}`,
+    });
     return [];
   }
   if (items.length === 0) {
@@ -253,4 +255,16 @@ function itemsOf(
 function leftOut(axis: string, versions: readonly string[], { name }: AxisSource): string {
   const shown = versions.length > 8 ? [...versions.slice(0, 7), `${versions.length - 7} more`] : versions;
   return `${printable(axis)}: the range skips versions that ${name} does not have: ${shown.join(", ")}`;
+}
+
+/** Rewrites an axis that is neither a list nor a range. */
+function meantValues(written: unknown, takesRanges: boolean): string {
+  const inner = isMapping(written) ? Object.values(written) : [];
+  if (inner.length === 1 && Array.isArray(inner[0])) return flowText(inner[0], []);
+  const text = isMapping(written) ? inner.map(String).join("..") : String(written);
+  const [, from, to] = /^(\d+(?:\.\d+)+) ?(?:\.{2,3}|-|to) ?(\d+(?:\.\d+)+)$/.exec(text) ?? [];
+  if (takesRanges && to !== undefined) return `">=${from ?? ""} <=${to} latest-patch"`;
+  if (takesRanges && /^(?:all|\*)$/.test(text)) return '">=1.4 latest-patch"';
+  if (takesRanges && /^\d+\.\d+$/.test(text)) return `["${text}.0"]`;
+  return `[${typeof written === "object" ? '"1.11.0"' : show(text)}]`;
 }

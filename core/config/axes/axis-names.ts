@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { clusterSchema } from "../cluster-schema";
 import { type Finding, formatPath, type Path, show } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { meantBy, sharingWords } from "../problems/other-words";
 import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
 import { isMapping, valueAt } from "../../base/json";
 
@@ -132,7 +132,14 @@ function unknownAxis(name: string): Finding {
     .filter((path) => !FIXED.includes(String(path[0])) && schemasAt(clusterSchema, path).some(takesScalar))
     .map(formatPath);
   const candidates = [...Object.keys(SHORT), ...fields, ...fields.map((field) => field.replace("[0]", ".*"))];
-  const near = nearest(name, [...candidates, drillAxis]);
+  const counts = candidates.filter((one) => /^\w+(?:\[0\])?\.count$/.test(one));
+  const [near] = [
+    ...candidates.filter((one) => one === name.replace(/^cluster\./, "")),
+    ...(name === "image" ? ["mesos.image"] : []),
+    ...counts.filter((one) => one.startsWith(name)),
+    ...meantBy(name, [...candidates, drillAxis]),
+    ...sharingWords(name, [...Object.keys(SHORT), ...counts]),
+  ];
   return {
     message: `${show(name)} is not an axis: an axis is a field of the cluster`,
     cure:

@@ -40,7 +40,7 @@ export function takesVersions(targets: readonly Path[]): boolean {
 export function isRange(value: unknown): boolean {
   if (isMapping(value))
     return "range" in value || (!("version" in value) && ("rc" in value || "clusterd" in value));
-  return typeof value === "string" && looksLikeRange(value);
+  return typeof value === "string" && value !== "latest" && looksLikeRange(value);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Axis, type AxisValue, namedApart, readValue } from "./axes";
 import { type Fault, type Finding, type Path, show, type View, viewAt } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { meantBy } from "../problems/other-words";
 import { isMapping } from "../../base/json";
 import { oneOf } from "../../base/text";
 
@@ -78,7 +78,7 @@ function readEntries(
     if (!isMapping(item)) continue;
     const before = faults.length;
     for (const key of Object.keys(item).filter((name) => !names.includes(name))) {
-      const near = nearest(key, names);
+      const [near] = meantBy(key, names);
       const cure = near === undefined ? `the axes are ${oneOf(names)}` : `did you mean ${near}?`;
       fault([i, key], "key", { message: `${show(key)} is not an axis of this matrix`, cure });
     }

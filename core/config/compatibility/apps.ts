@@ -1,3 +1,5 @@
+import { show } from "../problems/fault";
+import { meantBy } from "../problems/other-words";
 import { isMapping } from "../../base/json";
 import type { ClusterSpec, JsonObject } from "../spec";
 import { offeredResources } from "../fields/resource-list";
@@ -24,6 +26,18 @@ const SIZES: Readonly<Record<string, string>> = {
 /** Marathon's default resources for an app. Source: mesosphere/marathon AppDefinition.scala. */
 const DEFAULTS: Readonly<Record<string, number>> = { cpus: 1, mem: 128 };
 
+/** The fields of an app that users often misspell. */
+const COMMON_FIELDS = [
+  "instances",
+  "cpus",
+  "mem",
+  "env",
+  "labels",
+  "constraints",
+  "healthChecks",
+  "portDefinitions",
+];
+
 /** Rules that detect apps that Marathon would accept, but that could never run or be reached on this cluster. */
 export const appRules: readonly ClusterRule[] = [
   {
@@ -46,6 +60,22 @@ export const appRules: readonly ClusterRule[] = [
                 ]
               : [],
           ),
+  },
+  {
+    id: "app-field-misspelt",
+    title: "a misspelt field of an app has no effect",
+    verdict: "warn",
+    fact: "an app's definition has a fixed set of fields, and one that is left out gets its default",
+    source: "mesosphere/marathon src/main/scala/mesosphere/marathon/state/AppDefinition.scala",
+    check: (spec) =>
+      placedApps(spec).flatMap(({ path, id, app }) =>
+        Object.keys(app).flatMap((key): Hit[] => {
+          const [meant] = meantBy(key, COMMON_FIELDS);
+          if (meant === undefined || meant in app || key === "gpus") return [];
+          const why = `the app ${id} has ${show(key)}, which is not a field of Marathon`;
+          return [{ path: [...path, key], why, cure: `rename it to ${meant}` }];
+        }),
+      ),
   },
   {
     id: "app-never-fits",

@@ -3,6 +3,7 @@ import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { similarFileRemedy } from "../similar-files";
 import { givenVariables, isAddressVariable, optionalVariables, unescaped } from "../containers/variables";
 import { locatorFor, type Locate } from "../files-beside";
 import { ConfigError, type Problem } from "../problems/problem";
@@ -271,7 +272,7 @@ function missingFile(file: string): Problem {
   return problem(
     file,
     "there is no such Compose file, or it cannot be read",
-    "correct its path under containers",
+    `correct its path under containers${/^did you.*/.exec(similarFileRemedy(file))?.[0].replace(/^/, ": ") ?? ""}`,
   );
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { flowText } from "../problems/reshape";
 import { envNameRule } from "../fields/env-names";
 import { filePathRule, processTextRule } from "../fields/field-rules";
 import { secretSourceSchema } from "../fields/field-schemas";
@@ -277,6 +278,10 @@ const container = field(
 export const containersSchema = field(recordWithKeyRule(container, containerNameRule), {
   wanted: "the path of a Compose file, or a mapping from names to containers, like its services",
   example: '{ db: { image: "postgres:16" } }',
+  remedyFor: (value) =>
+    Array.isArray(value) && value.every((one) => typeof one === "string" && /\.ya?ml$/.test(one))
+      ? flowText({ file: value }, [])
+      : undefined,
 });
 
 export type ContainerInput = z.output<typeof container>;

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { flowText } from "../problems/reshape";
 import { parseDuration } from "../fields/duration";
 import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
@@ -46,8 +47,6 @@ const waiveSchema = field(
   {
     wanted: "a list of claims or differences that must not fail the drill",
     example: "[strays]",
-    remedyFor: (value) =>
-      typeof value === "string" && waiverRule(value) === undefined ? `[${value}]` : undefined,
   },
 );
 
@@ -126,7 +125,9 @@ export const drillSchema = field(
     wanted: "the name of a fault to cause while the test runs, or a mapping with its name and timing",
     example: "leader-dies",
     remedyFor: (value) =>
-      Array.isArray(value) ? "one name here, or this list as drill under axes:" : undefined,
+      Array.isArray(value) && value.length > 1
+        ? `${flowText(value, [])} under axes: instead, which gives each drill a cell`
+        : undefined,
   },
 );
 

@@ -60,7 +60,9 @@ function pairFault(
   before: ReadonlySet<string>,
 ): Finding | undefined {
   if (value === undefined) {
-    const cure = 'write it like "rack:a;zone:b", or as a mapping: { rack: a, zone: b }';
+    const cure = name.includes("=")
+      ? `write ${show(name.replaceAll("=", ":").replaceAll(",", ";"))}`
+      : 'write it like "rack:a;zone:b", or as a mapping: { rack: a, zone: b }';
     return { message: `${show(name)} has no colon between name and value`, cure };
   }
   if (before.has(name))

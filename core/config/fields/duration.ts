@@ -54,6 +54,10 @@ function read(text: string): { readonly fault: ReturnType<Rule<string>>; readonl
 
 /** Guesses the intended duration: `2 minutes` -> `2m`, `90 Sec` -> `90s`, `1.5h` -> `1h30m`. */
 function guessed(text: string): string | undefined {
+  const [, days] = /^(\d{1,2}) ?d(?:ays?)?$/.exec(text) ?? [];
+  if (days !== undefined) return `${Number(days) * 24}h`;
+  const [, milliseconds] = /^([1-9]\d{2,8}) ?ms$/.exec(text) ?? [];
+  if (milliseconds !== undefined) return `${Math.ceil(Number(milliseconds) / 1000)}s`;
   const half = /^(\d{1,6})\.5h$/.exec(text);
   if (half !== null) return `${half[1] ?? ""}h30m`;
   const short = text

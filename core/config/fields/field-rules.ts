@@ -1,7 +1,8 @@
+import { meantBy, sharingWords } from "../problems/other-words";
 import { dangers } from "../../mesos/dangers";
 import { vendors } from "../../mesos/images/images";
-import { findVersion, isVersion, nearestVersions } from "../../mesos/versions";
-import { type Finding, type Rule, show } from "../problems/fault";
+import { findVersion, isVersion, nearestVersions, newestRelease } from "../../mesos/versions";
+import { type Finding, type Rule, show, yamlText } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { oneOf } from "../../base/text";
 
@@ -18,7 +19,9 @@ export const MAX_GROUPS = 15;
 export const mesosVersionRule: Rule<string> = (version) => {
   if (isVersion(version)) return undefined;
   const bare = version.replace(/^v/, "");
-  const full = /^\d+\.\d+$/.test(bare) ? `${bare}.0` : bare;
+  const full = /^(?:latest|stable|newest)$/.test(bare)
+    ? newestRelease()
+    : bare.replace(/^(\d+\.\d+)(?:\.[x*])?$/, "$1.0");
   if (findVersion(full) !== undefined) {
     return {
       message: `${show(version)} is not a Mesos version (three numbers, plus -rc1, -rc2, ... for a candidate)`,
@@ -84,7 +87,9 @@ export function imageSourceFinding(
   example: string,
 ): Finding | undefined {
   if (names.includes(name)) return undefined;
-  const custom = `image: { custom: { repository: ${example}, tag: "{version}" } }`;
+  const [, repository = example, tag = "{version}"] =
+    (/[/:]/.test(name) ? /^([\w.:/-]{1,100}?)(?::([\w.{}-]{1,60}))?$/.exec(name) : null) ?? [];
+  const custom = `image: { custom: { repository: ${yamlText(repository)}, tag: "${tag}" } }`;
   if (/[/:]/.test(name) || nearest(name, [...names, "custom"]) === "custom") {
     return {
       message: `${show(name)} is not an image source: an image of your own needs its repository`,
@@ -140,7 +145,7 @@ function majority(count: number, many: string): Finding | undefined {
 
 /** Builds the error for a value that is not one of the allowed `words`, and suggests the closest one. */
 export function notOneOf(word: string, words: readonly string[], what: string): Finding {
-  const near = nearest(word, words);
+  const [near] = [...meantBy(word, words), ...sharingWords(word, words)];
   return {
     message: `${show(word)} is not ${what}`,
     cure: near === undefined ? `write ${oneOf(words)}` : `did you mean ${near}? Known: ${words.join(", ")}`,

@@ -29,7 +29,7 @@ export const javaSchema = field(
     example: "8",
     remedyFor: (value) => {
       const meant = meantVersion(value);
-      return meant === undefined ? undefined : `write ${meant}`;
+      return meant === undefined ? undefined : String(meant);
     },
   },
 );

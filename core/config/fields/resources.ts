@@ -41,10 +41,41 @@ export const resourcesRule: Rule<string> = (text) => {
   }
   for (const part of parts) {
     const finding = resourceFault(part);
-    if (finding !== undefined) return finding;
+    if (finding === undefined) continue;
+    // With several mistakes, the remedy for the first would only lead to the next.
+    const whole = correctedResources(text);
+    const isOnlyPart = whole?.split(";").filter((one) => !parts.includes(one)).length === 1;
+    const isEnough = isOnlyPart && !/ like |31000-31099/.test(finding.cure);
+    return whole === undefined || isEnough ? finding : { ...finding, cure: `write ${show(whole)}` };
   }
   return undefined;
 };
+
+export function isStandardResource(name: string): boolean {
+  return ["cpus", "mem", "disk", "gpus", "ports"].includes(standardName(name));
+}
+
+/** Corrects the separators, names and units of resources, such as `cpu=2, memory=1G`. Returns undefined if that fails. */
+export function correctedResources(text: string): string | undefined {
+  const parts = text
+    .slice(0, 200)
+    .split(/;|[, ]+(?=[A-Za-z][\w()]* *[:=])/)
+    .map((part) => part.replace(/\s+/g, ""))
+    .filter((part) => part !== "")
+    .map((part) => {
+      const [, written = "", amount = ""] = /^([^:=]*)[:=](.*)$/.exec(part) ?? [];
+      const name = standardName(written);
+      if (name === "ports") return `ports:${amount.replace(/^\d+-\d+$/, "[$&]")}`;
+      if (name === "cpus" && /^\d+m$/.test(amount)) return `cpus:${Number.parseInt(amount) / 1000}`;
+      return `${name}:${name === "mem" || name === "disk" ? (megabytesOf(amount) ?? amount) : amount}`;
+    });
+  const whole = parts.join(";");
+  return whole.length <= 60 && parts.every((part) => resourceFault(part) === undefined) ? whole : undefined;
+}
+
+function standardName(name: string): string {
+  return Object.entries(COMMON_MISTAKES).find(([wrong]) => wrong === name.toLowerCase())?.[1] ?? name;
+}
 
 /** Whether the text is a `file://` URL, which `--resources` accepts in place of a list of resources. */
 export function isResourceFile(text: string): boolean {
@@ -87,10 +118,8 @@ function resourceFault(part: string): Finding | undefined {
 }
 
 function misspellingFinding(name: string): Finding | undefined {
-  const meant = Object.hasOwn(COMMON_MISTAKES, name.toLowerCase())
-    ? COMMON_MISTAKES[name.toLowerCase()]
-    : undefined;
-  if (meant === undefined) return undefined;
+  const meant = standardName(name);
+  if (meant === name) return undefined;
   return {
     message: `${show(name)} is not Mesos' name for this resource, so no task would use it`,
     cure: `write ${meant}`,
@@ -134,9 +163,14 @@ function unitHint(name: string): string {
 }
 
 function amountRemedy(name: string, value: string): string {
-  const [, digits, unit] = /^(\d+)\s*([kmgt])i?b?$/i.exec(value) ?? [];
   if (name !== "mem" && name !== "disk") return `write it like ${name}:1`;
-  if (digits === undefined || unit === undefined) return `write it like ${name}:512`;
-  const megabytes = { k: 1 / 1024, m: 1, g: 1024, t: 1024 * 1024 }[unit.toLowerCase()] ?? 1;
-  return `write ${name}:${Math.max(1, Math.round(Number(digits) * megabytes))}`;
+  const megabytes = megabytesOf(value);
+  return megabytes === undefined ? `write it like ${name}:512` : `write ${name}:${megabytes}`;
+}
+
+/** Converts an amount with a unit, such as `2Gi`. */
+export function megabytesOf(amount: string): number | undefined {
+  const [, digits, unit = ""] = /^(\d+(?:\.\d+)?)\s*([kmgt])i?b?$/i.exec(amount) ?? [];
+  const factor = { k: 1 / 1024, m: 1, g: 1024, t: 1024 * 1024 }[unit.toLowerCase()];
+  return factor === undefined ? undefined : Math.max(1, Math.round(Number(digits) * factor));
 }

@@ -166,6 +166,8 @@ function unknownFlagRemedy(
   if (off !== undefined && available.includes(off)) return `write ${off}: false`;
   const near = nearest(bare, available);
   if (near !== undefined) return `did you mean ${near}?`;
+  if (/^(?:GLOG|LIBPROCESS)_/.test(bare))
+    return "it is a variable, so move it to the env of masters or agents";
   const anywhere = nearest(bare, roles.flatMap(everyFlagName));
   const elsewhere = nearest(bare, everyFlagName(roles[0] === "master" ? "agent" : "master"));
   if (anywhere === undefined && elsewhere !== undefined) {

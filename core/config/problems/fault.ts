@@ -78,9 +78,13 @@ export function viewAt(view: View, prefix: Path, value: unknown = valueAt(view.v
 
 /** Drops the errors about values that are missing only because their key is in the wrong place. */
 export function withoutConsequences(faults: readonly Fault[], document: unknown): Fault[] {
-  const explained = new Set(faults.flatMap(({ belongsAt = [] }) => belongsAt.map(formatPath)));
+  const explained = new Set(
+    faults
+      .flatMap(({ belongsAt = [] }) => belongsAt)
+      .flatMap((path) => path.map((_, i) => formatPath(path.slice(0, i + 1)))),
+  );
   return faults.filter(
-    ({ path }) => !explained.has(formatPath(path)) || valueAt(document, path) !== undefined,
+    ({ path }) => !explained.has(formatPath(path)) || (valueAt(document, path) ?? null) !== null,
   );
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { Mapping } from "../../base/json";
 import type { Finding, Rule } from "./fault";
 
 /** Extra information about a field, for error messages and editors. */
@@ -10,7 +11,7 @@ export interface Hint {
   /** Suggests a fix for a specific value of the wrong type. The suggestion replaces the generic example. */
   readonly remedyFor?: (value: unknown) => string | undefined;
   /** Suggests what to do about a key that this mapping does not accept. */
-  readonly otherKeyRemedy?: (key: string) => string | undefined;
+  readonly otherKeyRemedy?: (key: string, mapping: Mapping) => string | undefined;
   /** Additional JSON Schema keywords for editors, such as `enum` or `pattern`. */
   readonly editor?: Readonly<Record<string, unknown>>;
   /** The strings that the field's rule accepts, for the public type, if `editor` has no `enum`. */

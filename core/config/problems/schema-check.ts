@@ -1,11 +1,12 @@
 import type { z } from "zod";
-import { type Fault, formatPath, type Path, show, startsWith, type View } from "./fault";
-import { nearest } from "./nearest";
-import { alternativesOf, keysOf, pathsIn, schemasAt } from "./schema-walk";
-import { isMapping, valueAt } from "../../base/json";
-import { oneOf } from "../../base/text";
-import { wrongType } from "./wrong-type";
+import { enumValuesOf } from "../one-meaning";
 import { hintOf } from "./hints";
+import type { Fault, Path, View } from "./fault";
+import { nearest } from "./nearest";
+import { alternativesOf, keysOf, schemasAt } from "./schema-walk";
+import { isMapping, valueAt } from "../../base/json";
+import { unknownKey } from "./unknown-key";
+import { wrongType } from "./wrong-type";
 
 type Issue = z.core.$ZodIssue;
 
@@ -41,7 +42,7 @@ function translated(issue: Issue, schema: z.ZodType, view: View, home: z.ZodType
   if (isMisspelt(issue, schema, view)) return [];
   if (issue.code === "custom") {
     const { cure, at } = issue.params as { cure: string; at: Fault["at"] };
-    return [{ path, at, message: issue.message, cure }];
+    return [{ path, at, message: issue.message, cure: asImage(path, schema, view) ?? cure }];
   }
   if (issue.code === "unrecognized_keys") {
     return issue.keys.map((key) => unknownKey([...path, key], schema, view, home));
@@ -71,65 +72,18 @@ function isRootTypeError(issue: Issue): boolean {
   return issue.path.length === 0 && issue.code === "invalid_type";
 }
 
-function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.ZodType): Fault {
-  const key = String(path.at(-1));
-  const parent = path.slice(0, -1);
-  const parentName = formatPath(view.toDocument(parent).slice(-1));
-  const known = schemasAt(schema, parent).flatMap(keysOf);
-  // The schema's paths have 0 for every index.
-  const place = (home === schema ? parent : view.toDocument(parent)).map((part) =>
-    typeof part === "number" ? 0 : part,
-  );
-  const [own] = schemasAt(schema, parent).flatMap((one) => hintOf(one)?.otherKeyRemedy?.(key) ?? []);
-  const { cure, homes = [] } =
-    own === undefined ? remedyFor(key, known, valueAt(view.value, path), home, place) : { cure: own };
-  return {
-    path,
-    at: "key",
-    belongsAt: homes.map((one) => (home === schema ? view.toDocument([...one, key]) : [...one, key])),
-    message:
-      parentName === "" || parentName.startsWith("[")
-        ? `there is no key ${show(key)} here`
-        : `${parentName} has no key ${show(key)}`,
-    cure,
-  };
-}
-
-function remedyFor(
-  key: string,
-  known: readonly string[],
-  value: unknown,
-  home: z.ZodType,
-  parent: Path,
-): { cure: string; homes?: readonly Path[] } {
-  if (key === "secure" && typeof value === "string") {
-    return {
-      cure: "`secure:` works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }",
-    };
-  }
-  const near = nearest(key, known);
-  if (near !== undefined) return { cure: `did you mean ${near}?` };
-  // Find the places where the schema allows this key. List the least nested places first, because the user probably
-  // forgot to indent the key.
-  const named = pathsIn(home)
-    .filter((path) => path.at(-1) === key)
-    .toSorted((a, b) => a.length - b.length);
-  // A key of the same name that takes another type of value means something else.
-  const fitting = named.filter((path) => schemasAt(home, path).some((one) => takesType(one, value)));
-  const homes = (fitting.length > 0 ? fitting : named).map((path) => path.slice(0, -1));
-  const places = [...new Set(homes.map((path) => formatPath(path) || "the top of the file"))];
-  const belongs = `it belongs to ${oneOf(places.slice(0, 4))}`;
-  if (homes.some((path) => startsWith(path, parent) || startsWith(parent, path)))
-    return { cure: belongs, homes };
-  const all = [...new Set(known)];
-  const shown = all.length > 20 ? [...all.slice(0, 16), `and ${all.length - 16} more`] : all;
-  const here = all.length === 0 ? "remove it" : `the keys here are ${shown.join(", ")}`;
-  // The key is not merely indented wrongly, so the user may have meant it for this section.
-  return { cure: homes.length === 0 ? here : `${here}; ${belongs}` };
-}
-
-function takesType(schema: z.ZodType, value: unknown): boolean {
-  return alternativesOf(schema).some(
-    (one) => one.safeParse(value).error?.issues.some(isRootTypeError) !== true,
-  );
+/** Recognises an image's name in place of a version, as in `loadBalancer: haproxy`. */
+function asImage(path: Path, schema: z.ZodType, view: View): string | undefined {
+  const image = valueAt(view.value, path);
+  const schemas = schemasAt(schema, path);
+  if (typeof image !== "string" || !schemas.flatMap(keysOf).includes("version")) return undefined;
+  const names = schemasAt(schema, [...path, "image"])
+    .flatMap(alternativesOf)
+    .flatMap(enumValuesOf);
+  if (!names.includes(image)) return undefined;
+  const [version] =
+    path.at(-1) === "loadBalancer"
+      ? []
+      : schemasAt(schema, [...path, "version"]).flatMap((one) => hintOf(one)?.example ?? []);
+  return `write { ${version === undefined ? "" : `version: ${version}, `}image: ${image} }`;
 }

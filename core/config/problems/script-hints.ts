@@ -12,8 +12,16 @@ export function inJavaScript(problem: Problem): Problem {
     cure:
       durationCure(problem) ??
       droppedZeroRemedy(problem) ??
+      runOptionCure(problem) ??
       withLiterals(problem.cure.replace("the top of the file", "the top level")),
   };
+}
+
+/** What the command line takes as an option, `runMatrix` takes in its second argument. */
+function runOptionCure({ cure }: Problem): string | undefined {
+  const [, option, value = "true"] = /^remove it, and pass --([\w-]+)(?: (\S+))? to run$/.exec(cure) ?? [];
+  const name = option?.replace(/-(\w)/, (_, letter: string) => letter.toUpperCase());
+  return name && withLiterals(`move it to the second argument, as { ${name}: ${value} }`);
 }
 
 /** Times in JavaScript are usually milliseconds. */
@@ -78,7 +86,7 @@ function leadingCollection(text: string): string {
   return text;
 }
 
-function literal(value: unknown): string {
+export function literal(value: unknown): string {
   if (value === "...") return value;
   if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
   if (!isMapping(value)) return printable(JSON.stringify(value));

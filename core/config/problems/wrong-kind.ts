@@ -24,6 +24,14 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       cure: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
     };
   }
+  if (isMapping(value.services) && !("kind" in value) && !("cluster" in value)) {
+    return {
+      path: ["services"],
+      at: "key",
+      message: "this looks like a Compose file",
+      cure: `create a file that names it, and use that one: ${advise("init", `${wanted.toLowerCase()}.yaml`, "--compose", file)}`,
+    };
+  }
   if ("config" in value && !("kind" in value)) {
     return {
       path: ["config"],

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { flowText, reshaped } from "./reshape";
 import { type Fault, type Finding, formatPath, type Path, show, type View } from "./fault";
 import { hintOf } from "./hints";
 import { schemasAt } from "./schema-walk";
@@ -30,18 +31,16 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
       cure: example,
     };
   const special = hint?.remedyFor?.(value);
-  if (typeof value === "object") {
-    const cure = special === undefined ? example : `write ${keyed(special)}`;
-    return { path, at, message: `${show(value)} was given, but ${wanted}`, cure };
-  }
+  const fitting = reshaped(value, schemas);
+  const other = special ?? (fitting === undefined ? undefined : flowText(fitting, path));
+  const cure = other === undefined ? undefined : `write ${keyed(other)}`;
+  if (typeof value === "object")
+    return { path, at, message: `${show(value)} was given, but ${wanted}`, cure: cure ?? example };
   const typed = view.textAt(path) ?? show(value);
-  const cure = special === undefined ? undefined : `write ${keyed(special)}`;
-  return {
-    path,
-    at,
-    message: `${describeValue(value, typed)}, but ${wanted}`,
-    cure: cure ?? quotingRemedy(value, typed, schemas, keyed) ?? example,
-  };
+  const message = `${describeValue(value, typed)}, but ${wanted}`;
+  if (value === false && cure === undefined) return { path, at, message, cure: `remove it, or ${example}` };
+  const quoted = special === undefined ? quotingRemedy(value, typed, schemas, keyed) : undefined;
+  return { path, at, message, cure: quoted ?? cure ?? example };
 }
 
 /** Formats the last key of a path, with any indexes that follow it: `agents[1]`. */
@@ -68,7 +67,7 @@ function quotingRemedy(
   for (const schema of schemas) {
     const result = schema.safeParse(typed);
     if (result.success) return `put it in quotes: ${keyed(printable(JSON.stringify(typed.slice(0, 60))))}`;
-    const cure = ruleRemedy(result.error);
+    const cure = typeof value === "boolean" ? undefined : ruleRemedy(result.error);
     if (cure !== undefined) return cure;
   }
   return undefined;

@@ -1,4 +1,7 @@
-import { type Finding, type Path, show } from "../problems/fault";
+import { flowText } from "../problems/reshape";
+import { nearestName } from "../fields/name";
+import { megabytesOf } from "../fields/resources";
+import { type Finding, type Path, show, yamlText } from "../problems/fault";
 import { isMapping } from "../../base/json";
 import { tokenRemedy, unknownTokens } from "../fields/tokens";
 import { isAppSecret, isVariablePath, appVariables } from "./app-env";
@@ -71,18 +74,64 @@ export function duplicateIdFindings(apps: readonly unknown[]): AppFinding[] {
 }
 
 function idFindings(app: Readonly<Record<string, unknown>>, path: Path): AppFinding[] {
-  const own = idFinding(app.id, [...path, "id"]);
+  const own = idFinding(app, [...path, "id"]);
   const below = ["apps", "groups"].flatMap((key) =>
     (Array.isArray(app[key]) ? app[key] : []).flatMap((child: unknown, i) =>
       isMapping(child) ? idFindings(child, [...path, key, i]) : [],
     ),
   );
-  return [...(own === undefined ? [] : [own]), ...below];
+  return [...(own === undefined ? [] : [own]), ...commandFindings(app, path), ...below];
 }
 
-function idFinding(id: unknown, path: Path): AppFinding | undefined {
-  const cure = "write it like /web or /shop/web: words of a-z, 0-9 and hyphens";
-  if (id === undefined) return valueAt(path, "an app has no id", `add id: /web`);
+/** Finds other tools' ways to say what an app runs and needs. Marathon would refuse such an app. */
+function commandFindings(app: Readonly<Record<string, unknown>>, path: Path): AppFinding[] {
+  const { cmd, args, container, command, image } = app;
+  const at = (key: string, message: string, cure: string): AppFinding =>
+    valueAt([...path, key], message, cure);
+  const found = ["mem", "disk"].flatMap((key) => {
+    const megabytes = typeof app[key] === "string" ? megabytesOf(app[key]) : undefined;
+    if (megabytes === undefined) return [];
+    return at(
+      key,
+      `${show(app[key])} has a unit, but Marathon counts megabytes`,
+      `write ${key}: ${megabytes}`,
+    );
+  });
+  if (Array.isArray(cmd))
+    found.push(at("cmd", "a list was given, but cmd must be one line for a shell", "rename cmd to args"));
+  for (const key of ["healthChecks", "portDefinitions"].filter((one) => isMapping(app[one])))
+    found.push(
+      at(key, `a mapping was given, but ${key} must be a list`, `write ${key}: ${flowText([app[key]], [])}`),
+    );
+  if (isMapping(container) && typeof container.image === "string" && container.docker === undefined) {
+    const docker = `{ type: DOCKER, docker: { image: ${yamlText(container.image)} } }`;
+    found.push(at("container", 'a container of Marathon has no field "image"', `write container: ${docker}`));
+  }
+  if ((cmd ?? args ?? container) !== undefined) return found;
+  if (command !== undefined) {
+    const cure = `rename command to ${Array.isArray(command) ? "args" : "cmd"}`;
+    found.push(at("command", 'Marathon has no field "command"', cure));
+  }
+  if (typeof image === "string") {
+    const docker = `container: { type: DOCKER, docker: { image: ${yamlText(image)} } }`;
+    const cure = `write ${docker} instead, and give the agents containerizers: "docker,mesos"`;
+    found.push(at("image", 'Marathon has no field "image"', cure));
+  }
+  return found;
+}
+
+function idFinding({ id, name }: Readonly<Record<string, unknown>>, path: Path): AppFinding | undefined {
+  const asId = (text: string): string => `/${text.split("/").filter(Boolean).map(nearestName).join("/")}`;
+  const cure =
+    typeof id === "string" && id.length <= 60 && /\w/.test(id)
+      ? `write ${path.length > 2 && !id.startsWith("/") ? asId(id).slice(1) : asId(id)}: an id has words of a-z, 0-9 and hyphens`
+      : "write it like /web or /shop/web: words of a-z, 0-9 and hyphens";
+  if (id === undefined)
+    return valueAt(
+      path,
+      "an app has no id",
+      typeof name === "string" ? `write id: ${asId(name)} instead of name` : "add id: /web",
+    );
   if (typeof id !== "string")
     return valueAt(path, `${show(id)} was given, but an app's id must be text`, cure);
   const parts = id.replace(/^\//, "").replace(/\/$/, "").split("/");

@@ -92,7 +92,7 @@ export const marathonSchema = field(
   ]),
   {
     wanted: "a Marathon version in quotes, or its version, count and image",
-    example: '{ version: "1.8.244", count: 2 }',
+    example: '"1.8.244"',
   },
 );
 

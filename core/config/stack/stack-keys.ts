@@ -1,7 +1,9 @@
+import { clusterSchema } from "../cluster-schema";
+import { keysOf } from "../problems/schema-walk";
 import { type Fault, type Path, show } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { isMapping, valueAt } from "../../base/json";
-import { oneOf, printable } from "../../base/text";
+import { oneOf, printable, withRemedy } from "../../base/text";
 
 /** The `mesos-matrix:` stack config keys that mesos-matrix writes itself. Users do not set them. */
 const INTERNAL_KEYS = ["run", "expires"];
@@ -34,6 +36,16 @@ export function stackKeys(document: unknown, key: string): StackKeys {
     cluster: misspelt ?? key,
     faults: misspelt === undefined ? strays : [unread(misspelt, short, key), ...strays],
   };
+}
+
+/** Warns of settings that are indented too little. They are no error, because a user's program may read them. */
+export function outdentedSettings(document: unknown, key: string): string[] {
+  const config = valueAt(document, ["config"]);
+  return Object.keys(isMapping(config) && key in config ? config : {})
+    .filter((name) => keysOf(clusterSchema).includes(name))
+    .map((name) =>
+      withRemedy(`${name} is next to ${key}, so the cluster ignores it`, `indent it below ${key}:`),
+    );
 }
 
 /** Reports the unknown keys in the namespace of `key`. */
@@ -81,9 +93,17 @@ export function noCluster(
   const config = document.config;
   if (config === undefined) {
     const found = nearest("config", Object.keys(document));
+    const place = {
+      path: ["config"],
+      at: "value",
+      message: "it is missing, so this stack has no cluster",
+    } as const;
+    if (key in document) return { ...place, cure: `put config: above ${key}:, and indent that below it` };
+    if ("cluster" in document)
+      return { ...place, cure: `put config: above cluster:, indent that below it, and rename it to ${key}` };
     const cure =
       found === undefined ? `${copy}add ${example}` : `write config: instead of ${printable(found)}:`;
-    return { path: ["config"], at: "value", message: "it is missing, so this stack has no cluster", cure };
+    return { ...place, cure };
   }
   if (!isMapping(config)) {
     const message = `${show(config)} was given, but config must be a mapping`;
@@ -92,6 +112,8 @@ export function noCluster(
   const place = { path: ["config", key], at: "value" } as const;
   if (written === undefined) {
     const message = "it is missing, so there is no cluster";
+    if (valueAt(config, key.split(":")) !== undefined)
+      return { ...place, message, cure: `join the two keys ${key.replace(":", " and ")} into one, ${key}:` };
     return { ...place, message, cure: `${copy}add "${key}": { mesos: "1.11.0" } below config:` };
   }
   if (typeof written === "string" && written.trimStart().startsWith("{")) {

@@ -1,4 +1,4 @@
-import { type Finding, type Rule, show } from "../problems/fault";
+import { type Finding, type Rule, show, yamlText } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { destinationOf } from "./destination";
 import { placesFinding } from "./gcp-rules";
@@ -24,7 +24,15 @@ export const targetRule: Rule<string> = (kind) => {
 };
 
 /** Checks the short form of `target`, which is just the kind: `target: local`. */
-export const bareTargetRule: Rule<string> = (kind) => targetRule(kind) ?? locationFinding({ kind });
+export const bareTargetRule: Rule<string> = (kind) => {
+  const finding = targetRule(kind);
+  const hosts = kind.split(/, */);
+  if (finding?.cure.startsWith("write") !== true || hosts.some((host) => addressRule(host) !== undefined))
+    return finding ?? locationFinding({ kind });
+  const overSsh = `{ kind: ssh, hosts: [${hosts.map(yamlText).join(", ")}] }`;
+  const isHere = /^(?:docker|local.+)$/.test(kind);
+  return { ...finding, cure: isHere ? "write local" : `write ${overSsh}, or local for this machine` };
+};
 
 /** Checks the `firewall` setting, which says whether mesos-matrix or the user manages the hosts' firewall. */
 export const firewallRule: Rule<string> = (word) =>

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
 import * as path from "node:path";
+import type { Command } from "commander";
 import { program } from "../../../automation/cli/program";
 import { type Candidates, fileForName, misusedVersion, usageRemedy } from "../../../automation/cli/usage";
 import { prepareTest } from "../../../automation/runs/test/test-program";
@@ -33,13 +34,19 @@ describe("the advice for an incomplete command line", () => {
 
   function remedy(line: string, clusters: string[]): string | undefined {
     const given = line.split(" ");
-    const candidates: Candidates = { clusters: () => clusters, files: () => files };
-    const root = program(() => Promise.resolve());
+    const candidates: Candidates = {
+      clusters: () => clusters,
+      files: () => files,
+      runs: () => ["runs/new", "runs/old"],
+      fileOf: () => "c.yaml",
+    };
+    const parser = (): Command => program(() => Promise.resolve());
+    const root = parser();
     let found: string | undefined;
-    for (const command of root.commands)
+    for (const command of [root, ...root.commands])
       command.configureOutput({
         writeErr: () => undefined,
-        outputError: (error) => (found = usageRemedy(error, command, given, candidates)),
+        outputError: (error) => (found = usageRemedy(error, command, given, candidates, parser)),
       });
     assert.throws(() => root.parse(given, { from: "user" }));
     return found;
@@ -50,22 +57,38 @@ describe("the advice for an incomplete command line", () => {
     ["check", [], "you may mean: mesos-matrix check 'my matrix.yaml'\nor: mesos-matrix check cluster.yaml"],
     ["kill agent-1", ["a"], "you may mean: mesos-matrix kill a agent-1"],
     ["kill agent-1", [], "for example: mesos-matrix kill try leader"],
-    ["kill a", ["a"], "for example: mesos-matrix kill try leader"],
-    ["down", ["a"], "for example: mesos-matrix down try"],
-    ["extend a", ["a"], "for example: mesos-matrix extend try --ttl 8h"],
-    ["upgrade a 1.8.1", ["a"], "put --to before 1.8.1"],
-    ["bisect m.yaml 1.4.3 1.8.1", [], "put --good before 1.4.3 and --bad before 1.8.1"],
-    ["down --all", ["a"], "remove each cluster by its name; to see the names: mesos-matrix ls"],
+    ["kill a", ["a"], "for example: mesos-matrix kill a leader"],
+    ["down", ["a"], "add the cluster's name: a"],
+    ["extend a", ["a"], "for example: mesos-matrix extend a --ttl 8h"],
+    ["merge a b", [], "for example: mesos-matrix merge a b --out merged"],
+    ["report", [], "you may mean: mesos-matrix report runs/new"],
+    ["down --all", ["a", "b"], "remove each cluster by its name: a, b"],
     ["run m.yaml --keep", [], "add never, on-failure or always after it"],
-    [
-      "run m.yaml --mesos 1.8.1",
-      [],
-      "the versions are in the file; to run one of them, write --only mesos=VERSION",
-    ],
-    ["status a --tsk", ["a"], undefined],
+    ["run m.yaml --timeout=5m", [], "leave it out, and write this under test in the file: timeout: 5m"],
+    ["status a --colour", ["a"], "leave it out; status takes --task, --json"],
+    ["down a --dry-run", ["a"], "down has no dry run; to see what the cluster has: mesos-matrix status a"],
   ] as const)
     it(`answers "${line}" with ${clusters.length} clusters`, () =>
       assert.equal(remedy(line, [...clusters]), expected));
+
+  for (const [line, meant] of [
+    ["cluster.yaml", "up cluster.yaml"],
+    ["get clusters", "ls"],
+    ["destroy a --force", "down a"],
+    ["up -d -f cluster.yaml", "up cluster.yaml"],
+    ["up cluster.yaml --dry-run", "preview cluster.yaml"],
+    ["run --config=m.yaml -j 2", "run m.yaml --concurrency 2"],
+    ["run m.yaml --mesos 1.8.1", "run m.yaml --only mesos=1.8.1"],
+    ["run m.yaml --keep failed", "run m.yaml --keep on-failure"],
+    ["run m.yaml --rerun-failed", "run m.yaml --rerun failed"],
+    ["logs --node agent-1 a", "logs a agent-1"],
+    ["ls -o json", "ls --json"],
+    ["status a --tsk", "status a --task"],
+    ["drill leader-dies a", "drill a leader-dies"],
+    ["upgrade a 1.8.1", "upgrade a --to 1.8.1"],
+    ["bisect m.yaml 1.4.3 1.8.1", "bisect m.yaml --good 1.4.3 --bad 1.8.1"],
+  ] as const)
+    it(`corrects "${line}"`, () => assert.equal(remedy(line, ["a"]), `you may mean: mesos-matrix ${meant}`));
 
   it("does not take a version of Mesos for a request to print ours", () => {
     assert.match(misusedVersion(["up", "--version", "1.8.1"]) ?? "", /write --mesos 1\.8\.1 instead$/);
@@ -186,7 +209,7 @@ describe("advice that keeps what the user meant", () => {
   it("moves an agent's amount to its resources", () =>
     assertRefused(cluster, clusterFile(`${MESOS}\nagents: [{ «cpus: 1 }]`), {
       message: /no key "cpus"/,
-      cure: /in resources/,
+      cure: /write resources: "cpus:1"/,
     }));
 
   it("offers a lifetime that is long enough", () => assert.match(ttlRule("2")?.cure ?? "", /^write 2h /));

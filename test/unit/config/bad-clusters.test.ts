@@ -31,7 +31,7 @@ const cases: readonly Case[] = [
     {
       path: "zookeeper.xyz",
       message: /zookeeper has no key "xyz"/,
-      cure: /the keys here are count, version/,
+      cure: /The keys here are count, version/,
     },
   ],
   [
@@ -432,7 +432,7 @@ const cases: readonly Case[] = [
     {
       path: '["\\u001b[31mred\\u{202e}"]',
       message: / has no key "\\u001b\[31mred\\u\{202e\}"$/,
-      cure: /the keys here are/,
+      cure: /The keys here are/,
     },
   ],
   [

@@ -45,10 +45,14 @@ describe("agent install script", () => {
       message: /install is empty/,
       cure: /remove it/,
     });
-    assertRefused(cluster, clusterFile('mesos: "1.11.0"\nagents: [{ install: «[jq] }]'), {
-      message: /must be shell commands/,
-      cure: /install: \|/,
-    });
+    assertRefused(
+      cluster,
+      clusterFile('mesos: "1.11.0"\nagents: [{ install: «[apt update, apt install jq] }]'),
+      {
+        message: /must be shell commands/,
+        cure: /install: "apt update && apt install jq"/,
+      },
+    );
   });
 });
 

@@ -96,7 +96,7 @@ describe('the "java" key', () => {
     for (const [java, cure] of [
       ["7", /8, 11, 17, 21 or 25, or add another Java with install/],
       ["1.8", /^write 8$/],
-      ["11.0.2", /write 11$/],
+      ["11.0.2", /write java: 11$/],
     ] as const)
       assertRefused(cluster, file(`mesos: "1.8.1", agents: [{ java: «${java} }]`), { message: /Java/, cure });
   });

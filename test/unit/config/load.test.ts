@@ -68,7 +68,10 @@ describe("config file loading", () => {
   it("does not send a misplaced key to a namesake that takes another type of value", () => {
     const file = written("c.yaml", clusterFile(`${MESOS}\nzookeeper: { env: { A: b } }`));
     const [problem] = refusals(() => loadClusterFile(file));
-    assert.match(problem?.cure ?? "", /^the keys here are .*version.*; it belongs to cluster\.masters/);
+    assert.match(
+      problem?.cure ?? "",
+      /^remove it, or move it to cluster\.masters\. The keys here are .*version/,
+    );
     assert.doesNotMatch(problem?.cure ?? "", /secret/);
   });
 
@@ -135,7 +138,7 @@ describe("config file loading", () => {
     written("matrix.yaml", "");
     assert.equal(
       refusal(join(folder, "matrx.yaml")),
-      "DIR/matrx.yaml: there is no such file\n  did you mean matrix.yaml?",
+      `DIR/matrx.yaml: there is no such file\n  did you mean ${join(folder, "matrix.yaml")}?`,
     );
     assert.match(refusal(join(folder, "other.yaml")), /there is no such file\n {2}check the path/);
     assert.match(refusal(join(folder, "none", "x.yaml")), /there is no such file\n {2}check the path/);

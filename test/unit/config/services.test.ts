@@ -90,7 +90,7 @@ describe("service config", () => {
       "an invalid id in an app copied from Marathon's API",
       `${SIM}\napps: [{ app: { id: «A } }]`,
       /not an id that/,
-      /web/,
+      /write \/a:/,
     ],
     [
       'a Marathon release candidate spelled "rc" instead of "RC"',
@@ -131,7 +131,7 @@ describe("service config", () => {
       "an invalid app id inside a group",
       `${SIM}\napps: [{ id: /g, apps: [{ id: «A }] }]`,
       /not an id that Marathon/,
-      /\/web/,
+      /write a:/,
     ],
     ["two apps with the same id", `${SIM}\napps: [{ id: /a }, { id: «a }]`, /two entries/, /of its own/],
     [

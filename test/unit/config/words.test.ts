@@ -42,7 +42,7 @@ describe("duration parsing", () => {
       ["30s1m", /write it like/],
       ["", /write it like/],
       ["-5s", /write it like/],
-      ["1d", /write it like/],
+      ["1d", /write 24h/],
       ["0s", /at least 1s/],
       ["25h", /24h or less/],
       ["99999999999999999999h", /write it like/],

@@ -47,7 +47,11 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
 const remedies: typeof mistakes = [
   ["runMatrix", [new URL("file:///matrix.yaml")], "fileURLToPath(url)"],
   ["startCluster", [{ ...cluster, agents: { count: 2 } }], "write agents: [{ count: 2 }]"],
-  ["startCluster", [{ ...cluster, agents: { count: 2, java: true } }], "write agents: [{ count: 2, ... }]"],
+  [
+    "startCluster",
+    [{ ...cluster, agents: { count: 2, java: true } }],
+    "write agents: [{ count: 2, java: true }]",
+  ],
   ["runMatrix", [{ ...matrix, cluster: "1.11.0" }], 'pass { mesos: "1.11.0" }'],
   ["startCluster", ["1.11.0"], 'pass { mesos: "1.11.0" }'],
   ["startCluster", [{ ...cluster, readyTimeout: 60000 }], 'write "60s" if you meant milliseconds'],

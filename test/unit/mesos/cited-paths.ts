@@ -192,6 +192,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
     "project/Dependencies.scala",
     "project/build.scala",
     "src/main/scala/mesosphere/marathon/Main.scala",
+    "src/main/scala/mesosphere/marathon/state/AppDefinition.scala",
     "src/main/scala/mesosphere/marathon/state/Migration.scala",
     "src/main/scala/mesosphere/marathon/storage/migration/Migration.scala",
     "src/main/scala/mesosphere/marathon/MarathonScheduler.scala",

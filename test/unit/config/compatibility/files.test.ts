@@ -168,6 +168,7 @@ const files: Readonly<Record<string, Written>> = {
   "marathon-not-authenticated": {
     keys: `${simulated("1.11.0")}\n${marathon("1.8.222", "simulator")}\nmasters: { flags: { authenticate_frameworks: true, credentials: { file: c } } }`,
   },
+  "app-field-misspelt": { keys: app("replicas: 2") },
   "app-constraint-unmet": { keys: app("instances: 2, constraints: [[hostname, UNIQUE]]") },
   "app-port-not-offered": { keys: app("ports: [80], requirePorts: true") },
   "app-role-not-offered": { keys: app("acceptedResourceRoles: [web]") },

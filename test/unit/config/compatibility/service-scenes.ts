@@ -66,6 +66,12 @@ export const serviceScenes = {
       withApp({ container: { type: "MESOS", docker: { image: "nginx" } } }),
     ],
   },
+  "app-field-misspelt": {
+    speaks: withApp({ replicas: 2 }),
+    at: "apps[0].replicas",
+    cure: /rename it to instances/,
+    silent: [withApp({ instances: 1, gpus: 0, ports: [0], user: "root", uris: [] })],
+  },
   "app-never-fits": {
     speaks: withApp({ mem: 4096 }),
     at: "apps[0].mem",

@@ -1,0 +1,124 @@
+import assert from "node:assert/strict";
+import { runMatrix } from "../../../automation/library/automation";
+import { chooseCells } from "../../../automation/runs/selection";
+import { similarFileRemedy } from "../../../core/config/similar-files";
+import { outdentedSettings } from "../../../core/config/stack/stack-keys";
+import { Scratch } from "../../helpers/harness";
+import { cluster, clusterFile, KEY, matrix, matrixFile, refusals } from "../config/problems";
+
+const MESOS = 'mesos: "1.11.0"';
+const AXES = 'axes: { mesos: ["1.4.3", "1.11.0"] }';
+const TEST = "test: { command: [a] }";
+
+const remedies = (read: () => unknown): string[] => [...new Set(refusals(read).map(({ cure }) => cure))];
+
+describe("the only remedy for a cluster's mistake keeps the user's value", () => {
+  const app = (fields: string): string => `marathon: "1.8.244"\napps: [{ id: /a, ${fields} }]`;
+
+  for (const [keys, remedy] of [
+    ["workers: 3", "write agents: [{ count: 3 }] instead"],
+    ["masters: [{ replicas: 3 }]", "write masters: { count: 3 }"],
+    ["masters: {count:3}", "put a space after the colon: count: 3"],
+    ["masters:\ncount: 3", "remove it, and write masters: { count: 3 }"],
+    ["agents: { a: { count: 1 }, b: { count: 5 } }", "write agents: [{ count: 1 }, { count: 5 }]"],
+    ["agents: [{ cpu: 2, memory: 1G }]", 'remove it, and write resources: "cpus:2;mem:1024"'],
+    ["agents: [{ resources: { cpus: 500m, mem: 64 } }]", 'write resources: "cpus:0.5;mem:64"'],
+    ['agents: [{ resources: "cpu:2;memory:1G" }]', 'write "cpus:2;mem:1024"'],
+    ['agents: [{ volumes: ["/a:/b"] }]', "write mounts: [{ source: /a, target: /b }] instead"],
+    ["agents: [{ gc_delay: 1days }]", 'it is a flag of Mesos: write flags: { gc_delay: "1days" } instead'],
+    ["agents: [{ java: openjdk-11 }]", "write java: 11"],
+    ['flags: ["--quiet", "--log_dir=/a"]', "write flags: { quiet: true, log_dir: /a }"],
+    ["image: apache", 'remove it, and write mesos: { version: "1.11.0", image: apache }'],
+    ["hosts: [a, b]", "remove it, and write target: { kind: ssh, hosts: [a, b] }"],
+    ["target: { type: ssh, hosts: [a] }", "did you mean kind?"],
+    ["timeout: 5m", "did you mean readyTimeout?"],
+    ["security: { tls: true }", "move tls up one level, next to security, and remove it"],
+    ["containers: [{ name: db, image: redis }]", "write containers: { db: { image: redis } }"],
+    ["marathon: simulator", 'write { version: "1.8.244", image: simulator }'],
+    [app("command: x"), "rename command to cmd"],
+    [app("cmd: x, mem: 1G"), "write mem: 1024"],
+  ] as const)
+    it(JSON.stringify(keys), () =>
+      assert.deepEqual(
+        remedies(() => cluster(clusterFile(`${MESOS}\n${keys}`))),
+        [remedy],
+      ),
+    );
+
+  it("except for what may be secret", () => {
+    const keys = "agents: { env: [A=hunter2] }\nregistry: [{ address: a.b, username: c, password: hunter2 }]";
+    assert.doesNotMatch(remedies(() => cluster(clusterFile(`${MESOS}\n${keys}`))).join(), /hunter2/);
+  });
+});
+
+describe("the only remedy for a matrix's mistake keeps the user's value", () => {
+  const read = (rest: string): ReturnType<typeof matrix> => matrix(matrixFile("timings: fast", rest));
+
+  for (const [rest, remedy] of [
+    [`versions: ["1.9.0"]\n${TEST}`, 'write axes: { mesos: ["1.9.0"] } instead'],
+    [`axes: { mesos: 1.4.3..1.9.0 }\n${TEST}`, 'write mesos: ">=1.4.3 <=1.9.0 latest-patch"'],
+    [`axes: { mesos: ["1.9.0"], masters: [1, 3] }\n${TEST}`, "did you mean masters.count?"],
+    [`${AXES}\ntest: { run: make check }`, "write command: [make, check] instead"],
+    [`${AXES}\ncommand: [a]`, "it belongs to test"],
+    [`${AXES}\ntest: { command: [a], retries: 2 }`, "remove it, and pass --retry 2 to run"],
+    [`${AXES}\ntest: { command: [a], args: [b] }`, "remove it, and write command: [a, b]"],
+    [`${AXES}\n${TEST}\nrunOn: [a, b]`, "write runOn: { kind: ssh, hosts: [a, b] }"],
+    [`${AXES}\n${TEST}\nexclude: { mesos: "1.4.3" }`, 'write exclude: [{ mesos: "1.4.3" }]'],
+  ] as const)
+    it(JSON.stringify(rest), () =>
+      assert.deepEqual(
+        remedies(() => read(rest)),
+        [remedy],
+      ),
+    );
+
+  it("or is not needed, if the value has one meaning", () =>
+    assert.equal(
+      read(`${AXES}\ntest: { command: [a], junit: "\${MESOS_MATRIX_OUT}/a.xml" }`).test.junit,
+      "a.xml",
+    ));
+
+  it("in a filter", () =>
+    assert.throws(
+      () => chooseCells(read(`${AXES}\n${TEST}`), { only: ["mesos=1.4,1.11"] }),
+      /write --only mesos=1\.4\.3 --only mesos=1\.11\.0/,
+    ));
+
+  it("in a warning", () => {
+    const { notes = [] } = read(`${AXES}\ntest: { command: [npm ci, npm test], env: { A: $TOKEN } }`);
+    assert.match(notes.join(), /\[sh, -c, "npm ci && npm test"\].*\{ secret: \{ env: TOKEN \} \}/s);
+  });
+});
+
+describe("the remedy for a script's option keeps the user's value", () => {
+  for (const [options, remedy] of [
+    [{ parallel: 2 }, "did you mean concurrency?"],
+    [{ keep: true }, 'pass "always"'],
+    [{ verbose: true }, 'write reporter: "verbose" instead'],
+    [{ only: "mesos=1.4.3" }, 'write select: { only: ["mesos=1.4.3"] } instead'],
+  ] as const)
+    it(JSON.stringify(options), () =>
+      assert.rejects(
+        runMatrix({ axes: { mesos: ["1.11.0"] }, test: { command: ["a"] } }, options as object),
+        (error: Error) => error.message.includes(remedy),
+      ),
+    );
+});
+
+describe("a wrong path", () => {
+  it("is corrected with its folder and extension", () => {
+    using scratch = new Scratch();
+    const file = scratch.file("nightly.yaml", "");
+    assert.equal(similarFileRemedy(file.replace(".yaml", "")), `did you mean ${file}?`);
+  });
+});
+
+describe("a setting next to a stack's cluster", () => {
+  it("gets a warning, unless it has a project's namespace", () => {
+    const config = { [KEY]: {}, masters: { count: 3 }, "shop:agents": 2 };
+    assert.deepEqual(
+      outdentedSettings({ config }, KEY).map((text) => text.split(" ")[0]),
+      ["masters"],
+    );
+  });
+});
