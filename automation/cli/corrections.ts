@@ -116,6 +116,9 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
   const name = written.replace(/^-+/, "");
   const verb = command.name();
   const names = options.map((option) => option.name());
+  const missing = options.flatMap((one) =>
+    one.mandatory && !line.includes(one.long ?? "") ? one.name() : [],
+  );
   const hasValue = !next.startsWith("-");
   const without = line.toSpliced(at, 1);
   if (looksLikeFile(next) && /^(?:f|c|file|config|matrix|cluster)$/.test(name)) return [without];
@@ -133,6 +136,10 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
     ...(isVersion ? withVersionOption(without, at, verb) : []),
     ...renamed(meantBy(name, names)),
     ...(place >= 0 && hasValue ? [asArgument] : []),
+    ...(hasValue ? renamed(missing) : []),
+    ...(/^no-(?:clean-?up|destroy|teardown|rm)$/.test(name)
+      ? [line.toSpliced(at, 1, "--keep", ...(verb === "run" ? ["always"] : []))]
+      : []),
     ...options.flatMap(({ long = "", argChoices = [] }) =>
       argChoices
         .filter((choice) => [`--${choice}`, `${long}-${choice}`].includes(written))
@@ -140,7 +147,8 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
     ),
     ...renamed(name.startsWith("no-") ? [] : sharingWords(name, names).filter((one) => !one.includes("-"))),
     // What these ask for in other tools happens here anyway.
-    ...(/^(?:d|detach|wait|y|yes|f|force|a|all|build|rm|volumes|fix|skip-preview)$/.test(name)
+    ...(verb !== "init" &&
+    /^(?:d|detach|wait|y|yes|f|force|a|all|build|rm|volumes|fix|skip-preview)$/.test(name)
       ? [without]
       : []),
   ];
@@ -164,8 +172,14 @@ function valueEdits(line: Line, command: Command): Line[] {
     const takes = (option: Option): boolean =>
       option.argChoices?.includes(value) ??
       (option === missing && (option.parseArg !== undefined || looksLikeVersion(value)));
-    if (at < 0) return [];
+    if (at < 0) return value === "true" ? [line.toSpliced(line.indexOf(value), 1)] : [];
+    // The value may continue that of the option before it.
+    const [option, first = ""] = line.slice(Math.max(at - 2, 0), at);
+    const joint = option === "--on" ? "," : option === "--only" && !first.includes("=") ? "=" : undefined;
     return [
+      ...(joint === undefined || looksLikeFile(value)
+        ? []
+        : [line.toSpliced(at - 1, 2, first + joint + value)]),
       ...command.options.filter(takes).map(({ long = "" }) => line.toSpliced(at, 0, long)),
       ...(looksLikeVersion(value) ? withVersionOption(line, at, command.name()) : []),
       ...(/^\w+=/.test(value) ? [line.toSpliced(at, 0, "--only")] : []),

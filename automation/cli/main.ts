@@ -11,7 +11,8 @@ import { CommandInterruption } from "./interruption";
 import type { Act } from "./options";
 import { ignoreBrokenPipes, rest, configureLogger, warn } from "./messages";
 import { program } from "./program";
-import { misusedVersion } from "./usage";
+import { localCandidates } from "./candidates";
+import { misusedVersion, unknownClusterRemedy } from "./usage";
 
 async function main(args: readonly string[]): Promise<number> {
   let code = 0;
@@ -61,6 +62,10 @@ function report(error: unknown, interruption: CommandInterruption): number {
   if (interruption.signal.aborted) return 130;
   const expected = expectedFailure(error);
   warn(expected?.message ?? (error instanceof Error ? (error.stack ?? error.message) : String(error)));
+  const [, absent] =
+    /^there is no cluster ([\w-]+)(?:, nor any other,)? on this/.exec(expected?.message ?? "") ?? [];
+  if (absent !== undefined)
+    warn(unknownClusterRemedy(absent, process.argv.slice(2), localCandidates.clusters()));
   return expected === undefined ? 1 : exitCodes[expected.kind];
 }
 

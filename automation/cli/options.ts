@@ -84,8 +84,9 @@ export function projectId(text: string): string {
 /** Validates a Pulumi backend URL, and makes a relative `file://` path absolute. */
 export function backend(text: string): string {
   if (/^[a-z][a-z0-9+.-]*:\/\/\S+$/.test(text)) return withAbsoluteFolder(text);
+  const folder = /^[./]/.test(text) ? `\nfor this folder, write file://${path.resolve(text)}` : "";
   throw new InvalidArgumentError(
-    "it must be a URL such as file:///var/lib/pulumi, s3://bucket or https://api.pulumi.com",
+    `it must be a URL such as file:///var/lib/pulumi, s3://bucket or https://api.pulumi.com${folder}`,
   );
 }
 

@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { advise, type Verb } from "../../core/base/advice";
 import { oneOf, printable } from "../../core/base/text";
 import { show, yamlText } from "../../core/config/problems/fault";
+import { meantBy, sharingWords } from "../../core/config/problems/other-words";
 import { withoutPassword } from "../../core/pulumi/backend-url";
 import { corrected, looksLikeVersion, versionOptions } from "./corrections";
 import { exampleOf } from "./help";
@@ -87,6 +88,11 @@ function elsewhere(
   }
   if (verb === "down" && word === "--dry-run")
     return `down has no dry run; to see what the cluster has: ${commandLine(["status", given.find((one) => one !== verb && !one.startsWith("-")) ?? "NAME"])}`;
+  if (verb === "init" && /^(?:-f|--force|--overwrite)$/.test(word))
+    return "init never overwrites a file, so delete the file first, and leave the option out";
+  const output = given.includes("--json") ? given[given.indexOf("--json") + 1] : undefined;
+  if (error.includes("too many") && output?.endsWith(".json") === true)
+    return `--json prints to standard output, so write --json > ${printable(output)}`;
   if (/^(?:exec|ssh|shell|attach)$/.test(word))
     return `each node is a container, so use: docker exec -it ${printable(next ?? "NAME")}-master-1 bash`;
   if (word === "restart")
@@ -149,6 +155,29 @@ function leftOut(command: Command, candidates: Candidates): readonly string[] {
   return files.includes("matrix.yaml") && !takesAnyFile ? ["matrix.yaml"] : files;
 }
 
+/** Returns the advice to print below the error that a cluster does not exist. */
+export function unknownClusterRemedy(
+  name: string,
+  given: readonly string[],
+  clusters: readonly string[],
+): string {
+  const at = given.lastIndexOf(name);
+  const next = given[at + 1] ?? "";
+  const owner = clusters.find((one) => name.startsWith(`${one}-`));
+  const takesNode = ["logs", "kill", "start"].some((verb) => given.includes(verb));
+  const [near] = [...meantBy(name, clusters), ...sharingWords(name, clusters)];
+  const isNode = takesNode && /^(?:leader|(?:master|agent|zookeeper|marathon)-\d+)$/.test(name);
+  const [meant] = [
+    ...(clusters.includes(next) ? [[next, name]] : []),
+    ...(owner !== undefined && takesNode ? [[owner, name.slice(owner.length + 1)]] : []),
+    ...(isNode ? clusters.map((one) => [one, name]) : []),
+    ...(near === undefined ? [] : [[near]]),
+  ];
+  if (meant !== undefined && at >= 0)
+    return `you may mean: ${commandLine(given.toSpliced(at, clusters.includes(next) ? 2 : 1, ...meant))}`;
+  return `to create it: ${advise("up", "--name", name)}`;
+}
+
 /** Explains a `--version` that is followed by a version of Mesos. It would print ours, and exit with 0. */
 export function misusedVersion(given: readonly string[]): string | undefined {
   const own = given.includes("--") ? given.slice(0, given.indexOf("--")) : given;
@@ -171,6 +200,9 @@ export function fileForName(
   const name = clusters.find((cluster) => fileOf(cluster) === path.resolve(text));
   return {
     message: `${show(text)} is a file, but this command takes the name of a cluster`,
-    remedy: name === undefined ? `to see the names: ${advise("ls")}` : `write ${name}`,
+    remedy:
+      name === undefined
+        ? `to create its cluster: ${advise("up", text)}; to see the names: ${advise("ls")}`
+        : `write ${name}`,
   };
 }

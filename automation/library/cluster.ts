@@ -12,6 +12,7 @@ import {
   checkArgument,
   flag,
   inSeconds,
+  mustAwait,
   objectOf,
   seconds,
   text,
@@ -95,7 +96,16 @@ export function startCluster(
   cluster: ClusterSource,
   options: StartClusterOptions = {},
 ): Promise<StartedCluster> {
-  return start("startCluster", cluster, options).catch(rethrowForThisShell);
+  const started = start("startCluster", cluster, options).catch(rethrowForThisShell);
+  return mustAwait("startCluster", started, [
+    "leaderUrl",
+    "endpoints",
+    "env",
+    "stop",
+    "killNode",
+    "drill",
+    "logs",
+  ]);
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   choice,
   flag,
   listOf,
+  mustAwait,
   objectOf,
   text,
 } from "../../core/system/argument-checks";
@@ -172,7 +173,11 @@ export async function previewCluster(
 export function upCluster(cluster: string | ClusterSettings, options?: UpOptions): Promise<UpResult>;
 /** @hidden */
 export function upCluster(cluster: ClusterSource, options?: UpOptions): Promise<UpResult>;
-export async function upCluster(cluster: ClusterSource, options: UpOptions = {}): Promise<UpResult> {
+export function upCluster(cluster: ClusterSource, options: UpOptions = {}): Promise<UpResult> {
+  return mustAwait("upCluster", checkAndUp(cluster, options), ["leaderUrl", "endpoints"]);
+}
+
+async function checkAndUp(cluster: ClusterSource, options: UpOptions): Promise<UpResult> {
   const spec = lastingSpec("upCluster", cluster, options);
   setPulumiEnvironment();
   const caller = scriptCaller(options);

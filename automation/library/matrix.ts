@@ -11,7 +11,13 @@ import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
 import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
 import { widthOf, wrapped } from "../terminal/wrap";
-import { argumentProblem, checkArgument, inSeconds, text } from "../../core/system/argument-checks";
+import {
+  argumentProblem,
+  checkArgument,
+  inSeconds,
+  mustAwait,
+  text,
+} from "../../core/system/argument-checks";
 import type { RunMatrixSettings } from "./matrix-settings";
 import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
 import { isMatrixSpec, matrixFrom, type MatrixSource } from "./spec-from-argument";
@@ -36,7 +42,11 @@ export function runMatrix(matrix: string | RunMatrixSettings, options?: RunMatri
  */
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released scripts pass these options
 export function runMatrix(matrix: MatrixSource, options?: RunOptions | RunMatrixOptions): Promise<RunReport>;
-export async function runMatrix(matrix: MatrixSource, options: RunMatrixOptions = {}): Promise<RunReport> {
+export function runMatrix(matrix: MatrixSource, options: RunMatrixOptions = {}): Promise<RunReport> {
+  return mustAwait("runMatrix", checkAndRun(matrix, options), ["exitCode", "cells", "out"]);
+}
+
+async function checkAndRun(matrix: MatrixSource, options: RunMatrixOptions): Promise<RunReport> {
   const spec = matrixFrom("runMatrix", matrix, runOptions);
   checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
   const reporter = options.reporter ?? "silent";

@@ -281,6 +281,10 @@ export function noFrameworkNotes(idle: readonly CellResult[], cells: readonly Ce
     return [
       "no test case ran, because the test's tool found none\n  check the paths and filters in test.command, which runs in the folder where you start the run",
     ];
+  if (idle.every(lacksScript))
+    return [
+      "the test did not start\n  check the paths and names in test.command, which runs in the folder where you start the run",
+    ];
   const skipped = Math.max(...idle.map(({ tests }) => unrunCases(tests)));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${plural(skipped, "was", "were")} skipped`;
   const { containers = [], service, addressIn = [] } = idle[0]?.setup ?? {};
@@ -315,6 +319,12 @@ const nothingToRun =
 function foundNoTests({ tests, testTail, unreadJunit = [] }: CellResult): boolean {
   if (tests !== null) return tests.total === 0 && unreadJunit.length === 0;
   return testTail.slice(-8).some((line) => nothingToRun.test(line));
+}
+
+/** What Python, Node, npm and make print if their script, module or target is missing. */
+function lacksScript({ tests, testTail }: CellResult): boolean {
+  const missing = /can't open file|No module named|Cannot find module|Missing script|No rule to make target/;
+  return tests === null && testTail.slice(-25).some((line) => missing.test(line));
 }
 
 /** A shell exits with 126 or 127 if it cannot run a program. */

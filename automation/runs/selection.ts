@@ -167,7 +167,7 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
     return optionError(
       "--only",
       `${show(text)} names no axis`,
-      `write ${near === undefined ? `${axes[0] ?? "axis"}=${printable(pair)}` : `${near}=VALUE`}; the axes are ${oneOf(axes)}`,
+      `write ${near === undefined ? printable(axes.includes(pair.split(":")[0] ?? "") ? pair.replace(/: ?/, "=") : `${axes[0] ?? "axis"}=${pair}`) : `${near}=VALUE`}; the axes are ${oneOf(axes)}`,
     );
   }
   return optionError("--only", `${show(name)} is not an axis of this matrix`, cure);

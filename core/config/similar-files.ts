@@ -7,22 +7,23 @@ import { oneOf, printable } from "../base/text";
 import { nearest } from "./problems/nearest";
 import { sharingWords } from "./problems/other-words";
 
-/** Tries another spelling, then the same name in the folders above and below, then the folder's other files. */
-export function similarFileRemedy(file: string): string {
-  const [folder, name] = [dirname(file), basename(file)];
-  const beside = neighbours(folder);
-  const stem = (one: string): string => basename(one, extname(one));
-  const similar = nearest(name, beside) ?? beside.find((one) => stem(one) === stem(name));
-  if (similar !== undefined) return `did you mean ${printable(join(folder, similar))}?`;
+/** Tries another spelling or extension, and then the same name in the folders above and below. */
+export function similarPath(file: string, beside = namesIn(dirname(file))): string | undefined {
+  const name = basename(file);
+  const similar = nearest(name, beside) ?? beside.find((one) => stemOf(one) === stemOf(name));
+  if (similar !== undefined) return join(dirname(file), similar);
   const below = namesIn(".").filter((one) => !one.startsWith(".") && one !== "node_modules");
-  const moved = [".", "..", "../..", ...below]
+  return [".", "..", "../..", ...below]
     .flatMap((other) => [join(other, file), join(other, name)])
     .find((one) => existsSync(one));
-  if (moved !== undefined) return `did you mean ${printable(moved)}?`;
-  const [related] = sharingWords(stem(name), beside.map(stem)).flatMap((one) =>
-    beside.filter((other) => stem(other) === one),
-  );
-  if (related !== undefined) return `did you mean ${printable(join(folder, related))}?`;
+}
+
+/** Builds the remedy for a YAML file that is missing. */
+export function similarFileRemedy(file: string): string {
+  const beside = neighbours(dirname(file));
+  const related = beside.find((one) => sharingWords(stemOf(file), [stemOf(one)]).length > 0);
+  const meant = similarPath(file, beside) ?? (related && join(dirname(file), related));
+  if (meant !== undefined) return `did you mean ${printable(meant)}?`;
   const isStarter = /^(?:matrix|cluster)\.ya?ml$/.test(file);
   const create = isStarter ? `; to create it: ${advise("init", file)}` : "";
   const others = beside.length === 0 ? "" : `; the folder has ${printable(beside.slice(0, 5).join(", "))}`;
@@ -39,7 +40,11 @@ export function neighbours(folder: string): string[] {
   return namesIn(folder).filter((name) => /\.ya?ml$/.test(name));
 }
 
-function namesIn(folder: string): string[] {
+function stemOf(file: string): string {
+  return basename(file, extname(file));
+}
+
+export function namesIn(folder: string): string[] {
   // If the folder cannot be read, there are no similar names to suggest.
-  return (orUndefined(() => readdirSync(folder)) ?? []).slice(0, 1000);
+  return (orUndefined(() => readdirSync(folder)) ?? []).slice(0, 5000);
 }

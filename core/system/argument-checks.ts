@@ -162,6 +162,23 @@ export function withoutLines<T>(file: string, parse: () => T): T {
   }
 }
 
+/** Makes a missing `await` an error. A script would otherwise read these keys as undefined, and might exit with 0. */
+export function mustAwait<T>(
+  call: string,
+  promise: Promise<T>,
+  keys: readonly (keyof T & string)[],
+): Promise<T> {
+  for (const key of keys)
+    void Object.defineProperty(promise, key, {
+      get: () => {
+        throw new ConfigError([
+          argumentProblem(call, [key], "this was read from a promise", `write await ${call}(...)`),
+        ]);
+      },
+    });
+  return promise;
+}
+
 export function argumentProblem(call: string, path: Path, message: string, cure: string): Problem {
   return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure };
 }

@@ -32,7 +32,11 @@ export function clusterOf(
   };
   if (file === undefined) return defaultCluster(overrides, { masters, agents });
   if (masters === undefined && agents === undefined) return loadClusterFile(file, overrides);
+  const counts = [
+    ...(masters === undefined ? [] : [`masters: { count: ${masters} }`]),
+    ...(agents === undefined ? [] : [`agents: [{ count: ${agents} }]`]),
+  ];
   throw new InvalidArgumentError(
-    `--masters and --agents cannot be used with a file\nset the counts in ${file}`,
+    `--masters and --agents cannot be used with a file\nset the counts in ${file} instead: under cluster, write ${counts.join(" and ")}`,
   );
 }

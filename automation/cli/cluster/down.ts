@@ -1,3 +1,5 @@
+import { meantBy } from "../../../core/config/problems/other-words";
+import { localCandidates } from "../candidates";
 import { InvalidArgumentError } from "commander";
 import { orUndefined } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/config/spec";
@@ -40,6 +42,8 @@ export async function downCommand(
   if (options.json === true) print(`${JSON.stringify({ cluster: name, removed, forgotten }, null, 2)}\n`);
   if (forgotten === undefined)
     say(removed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
+  const [near] = existed ? [] : meantBy(name, localCandidates.clusters());
+  if (near !== undefined && near !== name) say(`did you mean ${near}?`);
   if (note !== undefined) say(note);
   // If the variables of `eval "$(mesos-matrix env NAME)"` stayed set, they could point a test at another cluster that
   // now uses the same addresses.

@@ -180,7 +180,7 @@ function refusal(file: string, cause: unknown): PreconditionError {
   const { code } = cause as NodeJS.ErrnoException;
   const why =
     code === "EEXIST"
-      ? "already exists, and init never overwrites a file\nchoose another name; for a matrix, add --kind matrix"
+      ? "already exists, and init never overwrites a file\ndelete it first, or choose another name; for a matrix, add --kind matrix"
       : code === "ENOENT"
         ? "cannot be written: there is no such folder\ncreate it, or choose another path"
         : `cannot be written (${code ?? String(cause)})\nchoose another path`;

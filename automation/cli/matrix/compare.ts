@@ -7,8 +7,7 @@ import type { RecordedRun } from "../../observation/exchange/difference/cases";
 import type { RecordComparison } from "../../observation/exchange/difference/result";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { confirmingAttempts, lastAttempt, recordOf } from "../../runs/results/differences";
-import { runFolders } from "../../runs/results/previous-runs";
-import { dataFile, readRunReport } from "../../runs/results/run-folder";
+import { dataFile, readRunReport, runFolders } from "../../runs/results/run-folder";
 import { isPass } from "../../runs/results/verdicts";
 import { confoundersOf } from "../../report/confounders";
 import {
@@ -131,7 +130,9 @@ function byName(given: string, out: string): Located {
       : [run, path.join(out, run)].filter((one) => existsSync(path.join(one, dataFile)));
   for (const folder of folders) {
     const report = readRunReport(folder);
-    const cell = report.cells.find(({ displayName, started }) => displayName === name && started !== null);
+    const cell = report.cells.find(
+      ({ displayName, started }) => [name, `mesos=${name}`].includes(displayName) && started !== null,
+    );
     if (cell !== undefined) return { record: recordOf({ cell, out: folder }), cell, run: report.run };
   }
   const [newest] = folders;

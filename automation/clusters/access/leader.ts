@@ -1,3 +1,4 @@
+import { meantBy, sharingWords } from "../../../core/config/problems/other-words";
 import { advise } from "../../../core/base/advice";
 import { withHosts } from "../../../core/engine/hosts";
 import { findLeader } from "../../../core/readiness/ask";
@@ -11,7 +12,9 @@ export async function leaderOf(name: string): Promise<string | undefined> {
 
 /** Builds the error message for an unknown node name, or for the name `leader` if there is currently no leader. */
 export function unknownNode(cluster: string, wanted: string, nodes: readonly string[]): string {
+  const named = wanted.replace("slave", "agent").replace(/^zk/, "zookeeper");
+  const [near] = [...meantBy(named, nodes), ...sharingWords(named.replace(/\d+$/, ""), nodes)];
   return wanted === "leader"
     ? `${cluster} has no leading master now\nsee ${advise("status", cluster)}`
-    : `${cluster} has no node ${wanted}\nwrite leader, or one of ${nodes.join(", ")}`;
+    : `${cluster} has no node ${wanted}\nwrite leader, or one of ${nodes.join(", ")}${near === undefined ? "" : `; did you mean ${near}?`}`;
 }

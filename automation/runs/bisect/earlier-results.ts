@@ -2,8 +2,7 @@ import { printable } from "../../../core/base/text";
 import { errorMessage } from "../../../core/base/errors";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
-import { readRunReport } from "../results/run-folder";
-import { runFolders } from "../results/previous-runs";
+import { readRunReport, runFolders } from "../results/run-folder";
 import { hadFramework, isMoot, judgeContact } from "../results/verdicts";
 import type { VersionStatus } from "./search";
 

@@ -4,8 +4,7 @@ import { ConfigError } from "../../../core/config/problems/problem";
 import { filesBelow } from "../../../core/images/content-hash";
 import type { RunReport } from "../../report/run-report";
 import { isRunFolder } from "../../../core/system/run-output";
-import { runFolders } from "./previous-runs";
-import { dataFile, readRunReport } from "./run-folder";
+import { dataFile, readRunReport, runFolders } from "./run-folder";
 
 /**
  * Lists the runs in `out` whose cells all have newer results, so that `--rerun` no longer reads them.

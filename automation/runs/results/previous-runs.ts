@@ -1,8 +1,7 @@
-import { readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { withoutStep } from "../../../core/config/axes/axis-names";
 import { ConfigError } from "../../../core/config/problems/problem";
-import { dataFile, readRunReport } from "./run-folder";
+import { dataFile, readRunReport, runFolders } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
 
 /** How many older runs to search for cells that the latest run did not include. */
@@ -54,22 +53,4 @@ export function readResults(place: string): RunReport {
 /** @param place a run's folder or its `report.json` */
 export function runFolderOf(place: string): string {
   return path.basename(place) === dataFile ? path.dirname(place) : place;
-}
-
-/** Lists run folders, newest results first. */
-export function runFolders(out: string): string[] {
-  let names: string[];
-  try {
-    names = readdirSync(out);
-  } catch {
-    return [];
-  }
-  return names
-    .map((name) => path.join(out, name))
-    .flatMap((folder) => {
-      const stat = statSync(path.join(folder, dataFile), { throwIfNoEntry: false });
-      return stat === undefined ? [] : [{ folder, at: stat.mtimeMs }];
-    })
-    .sort((a, b) => b.at - a.at)
-    .map(({ folder }) => folder);
 }

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/config/spec";
 import { PreconditionError } from "../../../core/base/errors";
@@ -5,6 +6,8 @@ import type { SecretFilter } from "../../../core/plan/hidden/filter";
 import { runChild, shellCode } from "../../../core/system/child-process";
 import { Newest } from "../../../core/base/collections";
 import { linesForMessage, ownMessage } from "./own-message";
+import { findProgram, meantProgram } from "./test-program";
+import { printable } from "../../../core/base/text";
 
 interface BuildOptions {
   readonly say: (text: string) => void;
@@ -27,6 +30,12 @@ export async function buildTest(
   { say, signal, filter }: BuildOptions,
 ): Promise<void> {
   if (build === undefined) return;
+  const [program = ""] = build;
+  const { PATH: search = "" } = process.env;
+  if (findProgram(program, process.cwd(), search) === undefined && !existsSync(program)) {
+    const remedy = meantProgram(program, search) ?? "install it, or correct test.build";
+    throw new PreconditionError(`there is no program ${printable(program)} for test.build\n${remedy}`);
+  }
   const timeout = Math.max(testTimeout, shortestTimeout);
   const words = build.join(" ");
   say(`building the test: ${words}`);

@@ -3,7 +3,13 @@ import { chmodSync } from "node:fs";
 import * as path from "node:path";
 import type { Command } from "commander";
 import { program } from "../../../automation/cli/program";
-import { type Candidates, fileForName, misusedVersion, usageRemedy } from "../../../automation/cli/usage";
+import {
+  type Candidates,
+  fileForName,
+  misusedVersion,
+  unknownClusterRemedy,
+  usageRemedy,
+} from "../../../automation/cli/usage";
 import { prepareTest } from "../../../automation/runs/test/test-program";
 import {
   connectCluster,
@@ -82,6 +88,10 @@ describe("the advice for an incomplete command line", () => {
     ["run m.yaml --keep failed", "run m.yaml --keep on-failure"],
     ["run m.yaml --rerun-failed", "run m.yaml --rerun failed"],
     ["logs --node agent-1 a", "logs a agent-1"],
+    ["run m.yaml --on a b", "run m.yaml --on a,b"],
+    ["run m.yaml --only mesos 1.8.1", "run m.yaml --only mesos=1.8.1"],
+    ["run m.yaml --watch=true", "run m.yaml --watch"],
+    ["extend a --by 2h", "extend a --ttl 2h"],
     ["ls -o json", "ls --json"],
     ["status a --tsk", "status a --task"],
     ["drill leader-dies a", "drill a leader-dies"],
@@ -89,6 +99,16 @@ describe("the advice for an incomplete command line", () => {
     ["bisect m.yaml 1.4.3 1.8.1", "bisect m.yaml --good 1.4.3 --bad 1.8.1"],
   ] as const)
     it(`corrects "${line}"`, () => assert.equal(remedy(line, ["a"]), `you may mean: mesos-matrix ${meant}`));
+
+  for (const [line, name, expected] of [
+    ["status stagin", "stagin", "you may mean: mesos-matrix status staging"],
+    ["kill leader staging", "leader", "you may mean: mesos-matrix kill staging leader"],
+    ["logs staging-agent-1 -f", "staging-agent-1", "you may mean: mesos-matrix logs staging agent-1 -f"],
+    ["logs agent-1", "agent-1", "you may mean: mesos-matrix logs staging agent-1"],
+    ["start other", "other", "to create it: mesos-matrix up --name other"],
+  ] as const)
+    it(`finds the cluster that "${line}" means`, () =>
+      assert.equal(unknownClusterRemedy(name, line.split(" "), ["staging"]), expected));
 
   it("does not take a version of Mesos for a request to print ours", () => {
     assert.match(misusedVersion(["up", "--version", "1.8.1"]) ?? "", /write --mesos 1\.8\.1 instead$/);
@@ -149,14 +169,16 @@ describe("a test's program that exists but cannot be started", () => {
     using scratch = new Scratch();
     const file = scratch.file("test.sh", "#!/bin/sh\n");
     const { test } = matrix(matrixFile(MESOS));
-    const prepare = (): Promise<unknown> =>
-      prepareTest({ ...test, command: [file] }, "run", {
+    const prepare = (program = file): Promise<unknown> =>
+      prepareTest({ ...test, command: [program] }, "run", {
         say: () => undefined,
         signal: new AbortController().signal,
       });
     await assert.rejects(prepare(), /is not executable\nrun: chmod \+x .*test\.sh/);
     chmodSync(file, 0o755);
     await prepare();
+    await assert.rejects(prepare(file.replace("test.sh", "tset.sh")), /did you mean .*test\.sh\?$/);
+    await assert.rejects(prepare("A=b"), /move A to test\.env/);
   });
 });
 
@@ -180,6 +202,12 @@ describe("a script's arguments", () => {
 
   it("are not taken for a path if they are a name", () =>
     assert.rejects(previewCluster("staging"), /its settings with name: "staging"/));
+
+  it("include a promise that was not awaited", async () => {
+    const report = runMatrix("missing.yaml");
+    assert.throws(() => Reflect.get(report, "exitCode"), /write await runMatrix\(\.\.\.\)/);
+    await assert.rejects(report, /no such file/);
+  });
 
   it("are recognised in the wrong order", () =>
     assert.rejects(
