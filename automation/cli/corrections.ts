@@ -20,31 +20,38 @@ export const versionOptions: Readonly<Record<string, string>> = {
   versions: "--since ",
 };
 
-export const looksLikeVersion = (word: string): boolean => /^v?\d+\.[\w.*-]+$/.test(word);
+export const looksLikeVersion = (word: string): boolean => /^v?\d+\.[\w.,*-]+$/.test(word);
 const looksLikeFile = (word: string): boolean => /\.(?:ya?ml|json)$/.test(word);
 
 /**
  * Returns the closest line that parses, or undefined.
  * @param parser creates a parser whose commands do nothing
  * @param kindOf returns the `kind` of a file in the working directory
+ * @param firstOf returns the value of a command's first argument, if that is missing and has only one candidate
  */
 export function corrected(
   given: Line,
   parser: () => Command,
   kindOf: (file: string) => string | undefined,
+  firstOf: (command: Command) => string | undefined,
 ): Line | undefined {
   let tries = 40;
   const search = (line: Line, edits: number): Line | undefined => {
     const refusal = refusalOf(line, parser());
     if (refusal === undefined) return line;
-    for (const next of edits === 0 ? [] : editsOf(line, refusal, kindOf)) {
+    const { error, command } = refusal;
+    const first = error.includes("missing required argument") ? firstOf(command) : undefined;
+    const completed = first === undefined ? [] : [line.toSpliced(line.indexOf(command.name()) + 1, 0, first)];
+    for (const next of edits === 0 ? [] : [...completed, ...editsOf(line, refusal, kindOf)]) {
       const found = tries-- > 0 ? search(next, edits - 1) : undefined;
       if (found !== undefined) return found;
     }
     return undefined;
   };
   const split = (word: string, i: number): string[] =>
-    word.startsWith("--") && !given.slice(0, i).includes("--") ? word.split(/=(.*)/s, 2) : [word];
+    word.startsWith("--") && !given.slice(0, i).includes("--")
+      ? word.replace(/(?<!^--keep)=true$/, "").split(/=(.*)/s, 2)
+      : [word];
   return search(given.flatMap(split), 4);
 }
 
@@ -127,7 +134,7 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
   const place = command.registeredArguments.findIndex((one) => meantBy(name, [one.name()]).length > 0);
   const rest = line.toSpliced(at, 2);
   const asArgument = rest.toSpliced(place === 0 ? rest.indexOf(verb) + 1 : rest.length, 0, next);
-  const isVersion = looksLikeVersion(next) && /mesos|version|release/.test(name);
+  const isVersion = looksLikeVersion(next) && /mesos|version|release|^v$/.test(name);
   const renamed = (others: readonly string[]): Line[] => others.map((one) => line.with(at, `--${one}`));
   return [
     ...(names.includes(next) && /^(?:o|output|format)$/.test(name)
@@ -146,9 +153,16 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
         .map((choice) => line.toSpliced(at, 1, long, choice)),
     ),
     ...renamed(name.startsWith("no-") ? [] : sharingWords(name, names).filter((one) => !one.includes("-"))),
+    ...renamed(
+      name.length === 1 && !/^(?:down|gc)$/.test(verb) && !/[dfayn]/.test(name)
+        ? names.filter((one) => one.startsWith(name))
+        : [],
+    ),
+    ...(verb === "status" && /^(?:a|all)$/.test(name) ? [without.with(without.indexOf(verb), "ls")] : []),
+    ...(name === "leader" ? [line.with(at, name)] : []),
     // What these ask for in other tools happens here anyway.
     ...(verb !== "init" &&
-    /^(?:d|detach|wait|y|yes|f|force|a|all|build|rm|volumes|fix|skip-preview)$/.test(name)
+    /^(?:d|detach|wait|y|yes|f|force|a|all|build|rm|volumes|fix|last|latest|skip-preview)$/.test(name)
       ? [without]
       : []),
   ];
@@ -172,7 +186,7 @@ function valueEdits(line: Line, command: Command): Line[] {
     const takes = (option: Option): boolean =>
       option.argChoices?.includes(value) ??
       (option === missing && (option.parseArg !== undefined || looksLikeVersion(value)));
-    if (at < 0) return value === "true" ? [line.toSpliced(line.indexOf(value), 1)] : [];
+    if (at < 0) return [];
     // The value may continue that of the option before it.
     const [option, first = ""] = line.slice(Math.max(at - 2, 0), at);
     const joint = option === "--on" ? "," : option === "--only" && !first.includes("=") ? "=" : undefined;
@@ -189,5 +203,7 @@ function valueEdits(line: Line, command: Command): Line[] {
 
 function withVersionOption(line: Line, at: number, verb: string): Line[] {
   const option = versionOptions[verb];
-  return option === undefined ? [] : [line.toSpliced(at, 1, ...`${option}${line[at] ?? ""}`.split(" "))];
+  const versions = (line[at] ?? "").split(",");
+  if (option === undefined || (versions.length > 1 && verb !== "run")) return [];
+  return [line.toSpliced(at, 1, ...versions.flatMap((version) => `${option}${version}`.split(" ")))];
 }

@@ -38,7 +38,11 @@ export function usageRemedy(
     candidates.files().find(({ name }) => name === file)?.kind;
   const own = elsewhere(error, verb, given, candidates);
   if (own !== undefined) return own;
-  const line = corrected(given, parser, kindOf);
+  const firstOf = (one: Command): string | undefined => {
+    const [first, ...others] = mustNotGuess(one.name()) ? [] : leftOut(one, candidates);
+    return others.length === 0 ? first : undefined;
+  };
+  const line = corrected(given, parser, kindOf, firstOf);
   if (line !== undefined) return `you may mean: ${commandLine(line)}`;
   const bare = command.options.find(({ flags }) =>
     error.startsWith(`error: option '${flags}' argument missing`),
@@ -59,12 +63,16 @@ export function usageRemedy(
     return `${verb} takes one at a time, as in: ${commandLine(given.filter((word) => !command.args.slice(1).includes(word)))}`;
   const values = error.includes("missing required argument") ? leftOut(command, candidates) : [];
   if (values.length === 0) return `for example: ${completed(error, command, given) ?? exampleOf(verb)}`;
-  // `down` and `upgrade` refuse some clusters, and must not act on a guess.
-  if (verb === "down" || verb === "upgrade") return `add the cluster's name: ${oneOf(values)}`;
+  if (mustNotGuess(verb)) return `add the cluster's name: ${oneOf(values)}`;
   return values
     .slice(0, 3)
     .map((first, i) => `${i === 0 ? "you may mean" : "or"}: ${commandLine([verb, first, ...rest])}`)
     .join("\n");
+}
+
+/** These commands refuse some clusters, and must not act on a guess. */
+function mustNotGuess(verb: string): boolean {
+  return verb === "down" || verb === "upgrade";
 }
 
 function commandLine([verb, ...rest]: readonly string[]): string {
@@ -112,11 +120,25 @@ function elsewhere(
     "--zookeeper": ["cluster", `zookeeper: { count: ${value} }`],
     "--image": ["cluster", `mesos: { image: ${value} }`],
     "--marathon": ["cluster", `marathon: ${looksLikeVersion(next ?? "") ? value : '"1.8.244"'}`],
+    "--cpus": ["cluster", `agents: [{ resources: "cpus:${printable(next ?? "1")}" }]`],
+    "--mem": ["cluster", `agents: [{ resources: "mem:${printable(next ?? "512")}" }]`],
+    ...(verb === "up" && {
+      "--hosts": [
+        "cluster",
+        `target: { kind: ssh, hosts: [${(next ?? "HOST").split(",").map(yamlText).join(", ")}] }`,
+      ],
+    }),
     "--tls": ["cluster", "tls: true"],
     "--drill": ["test", `drill: ${value}`],
     "--env": ["test", `env: { ${printable(next?.split("=")[0] ?? "NAME")}: ... }`],
   };
-  const [section, entry] = settings[word === "-e" ? "--env" : word] ?? [];
+  const [section, entry] =
+    settings[
+      word
+        .replace(/^-e$/, "--env")
+        .replace(/^--(?:on|ssh|host)$/, "--hosts")
+        .replace("--memory", "--mem")
+    ] ?? [];
   if (section === undefined || !(verb === "run" || (verb === "up" && section === "cluster")))
     return undefined;
   const hasFile = given.some((one) => /\.ya?ml$/.test(one));

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { yamlText } from "./problems/fault";
+import { type Finding, yamlText } from "./problems/fault";
 import { flowText } from "./problems/reshape";
 import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
@@ -100,7 +100,7 @@ export const nameSchema = field(withRule(z.string(), nameRule), {
 
 /** Accepts the same formats as the agent's `--resources` flag: text, a file path, or a JSON list. */
 const resources = field(
-  z.union([withRule(z.string(), resourcesRule), withRule(z.array(z.json()), resourceListRule)]),
+  z.union([withRule(z.string(), resourcesRule), withRule(z.array(z.json()), amountListRule)]),
   {
     wanted: "the resources of each agent, in quotes",
     example: '"cpus:1;mem:512"',
@@ -426,11 +426,22 @@ function serversRemedy(value: unknown): string | undefined {
 /** Recognises the settings of a group that belong in `resources` or `containerizers`. */
 function groupKeyRemedy(key: string, group: Mapping): string | undefined {
   if (key === "docker") return 'write containerizers: "docker,mesos" instead';
+  if (["rack", "zone", "region"].includes(key))
+    return `write attributes: ${flowText({ [key]: group[key] }, [])} instead`;
   const amounts = Object.entries(group).filter(([name]) => isStandardResource(name));
   if (!isStandardResource(key)) return undefined;
   const present = typeof group.resources === "string" ? `${group.resources};` : "";
   const text = correctedResources(present + pairsText(amounts)) ?? "cpus:1;mem:512";
   return `remove it, and write resources: ${yamlText(text)}`;
+}
+
+/** Checks a list of resources, and recognises one such as `[cpus:1, mem: 512]`. */
+function amountListRule(items: Parameters<typeof resourceListRule>[0]): Finding | undefined {
+  const finding = resourceListRule(items);
+  if (finding === undefined || items.some((item) => isMapping(item) && "name" in item)) return finding;
+  const parts = items.map((item) => (isMapping(item) ? pairsText(Object.entries(item)) : String(item)));
+  const text = correctedResources(parts.join(";"));
+  return text === undefined ? finding : { ...finding, cure: `write resources: ${yamlText(text)}` };
 }
 
 function resourcesRemedy(value: unknown): string | undefined {

@@ -17,6 +17,8 @@ export function shellSyntaxWarnings(key: string, command: readonly string[]): st
 /** Warns of a variable whose value is meant to come from the user's shell. */
 export function unexpandedVariables(env: Readonly<Record<string, unknown>> = {}): string[] {
   return Object.entries(env).flatMap(([key, value]) => {
+    if (typeof value === "string" && /^MESOS_MATRIX_\w+$/.test(value))
+      return `test.env.${key}: ${show(value)} reaches the test as text\n  write "\${${value}}"`;
     const [, name] = /^\$\{?(?!MESOS_)([A-Z]\w*)\}?$/.exec(typeof value === "string" ? value : "") ?? [];
     if (name === undefined) return [];
     return `test.env.${key}: ${show(value)} reaches the test unchanged, because no shell reads it\n  write { secret: { env: ${name} } }`;

@@ -35,7 +35,13 @@ export function readCells(axes: readonly Axis[], axesAreSound: boolean, document
   for (const { path, values } of excluded.entries) {
     if (all.some((cell) => matches(cell, values))) continue;
     const message = `${describe(axes, values)} is excluded, but no cell matches it`;
-    faults.push({ path, at: "value", message, cure: "correct the values or remove the entry" });
+    const near = axes.flatMap(({ name, values: listed }, i) =>
+      listed.flatMap(({ text }) =>
+        text.startsWith(`${values[i]?.text ?? ""}.`) ? `${name}: ${show(text)}` : [],
+      ),
+    );
+    const cure = near.length === 1 ? `write ${near.join()}` : "correct the values or remove the entry";
+    faults.push({ path, at: "value", message, cure });
   }
   if (cells.length === 0 && included.entries.length === 0 && faults.length === 0) {
     const message = "every cell is excluded, so there is nothing to run";

@@ -78,6 +78,8 @@ export function mountTargetRule(target: string): ReturnType<Rule<string>> {
 function shortForm(value: unknown): string | undefined {
   const [, source, target, mode] =
     typeof value === "string" ? (/^([\w./-]+):(\/[\w./-]+?)(?::(ro|rw))?$/.exec(value) ?? []) : [];
+  if (typeof value === "string" && /^[\w./-]*\w$/.test(value))
+    return `{ source: ${value}, target: /${posix.basename(value)} }`;
   if (source === undefined || target === undefined) return undefined;
   return `{ source: ${source}, target: ${target}${mode === "rw" ? ", readOnly: false" : ""} }`;
 }

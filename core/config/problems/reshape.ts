@@ -7,7 +7,7 @@ import { enumValuesOf, withCoercedValues } from "../one-meaning";
 import { type Path, yamlText } from "./fault";
 import { hintOf } from "./hints";
 import { meantBy } from "./other-words";
-import { alternativesOf, keysOf, schemasAt } from "./schema-walk";
+import { alternativesOf, keysOf, schemasAt, takesScalar } from "./schema-walk";
 
 /** Limits the search, which tries several shapes at each level. */
 const MOST_STEPS = 3;
@@ -51,16 +51,31 @@ function shapesOf(value: unknown, schema: z.ZodType, isOutermost: boolean): unkn
   const hinted = hintOf(schema)?.remedyFor?.(value);
   const own =
     hinted === undefined ? [] : [orUndefined(() => parse(hinted, { logLevel: "error" }) as unknown)];
-  const belowKeys = keysOf(schema).map((key) => ({ [key]: value }));
+  // A lone value stands for a mapping's main key, which is its first.
+  const keys = Array.isArray(value) ? keysOf(schema) : takesScalar(schema) ? [] : keysOf(schema).slice(0, 1);
+  const belowKeys = keys.map((key) => ({ [key]: value }));
   if (typeof value === "boolean") return own;
   if (typeof value === "number") return [...own, [value], ...belowKeys, asDuration(value)];
   if (typeof value === "string")
-    return [...own, value.split(/, */), ...belowKeys, asPairs(value.split(/, *| +/))];
+    return [
+      ...own,
+      ...ruleCorrections(value, schema),
+      value.split(/, */),
+      ...belowKeys,
+      asPairs(value.split(/, *| +/)),
+    ];
   if (Array.isArray(value)) {
     const joined = isOutermost && value.every((item) => typeof item === "string") ? [value.join(",")] : [];
     return [...own, value, ...listShapes(value), ...joined, ...belowKeys];
   }
   return isMapping(value) ? [...own, value, ...mappingShapes(value)] : [];
+}
+
+/** Returns the value that a broken rule suggests, if it suggests exactly one. */
+function ruleCorrections(text: string, schema: z.ZodType): string[] {
+  const issues = schema.safeParse(text).error?.issues ?? [];
+  const cures = issues.map((issue) => (issue.code === "custom" ? String(issue.params?.cure) : ""));
+  return cures.flatMap((cure) => /^write "?([\w.-]+)"?$/.exec(cure)?.[1] ?? []);
 }
 
 function asDuration(time: number): string {

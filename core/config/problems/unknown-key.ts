@@ -78,7 +78,7 @@ function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
   const [similar = near] = meant;
   return (
     renamed(meant.filter((name) => name === near)) ??
-    (near === undefined ? (unwrapped(stray) ?? moved(stray, [key], "up")) : undefined) ??
+    (near === undefined ? (moved(stray, [key], "up") ?? unwrapped(stray)) : undefined) ??
     renamed(meant) ??
     asAxis(stray) ??
     asRunOption(stray) ??

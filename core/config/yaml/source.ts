@@ -201,7 +201,9 @@ function explained({ code, message }: YAMLError): { message: string; cure: strin
   };
   const [what, cure] = known[code] ?? [
     `this is not YAML: ${printable(message.slice(0, 200))}`,
-    "check the brackets, quotes and indentation here and just above",
+    message.startsWith("Missing , ")
+      ? "put a comma before this item, or close the bracket that is open above"
+      : "check the brackets, quotes and indentation here and just above",
   ];
   return { message: what, cure };
 }

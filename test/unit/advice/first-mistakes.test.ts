@@ -92,6 +92,8 @@ describe("the advice for an incomplete command line", () => {
     ["run m.yaml --only mesos 1.8.1", "run m.yaml --only mesos=1.8.1"],
     ["run m.yaml --watch=true", "run m.yaml --watch"],
     ["extend a --by 2h", "extend a --ttl 2h"],
+    ["test", "run 'my matrix.yaml'"],
+    ["run m.yaml -w --versions 1.4.3,1.8.1", "run m.yaml --watch --only mesos=1.4.3 --only mesos=1.8.1"],
     ["ls -o json", "ls --json"],
     ["status a --tsk", "status a --task"],
     ["drill leader-dies a", "drill a leader-dies"],

@@ -31,6 +31,8 @@ describe("the only remedy for a cluster's mistake keeps the user's value", () =>
     ["image: apache", 'remove it, and write mesos: { version: "1.11.0", image: apache }'],
     ["hosts: [a, b]", "remove it, and write target: { kind: ssh, hosts: [a, b] }"],
     ["target: { type: ssh, hosts: [a] }", "did you mean kind?"],
+    ["ready_timeout: 5min", 'write readyTimeout: "5m" instead'],
+    ["agents: [{ resources: [cpus: 2, mem: 64] }]", 'write resources: "cpus:2;mem:64"'],
     ["timeout: 5m", "did you mean readyTimeout?"],
     ["security: { tls: true }", "move tls up one level, next to security, and remove it"],
     ["containers: [{ name: db, image: redis }]", "write containers: { db: { image: redis } }"],
