@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { type Finding, yamlText } from "./problems/fault";
-import { flowText } from "./problems/reshape";
+import { inlineYaml } from "./problems/reshape";
 import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
@@ -170,7 +170,7 @@ export const clusterSchema = field(
       example: '"1.11.0"',
       remedyFor: (value) =>
         Array.isArray(value) && value.length > 1
-          ? `${flowText(value, [])} under axes: of a matrix file, or one version here`
+          ? `${inlineYaml(value, [])} under axes: of a matrix file, or one version here`
           : undefined,
     }),
     zookeeper: optional(
@@ -257,7 +257,7 @@ export const clusterSchema = field(
                 see: "configuration.md#your-own-software-on-agents",
                 wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
-                remedyFor: (value) => (Array.isArray(value) ? flowText(value.join(" && "), []) : undefined),
+                remedyFor: (value) => (Array.isArray(value) ? inlineYaml(value.join(" && "), []) : undefined),
               }),
               containerizers: optional(withRule(z.string(), containerizersRule), {
                 about: "`docker,mesos` enables Docker tasks.",
@@ -427,7 +427,7 @@ function serversRemedy(value: unknown): string | undefined {
 function groupKeyRemedy(key: string, group: Mapping): string | undefined {
   if (key === "docker") return 'write containerizers: "docker,mesos" instead';
   if (["rack", "zone", "region"].includes(key))
-    return `write attributes: ${flowText({ [key]: group[key] }, [])} instead`;
+    return `write attributes: ${inlineYaml({ [key]: group[key] }, [])} instead`;
   const amounts = Object.entries(group).filter(([name]) => isStandardResource(name));
   if (!isStandardResource(key)) return undefined;
   const present = typeof group.resources === "string" ? `${group.resources};` : "";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { flowText } from "./problems/reshape";
+import { inlineYaml } from "./problems/reshape";
 import { isVersion } from "../mesos/versions";
 import { clusterSchema, upgradeBuildSchema, mesosBuildSchema, nameSchema } from "./cluster-schema";
 import { drillSchema } from "./drills/drill-schema";
@@ -220,7 +220,7 @@ const axesHint: Hint = {
   example: '{ mesos: ["1.8.0-rc3", "1.11.0"] }',
   remedyFor: (value) =>
     [value].flat().every((one) => typeof one === "string" && isVersion(one))
-      ? flowText({ mesos: [value].flat() }, [])
+      ? inlineYaml({ mesos: [value].flat() }, [])
       : undefined,
 };
 

@@ -8,11 +8,11 @@ import { nearest } from "./problems/nearest";
 import { sharingWords } from "./problems/other-words";
 
 /** Tries another spelling or extension, and then the same name in the folders above and below. */
-export function similarPath(file: string, beside = namesIn(dirname(file))): string | undefined {
+export function similarPath(file: string, beside = folderListing(dirname(file))): string | undefined {
   const name = basename(file);
   const similar = nearest(name, beside) ?? beside.find((one) => stemOf(one) === stemOf(name));
   if (similar !== undefined) return join(dirname(file), similar);
-  const below = namesIn(".").filter((one) => !one.startsWith(".") && one !== "node_modules");
+  const below = folderListing(".").filter((one) => !one.startsWith(".") && one !== "node_modules");
   return [".", "..", "../..", ...below]
     .flatMap((other) => [join(other, file), join(other, name)])
     .find((one) => existsSync(one));
@@ -37,14 +37,14 @@ export function fileInFolderRemedy(folder: string): string {
 
 /** Lists a folder's YAML files. */
 export function neighbours(folder: string): string[] {
-  return namesIn(folder).filter((name) => /\.ya?ml$/.test(name));
+  return folderListing(folder).filter((name) => /\.ya?ml$/.test(name));
 }
 
 function stemOf(file: string): string {
   return basename(file, extname(file));
 }
 
-export function namesIn(folder: string): string[] {
+export function folderListing(folder: string): string[] {
   // If the folder cannot be read, there are no similar names to suggest.
   return (orUndefined(() => readdirSync(folder)) ?? []).slice(0, 5000);
 }

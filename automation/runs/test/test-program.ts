@@ -6,7 +6,7 @@ import * as path from "node:path";
 import type { TestSpec } from "../../../core/config/spec";
 import { show, yamlText } from "../../../core/config/problems/fault";
 import { nearest } from "../../../core/config/problems/nearest";
-import { namesIn, similarPath } from "../../../core/config/similar-files";
+import { folderListing, similarPath } from "../../../core/config/similar-files";
 import { docker, DockerError, type WorkOptions } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../../../core/images/registry/look-up";
@@ -157,7 +157,7 @@ export function meantProgram(program: string, search: string): string | undefine
   if (variable !== undefined) return `move ${variable} to test.env, or put env before it in the command`;
   if (["cd", "source", ".", "export"].includes(program))
     return 'only a shell has it, so write the command as [sh, -c, "..."]';
-  const onPath = (): string[] => search.split(path.delimiter).flatMap(namesIn);
+  const onPath = (): string[] => search.split(path.delimiter).flatMap(folderListing);
   const similar = program.includes("/") ? similarPath(program) : nearest(program, onPath());
   if (similar === undefined) return undefined;
   return program.includes("/")

@@ -1,4 +1,4 @@
-import { flowText } from "../problems/reshape";
+import { inlineYaml } from "../problems/reshape";
 import { buildKeys, buildName, withBuild, withSourceName, type BuildValue } from "./axis-builds";
 import { axisTargets, takesBoolean, writtenPath } from "./axis-names";
 import { axisSource, type AxisSource } from "./axis-source";
@@ -260,7 +260,7 @@ function leftOut(axis: string, versions: readonly string[], { name }: AxisSource
 /** Rewrites an axis that is neither a list nor a range. */
 function meantValues(written: unknown, takesRanges: boolean): string {
   const inner = isMapping(written) ? Object.values(written) : [];
-  if (inner.length === 1 && Array.isArray(inner[0])) return flowText(inner[0], []);
+  if (inner.length === 1 && Array.isArray(inner[0])) return inlineYaml(inner[0], []);
   const text = isMapping(written) ? inner.map(String).join("..") : String(written);
   const [, from, to] = /^(\d+(?:\.\d+)+) ?(?:\.{2,3}|-|to) ?(\d+(?:\.\d+)+)$/.exec(text) ?? [];
   if (takesRanges && to !== undefined) return `">=${from ?? ""} <=${to} latest-patch"`;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { flowText } from "../problems/reshape";
+import { inlineYaml } from "../problems/reshape";
 import { envNameRule } from "../fields/env-names";
 import { filePathRule, processTextRule } from "../fields/field-rules";
 import { secretSourceSchema } from "../fields/field-schemas";
@@ -280,7 +280,7 @@ export const containersSchema = field(recordWithKeyRule(container, containerName
   example: '{ db: { image: "postgres:16" } }',
   remedyFor: (value) =>
     Array.isArray(value) && value.every((one) => typeof one === "string" && /\.ya?ml$/.test(one))
-      ? flowText({ file: value }, [])
+      ? inlineYaml({ file: value }, [])
       : undefined,
 });
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { flowText } from "../problems/reshape";
+import { inlineYaml } from "../problems/reshape";
 import { parseDuration } from "../fields/duration";
 import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
@@ -126,7 +126,7 @@ export const drillSchema = field(
     example: "leader-dies",
     remedyFor: (value) =>
       Array.isArray(value) && value.length > 1
-        ? `${flowText(value, [])} under axes: instead, which gives each drill a cell`
+        ? `${inlineYaml(value, [])} under axes: instead, which gives each drill a cell`
         : undefined,
   },
 );

@@ -21,7 +21,7 @@ export function reshaped(value: unknown, schemas: readonly z.ZodType[]): unknown
 }
 
 /** Formats the value for `path` as one line of YAML. What may be secret, or does not fit, is shown as `...`. */
-export function flowText(value: unknown, path: Path): string {
+export function inlineYaml(value: unknown, path: Path): string {
   const isPrivate = path.some(mayBeSecret);
   const texts = [9, 3, 2, 1].map((depth) => flow(value, isPrivate, depth));
   return texts.find((text) => text.length <= LONGEST_TEXT) ?? "...";

@@ -7,7 +7,7 @@ import { type Fault, formatPath, type Path, show, startsWith, type View, yamlTex
 import { hintOf } from "./hints";
 import { nearest } from "./nearest";
 import { meantBy, sharingWords } from "./other-words";
-import { flowText, reshaped } from "./reshape";
+import { inlineYaml, reshaped } from "./reshape";
 import { keysOf, pathsIn, schemasAt } from "./schema-walk";
 
 /** An unknown key. Its paths are those of `home`, the schema of the whole document, and have 0 for every index. */
@@ -128,7 +128,7 @@ function wrapped({ key, value, known, parent }: Stray, schemas: readonly z.ZodTy
     const below = schemas.flatMap((schema) => schemasAt(schema, [name]));
     const fitting = name === "image" ? undefined : reshaped({ [key]: value }, below);
     if (!isMapping(fitting) || below.flatMap(keysOf).length === 0) return [];
-    return { cure: `write ${name}: ${flowText(fitting, [name])} instead`, fills: [[...parent, name]] };
+    return { cure: `write ${name}: ${inlineYaml(fitting, [name])} instead`, fills: [[...parent, name]] };
   });
   return known.length <= 2 ? remedy : undefined;
 }
@@ -141,7 +141,7 @@ function withName({ value, parent }: Stray, name: string, schemas: readonly z.Zo
   if (fitting === undefined) return undefined;
   const path = [...parent, name];
   const cure =
-    fitting === value ? `did you mean ${name}?` : `write ${name}: ${flowText(fitting, path)} instead`;
+    fitting === value ? `did you mean ${name}?` : `write ${name}: ${inlineYaml(fitting, path)} instead`;
   return { cure, fills: [path] };
 }
 
@@ -149,7 +149,7 @@ function withName({ value, parent }: Stray, name: string, schemas: readonly z.Zo
 function asAxis({ key, value, known, siblings }: Stray): Remedy | undefined {
   const axis = /^(?:mesos|(?:mesos.?)?versions?)$/i.test(key) ? "mesos" : /^drill(?=s?$)/.exec(key)?.[0];
   if (axis === undefined || !Array.isArray(value) || !known.includes("axes")) return undefined;
-  const entry = `${axis}: ${flowText(value, [])}`;
+  const entry = `${axis}: ${inlineYaml(value, [])}`;
   const cure = "axes" in siblings ? `move it below axes, as ${entry}` : `write axes: { ${entry} } instead`;
   return { cure, fills: [["axes"]] };
 }
@@ -201,11 +201,11 @@ function moved(stray: Stray, names: readonly string[], how: "up" | "fitting" | "
     const short = typeof present === "string" && section !== "target" ? { version: present } : {};
     const whole = reshaped({ ...short, [name]: fitting }, schemasAt(home, [...parent, section]));
     if (whole !== undefined && (present !== undefined || "kind" in (whole as Mapping)))
-      return { cure: `remove it, and write ${section}: ${flowText(whole, [section])}`, fills };
+      return { cure: `remove it, and write ${section}: ${inlineYaml(whole, [section])}`, fills };
   }
   const homes = new Set(fills.map((one) => formatPath(one.slice(0, -1)) || "the top of the file"));
   const isSame = name === key && fitting === value;
-  const form = isSame ? "" : `, as ${name}: ${flowText(fitting, path)}`;
+  const form = isSame ? "" : `, as ${name}: ${inlineYaml(fitting, path)}`;
   return { cure: `it belongs to ${oneOf([...homes].slice(0, isSame ? 4 : 1))}${form}`, fills };
 }
 
@@ -214,7 +214,7 @@ function asFlag({ key, value, known }: Stray): Remedy | undefined {
   const isOurs = /^(?:port|ip|hostname|zk|quorum|master|work_dir|resources|attributes|version)$/.test(key);
   const isFlag = everyFlagName("master").includes(key) || everyFlagName("agent").includes(key);
   if (!isFlag || isOurs || !known.includes("flags")) return undefined;
-  return { cure: `it is a flag of Mesos: write flags: ${flowText({ [key]: value }, [])} instead` };
+  return { cure: `it is a flag of Mesos: write flags: ${inlineYaml({ [key]: value }, [])} instead` };
 }
 
 /** Recognises what other tools have in their files, and we have in the test's command or on the command line. */
@@ -222,16 +222,16 @@ function asRunOption({ key, value, known, siblings }: Stray): Remedy | undefined
   if (!known.includes("axes") && !known.includes("junit")) return undefined;
   const { command } = siblings;
   if (key.startsWith("arg") && Array.isArray(command))
-    return { cure: `remove it, and write command: ${flowText([command, value].flat(), [])}` };
+    return { cure: `remove it, and write command: ${inlineYaml([command, value].flat(), [])}` };
   if (/^(?:cwd|dir|work(?:ing)?.?dir(?:ectory)?)$/i.test(key) && Array.isArray(command)) {
     const inFolder = ["env", "-C", value, ...(command as unknown[])];
-    return { cure: `remove it, and write command: ${flowText(inFolder, [])}` };
+    return { cure: `remove it, and write command: ${inlineYaml(inFolder, [])}` };
   }
   const [option] = meantBy(key, runOptions);
   if (option === undefined) return undefined;
   if (value === false) return { cure: "remove it: that is the default" };
   const given = option === "keep" && value === true ? "always" : value;
-  const text = given === true ? "" : ` ${flowText(given, [])}`;
+  const text = given === true ? "" : ` ${inlineYaml(given, [])}`;
   return { cure: `remove it, and pass --${option}${text} to run` };
 }
 

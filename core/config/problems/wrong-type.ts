@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { flowText, reshaped } from "./reshape";
+import { inlineYaml, reshaped } from "./reshape";
 import { type Fault, type Finding, formatPath, type Path, show, type View } from "./fault";
 import { hintOf } from "./hints";
 import { schemasAt } from "./schema-walk";
@@ -32,7 +32,7 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
     };
   const special = hint?.remedyFor?.(value);
   const fitting = reshaped(value, schemas);
-  const other = special ?? (fitting === undefined ? undefined : flowText(fitting, path));
+  const other = special ?? (fitting === undefined ? undefined : inlineYaml(fitting, path));
   const cure = other === undefined ? undefined : `write ${keyed(other)}`;
   if (typeof value === "object")
     return { path, at, message: `${show(value)} was given, but ${wanted}`, cure: cure ?? example };

@@ -1,4 +1,3 @@
-import { flowText } from "../problems/reshape";
 import { nearestName } from "../fields/name";
 import { megabytesOf } from "../fields/resources";
 import { type Finding, type Path, show, yamlText } from "../problems/fault";
@@ -101,7 +100,7 @@ function commandFindings(app: Readonly<Record<string, unknown>>, path: Path): Ap
     found.push(at("cmd", "a list was given, but cmd must be one line for a shell", "rename cmd to args"));
   for (const key of ["healthChecks", "portDefinitions"].filter((one) => isMapping(app[one])))
     found.push(
-      at(key, `a mapping was given, but ${key} must be a list`, `write ${key}: ${flowText([app[key]], [])}`),
+      at(key, `a mapping was given, but ${key} must be a list`, `put it in a list, as in ${key}: [{ ... }]`),
     );
   if (isMapping(container) && typeof container.image === "string" && container.docker === undefined) {
     const docker = `{ type: DOCKER, docker: { image: ${yamlText(container.image)} } }`;
