@@ -79,7 +79,8 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
       const inputs = await prepareInputs(request, options);
       const inStack = await readInStack(request);
       const onEngine = await withEnginePaths(withStackContents(request, inStack), options);
-      const after = { ...(await decidePlan(onEngine, inputs, options)), spec: request.spec };
+      const decided = { ...(await decidePlan(onEngine, inputs, options)), spec: request.spec };
+      const after = await withClusterPasswords(decided, request.running !== undefined);
       await checkHosts(request, after, options);
       return assessChange(request, { after, review, ...(await inspectEffects(request, after, inStack)) });
     });
@@ -166,14 +167,13 @@ async function decidePlan(
   for (const note of keptNotes(spec, inputs, draft)) work.say(note);
 
   const plan = finishPlan(request, reused === undefined ? draft : keepingLibmesos(spec, draft, reused, work));
-  const cluster = {
+  return {
     spec,
     ownership,
     plan,
     ...(await engineTraits(spec, inputs, work)),
     ...(lost.length > 0 && { lost }),
   };
-  return withClusterPasswords(cluster, running !== undefined);
 }
 
 /** Checks the hosts that the plan adds or leaves. */

@@ -212,6 +212,11 @@ describe("planChange", () => {
     assert.deepEqual([said, kept.length], [["reads the credentials"], 1]);
   });
 
+  it("gives a new cluster its passwords, so that a run can redact them from the start", async () => {
+    const { after } = await plan({ authentication: true });
+    assert.match(Object.values(after.spec.passwords ?? {})[0] ?? "", /^[0-9a-f]{32}$/);
+  });
+
   it("holds back the nodes of later stages", async () => {
     await start(before);
     const heldBack = { from: before, keys: ["agent-1", "agent-2"] };
