@@ -117,10 +117,10 @@ describe("Mesos flag parsing in a config file", () => {
   });
 
   it("reports a single error if a file sets more flags than any Mesos version has", () => {
-    const many = Array.from({ length: 5000 }, (_, i) => `flag${i}: 1`).join(", ");
+    const many = Array.from({ length: 20_000 }, (_, i) => `flag${i}: 1`).join(", ");
     assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\nflags: «{ ${many} }`), {
       path: "cluster.flags",
-      message: /5000 flags are more than any Mesos has/,
+      message: /20000 flags are more than any Mesos has/,
       cure: /flags of Mesos only/,
     });
   });

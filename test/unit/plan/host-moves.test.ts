@@ -223,7 +223,7 @@ describe("any sequence of changes to hosts, counts, roles and versions", () => {
         }
       });
       fc.assert(property, batch);
-      assert.ok(safeMoves > 40, `only ${safeMoves} moves of a master went without a danger to its data`);
+      assert.ok(safeMoves > 50, `only ${safeMoves} moves of a master went without a danger to its data`);
     });
 });
 
