@@ -32,7 +32,7 @@ export function unknownOutput<T>(): pulumi.Output<T> {
  * Copies an output without its dependencies. `pulumi up --plan` requires a resource to have the same dependencies as in
  * the preview, even if only the update knows its inputs.
  */
-export function withoutDependencies<T>(output: pulumi.Output<T>): pulumi.Output<T> {
+export function withoutResources<T>(output: pulumi.Output<T>): pulumi.Output<T> {
   let copy = unknownOutput<unknown>();
   const secrecy = pulumi.isSecret(output.apply((value) => void (copy = pulumi.output(value))));
   return pulumi.output(
@@ -49,7 +49,7 @@ export async function dependingOnlyOn<T>(
   output: pulumi.Output<T>,
 ): Promise<pulumi.Output<T>> {
   const dependency = await dependencyOn(resource).catch(() => undefined);
-  return dependency?.apply(() => withoutDependencies(output)) ?? output;
+  return dependency?.apply(() => withoutResources(output)) ?? output;
 }
 
 /** Creates an output that only carries a dependency. Undefined if the constructor's result is not such an output. */

@@ -5,7 +5,7 @@ import { helperCommand } from "../core/engine/helper-command";
 import type { ReadinessPlan } from "../core/plan/types";
 import type { ChildNames } from "./child-names";
 import { type HostConnection, withLogins } from "./hosts/connection";
-import { withoutDependencies } from "./known-value";
+import { withoutResources } from "./known-value";
 import { withoutStdout } from "./quiet-command";
 import { rerunOn } from "./protection";
 import { digestEnvironment } from "../core/pulumi/short-diff";
@@ -76,6 +76,6 @@ function unknownWhileNew(
   text: pulumi.Input<string>,
   containers: readonly docker.Container[],
 ): pulumi.Output<string> {
-  const ids = withoutDependencies(pulumi.all(containers.map(({ id }) => id)));
+  const ids = withoutResources(pulumi.all(containers.map(({ id }) => id)));
   return pulumi.all([text, ids]).apply(([known]) => known);
 }

@@ -8,7 +8,7 @@ import { same } from "../core/base/same";
 import { portablePlan } from "../core/plan/hosts/logins";
 import { COMMAND, scopedName } from "../core/plan/logical-names";
 import type { ClusterPlan } from "../core/plan/types";
-import { knownValue, storedInput, withoutDependencies } from "./known-value";
+import { knownValue, storedInput, withoutResources } from "./known-value";
 import { disposable } from "./protection";
 import type { Readiness } from "./readiness";
 import { digestEnvironment } from "../core/pulumi/short-diff";
@@ -61,7 +61,7 @@ export function storePlan(
     return old.hasDigest || now !== JSON.stringify(old.applied) ? digestEnvironment(now) : undefined;
   };
   const whenKnown = <Value>(make: () => Promise<Value>): pulumi.Input<Value> =>
-    isPreview ? withoutDependencies(pulumi.output(declaration.then(evidenceOf)).apply(make)) : make();
+    isPreview ? withoutResources(pulumi.output(declaration.then(evidenceOf)).apply(make)) : make();
   const { command } = new StoredPlan(
     name,
     {
