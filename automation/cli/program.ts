@@ -54,7 +54,7 @@ function withAdvice(error: string, command: Command): string {
   const fits =
     remedy.startsWith("leave it out;") ||
     (remedy.startsWith("you may mean") && remedy.includes(` ${guess?.[1] ?? ""}`));
-  const names = remedy.startsWith("for example") ? `$&; to see the names: ${advise("ls")}` : "$&";
+  const names = command.name() === "schema" ? "$&" : `$&; to see the names: ${advise("ls")}`;
   const shown = guess === null || fits ? said : said.replace(guess[0], "");
   return forThisShell(`${shown.replace(/missing required argument 'name'/, names)}${remedy}\n`);
 }
