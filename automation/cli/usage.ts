@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { advise, type Verb } from "../../core/base/advice";
 import { oneOf, printable } from "../../core/base/text";
 import { show, yamlText } from "../../core/config/problems/fault";
-import { meantBy, sharingWords } from "../../core/config/problems/other-words";
+import { meantBy } from "../../core/config/problems/other-words";
 import { withoutPassword } from "../../core/pulumi/backend-url";
 import { corrected, looksLikeVersion, versionOptions } from "./corrections";
 import { exampleOf } from "./help";
@@ -75,8 +75,14 @@ function mustNotGuess(verb: string): boolean {
   return verb === "down" || verb === "upgrade";
 }
 
-function commandLine([verb, ...rest]: readonly string[]): string {
-  return printable(advise(verb as Exclude<Verb, "down" | "upgrade">, ...rest.map(withoutPassword)));
+function commandLine(line: readonly string[]): string {
+  const [verb, ...rest] = line.map((word) =>
+    word.replace(
+      /^(--backend=)?(.*)$/s,
+      (_, option = "", value: string) => `${String(option)}${withoutPassword(value)}`,
+    ),
+  );
+  return printable(advise(verb as Exclude<Verb, "down" | "upgrade">, ...rest));
 }
 
 /** Answers a request that no command line can express. */
@@ -187,7 +193,7 @@ export function unknownClusterRemedy(
   const next = given[at + 1] ?? "";
   const owner = clusters.find((one) => name.startsWith(`${one}-`));
   const takesNode = ["logs", "kill", "start"].some((verb) => given.includes(verb));
-  const [near] = [...meantBy(name, clusters), ...sharingWords(name, clusters)];
+  const [near] = [...meantBy(name, clusters), ...clusters.filter((one) => one.startsWith(name))];
   const isNode = takesNode && /^(?:leader|(?:master|agent|zookeeper|marathon)-\d+)$/.test(name);
   const [meant] = [
     ...(clusters.includes(next) ? [[next, name]] : []),

@@ -112,6 +112,12 @@ describe("the advice for an incomplete command line", () => {
     it(`finds the cluster that "${line}" means`, () =>
       assert.equal(unknownClusterRemedy(name, line.split(" "), ["staging"]), expected));
 
+  it("does not repeat a backend's password", () =>
+    assert.doesNotMatch(
+      unknownClusterRemedy("a", ["--backend=postgres://me:hunter2@db/x", "env", "a"], ["ab"]),
+      /hunter2/,
+    ));
+
   it("does not take a version of Mesos for a request to print ours", () => {
     assert.match(misusedVersion(["up", "--version", "1.8.1"]) ?? "", /write --mesos 1\.8\.1 instead$/);
     assert.equal(misusedVersion(["up", "--version"]), undefined);
