@@ -87,6 +87,8 @@ function editsOf(
   const [, value = "", choices] =
     /(?:argument|value) '(.*?)' is invalid.* choices are (.*)\./.exec(error) ?? [];
   if (choices !== undefined) return choiceEdits(line, line.lastIndexOf(value), choices.split(", "));
+  const [, swallowed = ""] = /<n>' argument '(.*?)' is invalid/.exec(error) ?? [];
+  if (looksLikeFile(swallowed)) return [line.toSpliced(line.indexOf(swallowed), 0, "1")];
   const bare = options.find(({ flags }) => error.includes(`option '${flags}' argument missing`));
   const usual =
     bare?.flags.endsWith("<n>") === true ? "1" : bare?.argChoices?.length === 1 && bare.argChoices[0];
@@ -128,8 +130,9 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
   );
   const hasValue = !next.startsWith("-");
   const without = line.toSpliced(at, 1);
-  if (looksLikeFile(next) && /^(?:f|c|file|config|matrix|cluster)$/.test(name)) return [without];
-  if (verb === "up" && /^(?:dry.?run|plan|preview|check|diff)$/.test(name))
+  if (looksLikeFile(next) && /^(?:f|c|file|config|matrix|cluster)$/.test(name))
+    return [verb === "start" ? without.with(without.indexOf(verb), "up") : without];
+  if (verb === "up" && /^(?:dry(?:.?run)?|plan|preview|check|diff)$/.test(name))
     return [without.with(without.indexOf(verb), "preview")];
   const place = command.registeredArguments.findIndex((one) => meantBy(name, [one.name()]).length > 0);
   const rest = line.toSpliced(at, 2);
@@ -141,7 +144,7 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
       ? [line.toSpliced(at, 2, `--${next}`)]
       : []),
     ...(isVersion ? withVersionOption(without, at, verb) : []),
-    ...renamed(meantBy(name, names)),
+    ...renamed([...meantBy(name, names), ...names.filter((one) => name.length > 2 && one.startsWith(name))]),
     ...(place >= 0 && hasValue ? [asArgument] : []),
     ...(hasValue ? renamed(missing) : []),
     ...(/^no-(?:clean-?up|destroy|teardown|rm)$/.test(name)

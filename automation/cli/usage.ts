@@ -51,6 +51,7 @@ export function usageRemedy(
     return bare.argChoices === undefined
       ? `add its value: ${bare.description}`
       : `add ${oneOf(bare.argChoices)} after it`;
+  if (/^error: unknown option '--(?:dry|plan|preview)/.test(error)) return `${verb} has no dry run`;
   if (error.startsWith("error: unknown option") && command.parent !== null) {
     const names = command.options.map(({ long = "" }) => long);
     return `leave it out; ${verb} takes ${names.length === 0 ? "no options" : names.join(", ")}`;
@@ -100,7 +101,7 @@ function elsewhere(
     const names = candidates.clusters();
     return `remove each cluster by its name${names.length === 0 ? `; to see the names: ${advise("ls")}` : `: ${names.join(", ")}`}`;
   }
-  if (verb === "down" && word === "--dry-run")
+  if (verb === "down" && /^--(?:dry|plan|preview)/.test(word))
     return `down has no dry run; to see what the cluster has: ${commandLine(["status", given.find((one) => one !== verb && !one.startsWith("-")) ?? "NAME"])}`;
   if (verb === "init" && /^(?:-f|--force|--overwrite)$/.test(word))
     return "init never overwrites a file, so delete the file first, and leave the option out";

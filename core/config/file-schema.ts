@@ -47,7 +47,11 @@ const cells = field(
         typeof value === "string" && isVersion(value) ? `{ mesos: "${value}" }` : undefined,
     }),
   ),
-  { wanted: "a list of mappings from axes to values", example: '[{ mesos: "1.11.0" }]' },
+  {
+    wanted: "a list of mappings from axes to values",
+    example: '[{ mesos: "1.11.0" }]',
+    remedyFor: cellPerValue,
+  },
 );
 
 const word = field(withRule(z.string(), processTextRule), {
@@ -402,4 +406,14 @@ function argumentListRemedy(value: unknown): string | undefined {
   const line = value.trim();
   const words = /[|&;<>$`"'\\*?(){}~#\n]/.test(line) ? ["sh", "-c", line] : line.split(/\s+/);
   return `[${words.map(yamlText).join(", ")}]`;
+}
+
+/** Rewrites `{ mesos: [a, b] }`, which has the shape of `axes`, as a list of cells. */
+function cellPerValue(written: unknown): string | undefined {
+  const [[axis = "", values] = [], ...others] = Object.entries(isMapping(written) ? written : {});
+  if (!Array.isArray(values) || others.length > 0) return undefined;
+  return inlineYaml(
+    values.map((value: unknown) => ({ [axis]: value })),
+    [],
+  );
 }

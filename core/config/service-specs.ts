@@ -81,7 +81,10 @@ export function serviceVersionsMissing(view: View): Fault[] {
         path: view.toDocument([key, "version"]),
         at: "value",
         message: `no version is given for ${name}`,
-        cure: `add ${key}: { version: "${version}" }`,
+        cure:
+          Object.keys(service).length === 0
+            ? `add ${key}: { version: "${version}" }`
+            : `add version: "${version}" below ${key}:`,
       },
     ];
   });

@@ -96,7 +96,12 @@ export function readValue(
   if (typeof value !== "string" && typeof value !== "number") {
     return {
       message: `${show(value)} was given, but the value of an axis must be text or a number`,
-      cure: typeof value === "boolean" ? `write "${value}"` : 'write it like "1.11.0"',
+      cure:
+        typeof value === "boolean"
+          ? `write "${value}"`
+          : Array.isArray(value)
+            ? "write a separate entry for each of these values"
+            : 'write it like "1.11.0"',
     };
   }
   const text = typeof value === "number" ? (view.textAt(path) ?? String(value)) : value;

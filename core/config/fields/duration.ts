@@ -58,8 +58,8 @@ function guessed(text: string): string | undefined {
   if (days !== undefined) return `${Number(days) * 24}h`;
   const [, milliseconds] = /^([1-9]\d{2,8}) ?ms$/.exec(text) ?? [];
   if (milliseconds !== undefined) return `${Math.ceil(Number(milliseconds) / 1000)}s`;
-  const half = /^(\d{1,6})\.5h$/.exec(text);
-  if (half !== null) return `${half[1] ?? ""}h30m`;
+  const [, whole, unit] = /^(\d{1,6})\.5([hm])$/.exec(text) ?? [];
+  if (whole !== undefined) return unit === "h" ? `${whole}h30m` : `${whole}m30s`;
   const short = text
     .slice(0, 100)
     .toLowerCase()

@@ -33,6 +33,8 @@ describe("the only remedy for a cluster's mistake keeps the user's value", () =>
     ["target: { type: ssh, hosts: [a] }", "did you mean kind?"],
     ["ready_timeout: 5min", 'write readyTimeout: "5m" instead'],
     ["agents: [{ resources: [cpus: 2, mem: 64] }]", 'write resources: "cpus:2;mem:64"'],
+    ["readyTimeout: 2.5m", "write 2m30s"],
+    ["marathon: { image: simulator }", 'add version: "1.8.244" below marathon:'],
     ["timeout: 5m", "did you mean readyTimeout?"],
     ["security: { tls: true }", "move tls up one level, next to security, and remove it"],
     ["containers: [{ name: db, image: redis }]", "write containers: { db: { image: redis } }"],
@@ -65,7 +67,7 @@ describe("the only remedy for a matrix's mistake keeps the user's value", () => 
     [`${AXES}\ntest: { command: [a], retries: 2 }`, "remove it, and pass --retry 2 to run"],
     [`${AXES}\ntest: { command: [a], args: [b] }`, "remove it, and write command: [a, b]"],
     [`${AXES}\n${TEST}\nrunOn: [a, b]`, "write runOn: { kind: ssh, hosts: [a, b] }"],
-    [`${AXES}\n${TEST}\nexclude: { mesos: "1.4.3" }`, 'write exclude: [{ mesos: "1.4.3" }]'],
+    [`${AXES}\n${TEST}\nexclude: { mesos: ["1.4.3"] }`, 'write exclude: [{ mesos: "1.4.3" }]'],
   ] as const)
     it(JSON.stringify(rest), () =>
       assert.deepEqual(
