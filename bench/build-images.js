@@ -12,9 +12,10 @@ async function main() {
   load("core/images/debian-base").localBase = base;
   const { cells, test } = load("core/config/load").loadMatrixFile("examples/quickstart.yaml");
   const chosen = cells.map((/** @type {unknown} */ cell, /** @type {number} */ index) => ({ cell, index }));
-  const say = (/** @type {string} */ line) => console.error(`${process.uptime().toFixed(1)} s  ${line}`);
+  const onProgress = (/** @type {string} */ line) =>
+    console.error(`${process.uptime().toFixed(1)} s  ${line}`);
   const { prepareCells } = load("automation/runs/preparation");
-  const { images, recorder } = await prepareCells({ run: "bench", test, cells: chosen }, { say });
+  const { images, recorder } = await prepareCells({ run: "bench", test, cells: chosen }, { onProgress });
   const problem = [...images.values(), recorder?.unavailable].find((one) => typeof one === "string");
   if (problem !== undefined) throw new Error(problem);
 }

@@ -26,7 +26,8 @@ const status = {
 function record(tasks: number, version: string, roles: "one" | "each", lastState: string): string {
   const lines: object[] = [{ kind: "header", format: 1, versions: { masters: version, agents: [version] } }];
   const add = (kind: string, type: string, more: object): void => {
-    const [id, at] = [lines.length, new Date(lines.length).toISOString()];
+    const id = lines.length;
+    const at = new Date(lines.length).toISOString();
     lines.push({
       kind,
       id,
@@ -78,7 +79,8 @@ function cpuSeconds<T>(work: () => T): [T, string] {
 }
 
 function measure(folder: string, tasks: number, roles: "one" | "each"): string[] {
-  const [bad, good] = [path.join(folder, "failed"), path.join(folder, "passed")];
+  const bad = path.join(folder, "failed");
+  const good = path.join(folder, "passed");
   writeFileSync(bad, record(tasks, "1.11.0", roles, "FAILED"));
   writeFileSync(good, record(tasks, "1.4.3", roles, "FINISHED"));
   const read = (file: string): Exchange => readExchange(file) ?? { messages: [], gaps: [] };

@@ -15,7 +15,7 @@ export async function floorPlan(spec: ClusterSpec): Promise<ClusterPlan> {
       deployed: undefined,
       ownership,
       reportOnly: true,
-      say: () => undefined,
+      onProgress: () => undefined,
       signal: undefined,
     })
   ).after.plan;

@@ -49,7 +49,8 @@ async function cluster(count: number): Promise<string> {
 
 /** Measures the elapsed and CPU time of a mesos-matrix command and its child processes, excluding the containers. */
 async function costs(...words: string[]): Promise<{ readonly seconds: string; readonly processor: string }> {
-  const [started, before] = [performance.now(), childrenSeconds()];
+  const started = performance.now();
+  const before = childrenSeconds();
   await cli(...words);
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   return { seconds, processor: (childrenSeconds() - before).toFixed(1) };

@@ -60,7 +60,7 @@ export async function measureWaiting(bench: Bench): Promise<void> {
 
 /** Prepares the images of both sides, and returns the baseline's clusters. */
 async function prepareBoth(bench: Bench): Promise<ClusterPlan[]> {
-  const recorder = await prepareRecorder(undefined, { say: progress, signal: bench.signal });
+  const recorder = await prepareRecorder(undefined, { onProgress: progress, signal: bench.signal });
   if ("unavailable" in recorder) throw new Error(recorder.unavailable);
   const plans: ClusterPlan[] = [];
   for (const cell of cellsOf(bench)) plans.push(await floorPlan(specOf(`${bench.name}-${cell}`, cluster)));

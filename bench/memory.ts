@@ -12,7 +12,8 @@ export function watchMemory(pid: number): () => Peak {
   let peak = { total: 0, main: 0 };
   const timer = setInterval(() => {
     const members = family(pid, allProcesses());
-    const [total, main] = [totalRss(members) / 2 ** 20, (members[0]?.peakRss ?? 0) / 2 ** 20];
+    const total = totalRss(members) / 2 ** 20;
+    const main = (members[0]?.peakRss ?? 0) / 2 ** 20;
     peak = { total: Math.max(peak.total, total), main: Math.max(peak.main, main) };
   }, 1000);
   return () => {

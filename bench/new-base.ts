@@ -19,7 +19,8 @@ export interface NewBase extends AsyncDisposable {
 /** No image or cached layer matches the copy, so a build starts from nothing although the engine keeps its images. */
 export async function newBase(folder: string): Promise<NewBase> {
   const id = randomUUID();
-  const [reference, label] = [`mesos-matrix/bench-base:${id}`, `mesos-matrix-bench=${id}`];
+  const reference = `mesos-matrix/bench-base:${id}`;
+  const label = `mesos-matrix-bench=${id}`;
   const context = path.join(folder, id);
   mkdirSync(context);
   // The recorder's image has no base, but gets a copy of this file.

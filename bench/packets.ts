@@ -49,7 +49,9 @@ export class TcpPackets {
   }
 }
 
-const [fin, syn, ack] = [1, 2, 16];
+const fin = 1;
+const syn = 2;
+const ack = 16;
 
 /** An IP header and a TCP header of five words each. */
 const emptyHeaders = Object.assign(Buffer.alloc(40), { 0: 0x45, 9: 6, 32: 0x50 });

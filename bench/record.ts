@@ -18,7 +18,8 @@ const resources = ["cpus", "mem", "disk"].map((name) => ({ name, type: "SCALAR",
 
 /** Yields the packets of each task: an offer, a launch and three acknowledged updates. Each call has its own connection. */
 function* framework(tasks: number): Generator<Buffer[]> {
-  const [framework_id, agent_id] = [id("0000"), id("S0")];
+  const framework_id = id("0000");
+  const agent_id = id("S0");
   const stream = new TcpPackets("10.0.0.1:1000", master);
   let calls = 0;
   const call = (body: object): Buffer[] => {
@@ -37,7 +38,8 @@ function* framework(tasks: number): Generator<Buffer[]> {
     ...stream.reply(streamHead()),
   ];
   for (let n = 0; n < tasks; n++) {
-    const [offer, task_id] = [id(`O${n}`), { value: `task-${n}` }];
+    const offer = id(`O${n}`);
+    const task_id = { value: `task-${n}` };
     const offers = [{ id: offer, framework_id, agent_id, hostname: "agent-1", resources }];
     // Each task has values of its own, which the filter must then search all later messages for.
     const variables = [

@@ -37,7 +37,8 @@ export class Samples {
 export async function timed<T>(
   work: () => Promise<T>,
 ): Promise<{ readonly result: T; readonly seconds: number; readonly cpu: number }> {
-  const [started, busy] = [performance.now(), busySeconds()];
+  const started = performance.now();
+  const busy = busySeconds();
   const result = await work();
   return { result, seconds: (performance.now() - started) / 1000, cpu: busySeconds() - busy };
 }

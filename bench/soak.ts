@@ -42,7 +42,8 @@ async function main(): Promise<void> {
     clearInterval(ticker);
     const third = Math.floor(samples.length / 3);
     const runner = samples.map((one) => one.runner);
-    const [early, late] = [median(runner.slice(0, third)), median(runner.slice(-third))];
+    const early = median(runner.slice(0, third));
+    const late = median(runner.slice(-third));
     const seen = samples.flatMap((one) => one.cells);
     const [testing, busy] = [false, true].map((pulumi) =>
       seen.filter((cell) => cell.pulumi === pulumi).map(({ bytes }) => bytes),

@@ -34,7 +34,8 @@ function timeRows(cells: number): Row[] {
 }
 
 function memoryRows(cells: number): Row[] {
-  const [all, main] = ["peak MB, all our processes", "peak MB, main process"];
+  const all = "peak MB, all our processes";
+  const main = "peak MB, main process";
   return [
     [`waiting tests, two at once: ${all}`, `${cells} cells: ${all}`],
     ...[all, main].map((what): Row => [`${10 * cells} cells: ${what}`, `${cells} cells: ${what}`]),

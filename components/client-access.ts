@@ -41,7 +41,8 @@ export function clientAccess(plan: ClusterPlan, infrastructure: ClusterInfrastru
     master?.uploads.find(({ path }) => path === file);
   const text = (file: UploadPlan): pulumi.Output<string> => pulumi.output(contentOf(file, infrastructure));
 
-  const [certificate, key] = [upload(node?.tls?.certificate), upload(node?.tls?.key)];
+  const certificate = upload(node?.tls?.certificate);
+  const key = upload(node?.tls?.key);
   const ca = node?.tls && upload(sslSetting(master?.env ?? {}, "CA_FILE") ?? node.tls.certificate);
   const credentials = upload(flagFilePath("credentials"));
   return {

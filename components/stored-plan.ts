@@ -52,12 +52,14 @@ export function storePlan(
       : one.update.applied(one.plan, await outcomeOf(one)),
   );
   const text = async (): Promise<string> => {
-    const [old, now] = [(await earlier).applied, await applied];
+    const old = (await earlier).applied;
+    const now = await applied;
     // Keep the text of an equal plan, whose keys may be in another order.
     return JSON.stringify((same(old, now) ? old : (now ?? old)) ?? {});
   };
   const digest = async (): Promise<Record<string, string> | undefined> => {
-    const [old, now] = [await earlier, await text()];
+    const old = await earlier;
+    const now = await text();
     return old.hasDigest || now !== JSON.stringify(old.applied) ? digestEnvironment(now) : undefined;
   };
   const whenKnown = <Value>(make: () => Promise<Value>): pulumi.Input<Value> =>

@@ -29,8 +29,8 @@ export function print(text: string): void {
 }
 
 /** Reports progress on standard error, unless --quiet is set. */
-export function say(text: string): void {
-  logger.say(forThisShell(text));
+export function info(text: string): void {
+  logger.info(forThisShell(text));
 }
 
 /** Shows the current activity on the terminal's last line, until `rest` is called. */
@@ -50,5 +50,5 @@ export function warn(text: string): void {
 
 /** Connects an operation to this command's output and signals. */
 export function commandCaller({ signal, giveUp }: Pick<Caller, "signal" | "giveUp">): Caller {
-  return { signal, giveUp, say, warn, working, rest };
+  return { signal, giveUp, onProgress: info, warn, working, rest };
 }

@@ -108,7 +108,7 @@ export function checkedName(name: string): string {
     const { message, remedy } = fileForName(name, localCandidates.clusters(), localCandidates.fileOf);
     throw optionError("", message, remedy);
   }
-  throw optionError("", fault.message, fault.cure);
+  throw optionError("", fault.message, fault.remedy);
 }
 
 /** Collects the values of a repeatable option. */
@@ -125,7 +125,7 @@ function parseInteger(text: string, least: number): number {
 function seconds(text: string, rule: Rule<string>): number {
   const fault = rule(text);
   if (fault === undefined) return parseDuration(text) ?? 0;
-  throw new InvalidArgumentError(`${fault.message}\n${fault.cure}`);
+  throw new InvalidArgumentError(`${fault.message}\n${fault.remedy}`);
 }
 
 export const on = new Option(

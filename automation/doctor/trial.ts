@@ -91,7 +91,7 @@ async function buildTrialImage(token: string, work: Work): Promise<string> {
 }
 
 async function start(spec: ClusterSpec, run: string, image: string, work: Work): Promise<TrialPlan> {
-  work.say("starting a container");
+  work.onProgress("starting a container");
   const { name } = spec;
   // The owner label lets `gc` clean up if doctor is killed.
   const labels = { [LABEL.cluster]: name, [LABEL.run]: run, [LABEL.owner]: ownProcess() };
@@ -159,21 +159,21 @@ function imagesOf({ masters }: ClusterSpec): string {
   return `the images of a default cluster (Mesos ${masters.version})`;
 }
 
-async function remove(name: string, image: string, { say }: Work): Promise<void> {
+async function remove(name: string, image: string, { onProgress }: Work): Promise<void> {
   const { removeCluster } = await import("../clusters/removal/remove-cluster.js");
-  const left = await removeCluster(name, { onProgress: say, isTemporary: true }).catch((error: unknown) => [
+  const left = await removeCluster(name, { onProgress, isTemporary: true }).catch((error: unknown) => [
     failureMessage(error),
   ]);
   if (left.length > 0)
-    say(`could not remove ${left.join(", ")}\nrun ${advise("down", { name, kind: "temporary" })}`);
+    onProgress(`could not remove ${left.join(", ")}\nrun ${advise("down", { name, kind: "temporary" })}`);
   else await docker(["image", "rm", image]);
 }
 
 /** Runs an x86-64 program on the engine. Returns undefined if the engine needs no emulation for that. */
-async function tryEmulation({ say, signal }: WorkOptions): Promise<DoctorFinding | undefined> {
+async function tryEmulation({ onProgress, signal }: WorkOptions): Promise<DoctorFinding | undefined> {
   if ((await enginePlatform()) === x86) return undefined;
   try {
-    const id = await baseImage({ say, signal, registry: undefined }, x86);
+    const id = await baseImage({ onProgress, signal, registry: undefined }, x86);
     await requireRunnable({ id, platform: x86 }, "doctor", signal);
     return good("emulation", "ran an x86-64 program under emulation");
   } catch (error) {

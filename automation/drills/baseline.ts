@@ -19,7 +19,7 @@ export interface BaselineContext {
   readonly timeout: number;
   /** Whether this is the second run of a pair. */
   readonly isSecond: boolean;
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   /** Tells the test that the drill is over, and waits for its end. */
   readonly finish: () => Promise<void>;
 }
@@ -33,7 +33,7 @@ const furtherLaunches = 3;
 export async function observeBaseline(
   observer: Observer,
   drill: DrillSpec,
-  { stopped, started, timeout, isSecond, say, finish }: BaselineContext,
+  { stopped, started, timeout, isSecond, onProgress, finish }: BaselineContext,
 ): Promise<BaselineFacts> {
   // The test needs some of its time for what it does after the drill.
   const halfTime = Date.now() + ((timeout + (drill.work ?? 0)) / 2) * 1000;
@@ -44,11 +44,11 @@ export async function observeBaseline(
   await until((messages) => messages.length > 0, Math.max(halfTime, Date.now() + drill.recovery * 1000));
   const latestRest = Math.max(halfTime, Date.now() + (timeout / 2) * 1000);
   if (drill.work === undefined) {
-    say("waiting for the framework's first launch");
+    onProgress("waiting for the framework's first launch");
     const limit = Date.now() + Math.max(drill.recovery, firstLaunchSeconds) * 1000;
     await until((messages) => messages.some(isLaunch), Math.min(limit, halfTime));
   } else {
-    say(`waiting ${drill.work} s for the framework's work`);
+    onProgress(`waiting ${drill.work} s for the framework's work`);
     await until(() => false, Date.now() + drill.work * 1000);
   }
   // A step includes another start of the scheduler, up to its first launch.
@@ -58,7 +58,7 @@ export async function observeBaseline(
   const workEnds = Math.min(Date.now() + drill.recovery * 1000, latestRest);
   await until((messages) => Date.now() >= activityOf(messages).rests, workEnds);
   const atRest = await observer.footprint();
-  say("watching what else the framework does without a fault");
+  onProgress("watching what else the framework does without a fault");
   const isIdle = (messages: readonly Message[]): boolean => {
     const { changed, rests } = activityOf(messages);
     // Jobs with long pauses between them would otherwise pass for recurring work, which is not counted.

@@ -13,7 +13,8 @@ export function deliveriesIn(
   { messages, gaps }: Exchange,
   { result, crash }: Pick<DrillOutcome, "result" | "crash"> = {},
 ): Message[] {
-  const [from, to] = [Date.parse(result?.started ?? ""), Date.parse(result?.ended ?? "")];
+  const from = Date.parse(result?.started ?? "");
+  const to = Date.parse(result?.ended ?? "");
   const isComplete = gaps.every(({ minor }) => minor === true);
   const mayBeAlive = ({ at }: Message): boolean =>
     breakConnections.includes(result?.name ?? "") && Date.parse(at) >= from && Date.parse(at) <= to;

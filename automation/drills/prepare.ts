@@ -26,9 +26,9 @@ export async function prepareSite(
 ): Promise<FaultSite> {
   const { cluster } = plan;
   const obstacle = drillObstacle(drill, factsOfPlan(plan));
-  if (obstacle !== undefined) throw new PreconditionError(`${obstacle.message}\n${obstacle.cure}`);
+  if (obstacle !== undefined) throw new PreconditionError(`${obstacle.message}\n${obstacle.remedy}`);
   if (plan.network !== undefined) await requirePausable(drill);
-  for (const line of await clearDrills(cluster)) options.say(`after a drill was killed, ${line}`);
+  for (const line of await clearDrills(cluster)) options.onProgress(`after a drill was killed, ${line}`);
   // A cell starts the user's containers as the first part of its test.
   const nodes = plan.readiness.nodes.filter(({ role }) => role !== "user" || options.beforeTest !== true);
   const down = await downNodes({ ...plan.readiness, nodes }, links);

@@ -21,7 +21,7 @@ import { prepareSite, toolsPlatform } from "./prepare";
 export const momentSeconds = 300;
 
 export interface SiteOptions extends Pick<PerformOptions, "signal"> {
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   /** The registry from which to pull the base image for the network tools. Defaults to Docker Hub. */
   readonly registry?: Registry | undefined;
 }
@@ -36,11 +36,11 @@ export function drillCluster(
   if (obstacle !== undefined) return Promise.reject(new PreconditionError(obstacle));
   const testEnded = new AbortController().signal;
   return withSite(plan, drill, options, async (site) => {
-    const { signal, say, registry } = options;
+    const { signal, onProgress, registry } = options;
     // Older masters get no claim that reads the record. A TLS connection can be read only from its beginning.
     const recorder =
       reportsRecovery(plan.readiness.nodes) && !usesTls(plan)
-        ? await prepareRecorder(undefined, { signal, say, registry, platform: toolsPlatform(plan) })
+        ? await prepareRecorder(undefined, { signal, onProgress, registry, platform: toolsPlatform(plan) })
         : undefined;
     signal.throwIfAborted();
     await using recording = recorder && recordExchange(plan, { recorder, signal });
@@ -76,7 +76,7 @@ function obstacleOutsideCell(plan: ClusterPlan, drill: DrillSpec): string | unde
 export async function withSite<T>(
   plan: ClusterPlan,
   drill: DrillSpec,
-  { signal, say, registry, beforeTest }: SiteOptions & { readonly beforeTest?: true },
+  { signal, onProgress, registry, beforeTest }: SiteOptions & { readonly beforeTest?: true },
   work: (site: FaultSite) => Promise<T>,
 ): Promise<T> {
   using _hold = holdCluster(plan.cluster, "fault", { work: `drill ${drill.name}` });
@@ -84,7 +84,9 @@ export async function withSite<T>(
   return await withHosts(
     plan.hosts,
     async (links) =>
-      work(await prepareSite(plan, drill, links, { signal, say, registry, beforeTest, refresh: false })),
+      work(
+        await prepareSite(plan, drill, links, { signal, onProgress, registry, beforeTest, refresh: false }),
+      ),
     signal,
   );
 }

@@ -31,7 +31,9 @@ export class StepOutcome {
   fault: StepFault | undefined;
 
   constructor(observer: Observer, drill: DrillSpec, expected: ExpectedOutcome) {
-    [this.#observer, this.#drill, this.#expected] = [observer, drill, expected];
+    this.#observer = observer;
+    this.#drill = drill;
+    this.#expected = expected;
   }
 
   /** The longest time for which the claim can stay pending after the drill's recovery time. */

@@ -81,7 +81,8 @@ export const capabilitySubject: TopicProvider = {
     const name = word.toUpperCase();
     const facts = Object.entries(holders).flatMap(([holder, capabilities]) => {
       const tags = allVersions().flatMap(({ tag }) => (capabilities(tag).includes(name) ? [tag] : []));
-      const [first, last] = [tags[0], tags.at(-1)];
+      const first = tags[0];
+      const last = tags.at(-1);
       return first === undefined || last === undefined
         ? []
         : [{ label: `${holder}s`, text: rangeText([[first, last]]), source: capabilitySource }];

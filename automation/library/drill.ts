@@ -46,14 +46,14 @@ export async function drillInProgram(
   words: DrillConfig,
   { strict = false, ...options }: SiteOptions & DrillOptions,
 ): Promise<DrillResult> {
-  const { say } = options;
+  const { onProgress } = options;
   const outcome = await drillCluster(
     plan,
     withoutLines("drill", () => checked(words)),
     {
       ...options,
-      onStep: say,
-      onWaiting: say,
+      onStep: onProgress,
+      onWaiting: onProgress,
     },
   );
   return passedDrillResult(outcome, strict);
@@ -78,7 +78,7 @@ function checked(words: DrillConfig): DrillSpec {
   const { output, faults } = checkSchema(schema, source, schema);
   const input = drillInput(output?.drill);
   if (input.name !== undefined) return buildDrill(input.name, input);
-  const unnamed = { message: "the drill has no name", cure: 'add name: "leader-dies"' };
+  const unnamed = { message: "the drill has no name", remedy: 'add name: "leader-dies"' };
   throw new ConfigError(
     source.problems(faults.length > 0 ? faults : [{ path: ["drill"], at: "key", ...unnamed }]),
   );

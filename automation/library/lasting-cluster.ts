@@ -236,7 +236,7 @@ export function lastingName(call: string, cluster: ClusterSource): string {
   const name = isPath ? nameInFile(cluster) : isMapping(cluster) ? cluster.name : cluster;
   const fault = typeof name === "string" && name !== "" ? nameRule(name) : undefined;
   if (fault !== undefined)
-    throw new ConfigError([argumentProblem(call, ["name"], fault.message, fault.cure)]);
+    throw new ConfigError([argumentProblem(call, ["name"], fault.message, fault.remedy)]);
   checkArgument(call, "name", name, {
     wanted: "the cluster's name, the path of its file, or settings with a name",
     accepts: (value) => typeof value === "string" && nameRule(value) === undefined,

@@ -10,10 +10,17 @@ const send = (message: PreviewMessage): Promise<unknown> =>
   new Promise((sent) => process.send?.(message, sent));
 
 async function answer({ spec, file, refresh }: PreviewJob, signal: AbortSignal): Promise<PreviewMessage> {
-  const say = (line: string): void => void send({ line });
+  const onProgress = (line: string): void => void send({ line });
   try {
     return {
-      report: await previewDeployed(spec, { file, against: undefined, yes: false, refresh, say, signal }),
+      report: await previewDeployed(spec, {
+        file,
+        against: undefined,
+        yes: false,
+        refresh,
+        onProgress,
+        signal,
+      }),
     };
   } catch (error) {
     if (error instanceof ConfigError) return { problems: error.problems };

@@ -21,7 +21,10 @@ type Answer =
 export type PreviewMessage = { readonly line: string } | Answer;
 
 /** Compares a cluster with what is deployed, in a process of its own (preview-main.ts). */
-export async function previewInChild(job: PreviewJob, { say, signal }: Caller): Promise<PreviewReport> {
+export async function previewInChild(
+  job: PreviewJob,
+  { onProgress, signal }: Caller,
+): Promise<PreviewReport> {
   const { child } = startProgram(process.execPath, [path.join(__dirname, "preview-main.js")], {
     // Use a separate process group, so that Ctrl-C reaches Pulumi only once.
     detached: true,
@@ -29,7 +32,7 @@ export async function previewInChild(job: PreviewJob, { say, signal }: Caller): 
   });
   const answers: Answer[] = [];
   child.on("message", (message: PreviewMessage) => {
-    if ("line" in message) say(message.line);
+    if ("line" in message) onProgress(message.line);
     else answers.push(message);
   });
   // "close" never comes if the parent disconnects, and "exit" may come before the last message.

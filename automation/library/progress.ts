@@ -21,11 +21,18 @@ export const progressKinds = { signal: abortSignal, onProgress: callback };
 /** Connects an operation to a script's options. */
 export function scriptCaller({ signal, onProgress }: ProgressOptions): Caller {
   const never = new AbortController().signal;
-  const say = (text: string): void => onProgress?.(forThisShell(text));
+  const report = (text: string): void => onProgress?.(forThisShell(text));
   let activity = "";
   const working = (text: string): void => {
-    if (text !== activity) say(text);
+    if (text !== activity) report(text);
     activity = text;
   };
-  return { signal: signal ?? never, giveUp: never, say, warn: say, working, rest: () => undefined };
+  return {
+    signal: signal ?? never,
+    giveUp: never,
+    onProgress: report,
+    warn: report,
+    working,
+    rest: () => undefined,
+  };
 }

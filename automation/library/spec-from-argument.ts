@@ -45,8 +45,8 @@ export function clusterFrom(call: string, cluster: ClusterSource, options?: Argu
     !existsSync(`${cluster}.yaml`)
   ) {
     const message = `there is no such file as ${show(cluster)}, and a string must be the path of one`;
-    const cure = `pass the settings as the first argument, with name: ${show(cluster)} among them`;
-    throw new ConfigError([argumentProblem(call, ["cluster"], message, cure)]);
+    const remedy = `pass the settings as the first argument, with name: ${show(cluster)} among them`;
+    throw new ConfigError([argumentProblem(call, ["cluster"], message, remedy)]);
   }
   if (typeof cluster === "string") return loadClusterOrStack(cluster);
   if (isClusterSpec(cluster)) return cluster;
@@ -97,8 +97,8 @@ function refuseWrappedPath(call: string, given: unknown): void {
   const [key, file] = Object.entries(isMapping(given) ? given : {}).find(isPath) ?? [];
   if (key === undefined) return;
   const options = Object.keys(given as object).length > 1 ? ", { ... }" : "";
-  const cure = `write ${call}(${show(file)}${options})`;
-  throw new ConfigError([argumentProblem(call, [key], "a file's path is an argument of its own", cure)]);
+  const remedy = `write ${call}(${show(file)}${options})`;
+  throw new ConfigError([argumentProblem(call, [key], "a file's path is an argument of its own", remedy)]);
 }
 
 function refuseVersion(

@@ -212,10 +212,10 @@ export function startedCluster(
       whileRunning(async () => {
         checkArgument("drill", "options", options, objectOf<DrillOptions>({ strict: flag }), "warn");
         const { drillInProgram } = await import("./drill.js");
-        const { signal, say } = caller;
+        const { signal, onProgress } = caller;
         return drillInProgram(await loan.plan(), config, {
           signal,
-          say,
+          onProgress,
           registry: loan.registry(),
           strict: options.strict === true,
         }).finally(followLeader);
@@ -228,8 +228,8 @@ export function startedCluster(
         );
         if (folder !== undefined) return folder;
         if (notes.length > 0) throw new PreconditionError(notes.join("\n"));
-        const cure = "pass one, or start the cluster with the option evidence";
-        throw new ConfigError([argumentProblem("saveEvidence", [], "no folder was given", cure)]);
+        const remedy = "pass one, or start the cluster with the option evidence";
+        throw new ConfigError([argumentProblem("saveEvidence", [], "no folder was given", remedy)]);
       }),
     stop,
     [Symbol.asyncDispose]: stop,

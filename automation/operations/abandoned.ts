@@ -44,7 +44,7 @@ function checkMayStay(cluster: KnownCluster, owner: string, caller: Caller): voi
     );
   }
   if (cluster.expires !== undefined)
-    caller.say(
+    caller.onProgress(
       `${name} was created as a temporary cluster, and still expires\nto keep it longer: ${advise("extend", name, "--ttl", "48h")}`,
     );
 }
@@ -55,7 +55,7 @@ async function removeAbandoned(name: string, caller: Caller): Promise<void> {
   const cluster = await known(name);
   if (cluster === undefined || !isAbandoned(cluster)) return;
   await requireRemovableHere(name);
-  caller.say(`${name} was left by a command that died; replacing it`);
+  caller.onProgress(`${name} was left by a command that died; replacing it`);
   // An unchanged `up` spends most of its time loading modules, and does not need this one.
   const { delegateRemoval } = await import("../worker/delegate-removal.js");
   const { left } = await delegateRemoval(name, { identity: identityOf(cluster) }, caller).finally(

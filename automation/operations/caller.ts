@@ -5,7 +5,7 @@ export interface Caller {
   /** Stops waiting for that cleanup. */
   readonly giveUp: AbortSignal;
   /** Reports progress. */
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   /** Reports what the user should see even without progress output. */
   readonly warn: (text: string) => void;
   /** Shows the current activity, until `rest` is called. */

@@ -8,7 +8,7 @@ import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../core/check
 import { workFolder } from "../../core/inventory/program-record";
 import type { Caller } from "./caller";
 
-type Listener = Pick<Caller, "say" | "warn"> & { readonly signal?: AbortSignal };
+type Listener = Pick<Caller, "onProgress" | "warn"> & { readonly signal?: AbortSignal };
 
 /** Describes a test that the user runs by hand, on a cluster that another command created. */
 export function manualTest(plan: ClusterPlan, caller: Listener): AccessOptions {
@@ -24,12 +24,16 @@ export function manualTest(plan: ClusterPlan, caller: Listener): AccessOptions {
 async function libmesosOfRunning(
   { libmesos, network }: ClusterPlan,
   endpoints: Endpoints,
-  { say, warn, signal }: Listener,
+  { onProgress, warn, signal }: Listener,
 ): Promise<TestLibmesos | undefined> {
   if (libmesos === undefined) return undefined;
   const cluster = { libmesos, target: { kind: network === undefined ? "ssh" : "local" } } as const;
   try {
-    const prepared = await prepareLibmesos(cluster, { image: undefined, env: process.env }, { say, signal });
+    const prepared = await prepareLibmesos(
+      cluster,
+      { image: undefined, env: process.env },
+      { onProgress, signal },
+    );
     if (prepared?.setsAddress === true && endpoints.unrouted === true) throw relayOnlyError();
     return prepared;
   } catch (error) {

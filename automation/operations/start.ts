@@ -31,7 +31,7 @@ export interface StartOutcome {
 export async function startNodes(
   deployment: VisibleDeployment,
   wanted: string | undefined,
-  { signal, say, working, rest }: Caller,
+  { signal, onProgress, working, rest }: Caller,
 ): Promise<StartOutcome> {
   const { plan } = deployment;
   const { cluster: name, readiness, containers } = plan;
@@ -50,8 +50,8 @@ export async function startNodes(
   const chosen =
     wanted === undefined ? keys : [wanted, containers.find(({ key }) => key === wanted)?.networkOf];
 
-  for (const line of await clearDrills(name)) say(`after a drill was killed, ${line}`);
-  await restoreFirewalls(plan, plan, say);
+  for (const line of await clearDrills(name)) onProgress(`after a drill was killed, ${line}`);
+  await restoreFirewalls(plan, plan, onProgress);
   const { started, others, isDone } = await withHosts(readiness.hosts, async (links) => {
     const seen = await observeContainers(readiness, links);
     // A container that exited with 0 may have been stopped, so it is started unless it is known to be a job.
@@ -65,7 +65,7 @@ export async function startNodes(
     const missing = own.filter(({ state }) => state === "missing");
     if (missing.length > 0) throw new PreconditionError(downLines(name, missing).join("\n"));
     for (const { node, state } of own) {
-      say(`starting ${node.key}`);
+      onProgress(`starting ${node.key}`);
       // The readiness check starts the user's containers in the right order.
       if (node.user !== undefined && state === "stopped" && own.length === down.length) continue;
       const { engine } = linkOf(links, node.host);
@@ -83,7 +83,7 @@ export async function startNodes(
         plan,
         own.map(({ node }) => node),
         links,
-        { signal, onProgress: say },
+        { signal, onProgress },
       );
     return {
       started: own.map(({ node }) => node.key),
@@ -102,7 +102,7 @@ export async function startNodes(
   ).finally(rest);
   const problem =
     "ready" in proof
-      ? await awaitApps(deployment, { signal, say, working }).finally(rest)
+      ? await awaitApps(deployment, { signal, onProgress, working }).finally(rest)
       : `${name} is ${proof.message}`;
   return { started, isDone, stillDown: [], ...(problem === undefined ? {} : { problem }) };
 }

@@ -66,7 +66,7 @@ export interface AppliedUp {
 
 /** @throws PreconditionError if a prerequisite is missing, or the cluster is in use */
 export async function planUp(written: ClusterSpec, request: UpRequest, caller: Caller): Promise<PlannedUp> {
-  const { signal, say, working } = caller;
+  const { signal, onProgress, working } = caller;
   const { ttl, hasTest = false } = request;
   const spec = { ...written, ttl: ttl ?? written.ttl };
   requireNeverWarm(spec.name);
@@ -76,7 +76,7 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
   // result is cached for the planning step.
   if (spec.target.kind === "local") await engineFacts();
   const here = { image: undefined, env: process.env };
-  const libmesos = hasTest ? await prepareLibmesos(spec, here, { say, signal }) : undefined;
+  const libmesos = hasTest ? await prepareLibmesos(spec, here, { onProgress, signal }) : undefined;
   const isToStay = !hasTest || request.keep === true;
   const deployed = await deployedUnlessAbandoned(spec, isToStay, caller);
   const existing = deployed?.ownership;
@@ -90,8 +90,8 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
     refresh: request.refreshImages === true,
     fixedPorts: request.fixedPorts,
     inStages: request.isUpgrade === true,
-    onReview: (review) => clusterNotes(spec, review).forEach(say),
-    say,
+    onReview: (review) => clusterNotes(spec, review).forEach(onProgress),
+    onProgress,
     signal,
   });
   return { spec, request, change, keep, isTemporary, libmesos };
@@ -99,12 +99,12 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
 
 /** Applies the change, whatever its dangers, and waits until the cluster is ready. It deletes nothing beyond its losses. */
 export async function applyUp(planned: PlannedUp, caller: Caller): Promise<AppliedUp> {
-  const { signal, say, working } = caller;
+  const { signal, onProgress, working } = caller;
   const { spec, request, keep } = planned;
   const guarded = acceptLosses(planned.change, caller);
   const change = guarded(planned.change);
   const existing = change.before?.ownership;
-  await installPlugins([spec.target.kind], { say, signal });
+  await installPlugins([spec.target.kind], { onProgress, signal });
   const hasAppsToRefresh = request.refreshImages === true && change.after.plan.apps.length > 0;
   if (hasAppsToRefresh) await pullOnHosts(change.after, caller);
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
@@ -126,9 +126,9 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
 }
 
 /** Prints a change's losses, and returns a function that keeps the change, or a stage of it, from deleting more. */
-function acceptLosses(change: ClusterChange, { say }: Caller): (one: ClusterChange) => ClusterChange {
+function acceptLosses(change: ClusterChange, { onProgress }: Caller): (one: ClusterChange) => ClusterChange {
   const losses = acceptedLosses(change);
-  if (losses !== undefined) say(losses);
+  if (losses !== undefined) onProgress(losses);
   const accepted = deletionsOf(change);
   return (one) => ({ ...one, after: { ...one.after, accepted } });
 }
@@ -165,14 +165,14 @@ function requireExtendable(name: string, existing: Ownership | undefined): void 
 async function recordRequest(
   { spec, request, change }: PlannedUp,
   { up, prepared }: AppliedUp,
-  { say }: Caller,
+  { onProgress }: Caller,
 ): Promise<void> {
   // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
   if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan)))
     changeRecord(spec.name, { given: request.given });
   if (up.kind !== "ready" || request.ttl === undefined || change.before?.ownership === undefined) return;
   const expires = await extendCluster(spec.name, after(new Date(), request.ttl));
-  if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
+  if (expires !== undefined) onProgress(`${spec.name} lives until ${expires}`);
 }
 
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */
@@ -188,7 +188,7 @@ async function checkReady(cluster: PreparedCluster, { signal, working, rest }: C
 async function upgrade(
   change: ClusterChange,
   apply: StageOptions["apply"],
-  { signal, say }: Caller,
+  { signal, onProgress }: Caller,
 ): Promise<UpOutcome> {
   const { applyInStages, findStages } = await import("../clusters/update/in-stages.js");
   const stages = await findStages(change, signal);
@@ -200,7 +200,7 @@ async function upgrade(
   return await applyInStages(change, stages, {
     to: masters.commit ?? masters.version,
     apply,
-    onStep: say,
+    onStep: onProgress,
     signal,
   });
 }

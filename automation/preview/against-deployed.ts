@@ -48,7 +48,7 @@ export interface DeployedQuery {
   readonly file: string;
   /** The full name of the stack whose config `file` is. Default: the name in the file's name. */
   readonly stack?: string | undefined;
-  readonly say: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   readonly signal: AbortSignal;
   /** Whether to query the registries again, so that a tag that now points to a different image counts as a change. */
   readonly refresh?: boolean;

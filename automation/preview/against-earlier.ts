@@ -44,7 +44,8 @@ export async function readVersions(
 ): Promise<ConfigVersions> {
   const base = await openBase(against, file, config, signal);
   const named = new Set<string>();
-  const [before, after] = [base.before && recording(base.before, named), recording(base.after, named)];
+  const before = base.before && recording(base.before, named);
+  const after = recording(base.after, named);
   const versions = await compareConfigs({ ...base, before, after }, file, config);
   return {
     ...versions,

@@ -36,7 +36,8 @@ export function againstSpec(
   files: readonly FileChange[] = [],
   { isStack = false }: { readonly isStack?: boolean } = {},
 ): Omit<ClusterComparison, "against" | "doubts"> {
-  const [was, is] = [subnetOf(before), subnetOf(after)];
+  const was = subnetOf(before);
+  const is = subnetOf(after);
   const moves = was !== undefined && is !== undefined && !overlaps(was, is);
   const earlier =
     before && before.target.kind !== "local" ? planCluster(before, unresolvedInputs(before)) : undefined;

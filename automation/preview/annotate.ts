@@ -24,7 +24,7 @@ export function annotate(text: string, file: string, remarks: readonly Remark[])
     const path = written(source, prefix, pathOf(key));
     if (path === undefined)
       return level === "notice" ? [] : [{ file, line: 1, level, message: `${key}: ${message}` }];
-    const [problem] = source.problems([{ path, at: "key", message: "", cure: "" }]);
+    const [problem] = source.problems([{ path, at: "key", message: "", remedy: "" }]);
     return problem === undefined
       ? []
       : [{ file, line: problem.place.line, level, message: `${key}: ${message}` }];

@@ -70,7 +70,8 @@ function changed(
   filter: SecretFilter,
 ): CellChange[] {
   const cell = now.displayName;
-  const [was, is] = [old.refused.map(noteLine), now.refused.map(noteLine)];
+  const was = old.refused.map(noteLine);
+  const is = now.refused.map(noteLine);
   if (is.length > 0 && was.length === 0) return [{ cell, change: "refused", why: is }];
   if (is.length === 0 && was.length > 0) {
     return [{ cell, change: "no longer refused", why: was.map((line) => `until now: ${line}`) }];

@@ -46,7 +46,7 @@ export interface PreviewRequest {
   readonly yes: boolean;
   /** Whether to query the registries again, so that a tag that now points to a different image counts as a change. */
   readonly refresh?: boolean;
-  readonly say: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -173,8 +173,8 @@ async function previewOwnProgram(
   if (baseOf(request, "Cluster") !== deployed) {
     if (hasCluster) return undefined;
     const message = "its program declares the clusters, so it can only be compared with what is deployed";
-    const cure = `leave out --against; in the GitHub Action, set stack: ${stack}`;
-    throw fileError(subject, message, cure);
+    const remedy = `leave out --against; in the GitHub Action, set stack: ${stack}`;
+    throw fileError(subject, message, remedy);
   }
   const [{ previewProgram }, { deployedLabel }] = await Promise.all([
     import("./own-program.js"),

@@ -38,7 +38,8 @@ export async function changedProgram(
     return was === undefined || was === is ? settings() : [`possibly all of ${path.dirname(was)}`];
   }
 
-  const [top, earlierTop] = [realpathSync(after.top), realpathSync((before ?? after).top)];
+  const top = realpathSync(after.top);
+  const earlierTop = realpathSync((before ?? after).top);
   const sides = [
     { top, file: after.file, tree: workTree(new Git(top, signal)) },
     {
@@ -49,7 +50,8 @@ export async function changedProgram(
   ] as const;
   const projects = new Set((await Promise.all(sides.map(projectOf))).flat());
   if (projects.size === 0) return [];
-  const [now, old] = [await listing(sides[0]), await listing(sides[1])];
+  const now = await listing(sides[0]);
+  const old = await listing(sides[1]);
   const all = [...new Set([...now.keys(), ...old.keys()])].sort();
   const configs = sides.map((side) => path.relative(side.top, side.file));
   const changed = all.filter((name) => now.get(name)?.id !== old.get(name)?.id && !configs.includes(name));

@@ -86,7 +86,8 @@ function reach(
   }
   // The loop also visits the files that it adds.
   for (const file of found) {
-    const [folder, text] = [path.dirname(file), read(file)];
+    const folder = path.dirname(file);
+    const text = read(file);
     const isWhole = isOpen && foldersAbove(folder).some((one) => projects.includes(one));
     follow(stringsIn(file, isWhole ? text : loadedPart(file, text, isOpen)), folder);
     const isKnown = (name: string): boolean =>

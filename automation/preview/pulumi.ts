@@ -96,7 +96,8 @@ export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): P
   );
   const found = new Map<string, PulumiStep>();
   for (const event of events) {
-    const [{ urn, op }, operation] = [event, operationOf(event)];
+    const { urn, op } = event;
+    const operation = operationOf(event);
     const isOurs = urn.includes("mesos:cluster:") || operation?.name === "keys";
     const isOmitted =
       op === "delete" &&

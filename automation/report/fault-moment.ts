@@ -87,7 +87,8 @@ export function isPlaceholder({ id }: Message): boolean {
 export function heldMessageOf({ kind, type, at, status, body }: Message): HeldMessage {
   const content = jsonAt(body, type.toLowerCase());
   const subject = jsonAt(content, "status") ?? content;
-  const [state, task] = [textAt(subject, "state"), textAt(subject, "task_id", "value")];
+  const state = textAt(subject, "state");
+  const task = textAt(subject, "task_id", "value");
   const key =
     textAt(subject, "uuid") ||
     textAt(listAt(content, "offer_ids")[0], "value") ||

@@ -69,7 +69,8 @@ export function hideInFolder(folder: string, filter: SecretFilter, junit?: strin
     ),
   );
   return files.flatMap((file) => {
-    const [name, full] = [file.replace(/^attempt-\d+\//, ""), path.join(folder, file)];
+    const name = file.replace(/^attempt-\d+\//, "");
+    const full = path.join(folder, file);
     try {
       if (results.has(file)) rewriteFile(full, (bytes) => inJunit(bytes, filter), true);
       else if (textFile.test(name)) hideInLog(full, filter);

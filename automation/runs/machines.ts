@@ -33,7 +33,7 @@ export interface PoolOptions {
   readonly run: string;
   /** The module that exports `makeHosts`. */
   readonly program: string;
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
   readonly giveUp: AbortSignal;
 }
@@ -41,7 +41,7 @@ export interface PoolOptions {
 /** A machine with fewer seconds to live would be deleted before it is of any use. */
 const shortestLife = 300;
 
-type CloseOptions = Pick<PoolOptions, "say" | "giveUp">;
+type CloseOptions = Pick<PoolOptions, "onProgress" | "giveUp">;
 
 /**
  * The Google Cloud machines of one command, which may run several matrices. Google deletes the machines when the
@@ -103,7 +103,7 @@ export class CloudPools {
   async #tidy(wanted: MachinePool, options: PoolOptions): Promise<void> {
     const project = projectOf(wanted, options);
     if (project === undefined) return;
-    const tidied = this.#tidied.get(project) ?? tidyProject(project, { ...options, onProgress: options.say });
+    const tidied = this.#tidied.get(project) ?? tidyProject(project, options);
     this.#tidied.set(project, tidied);
     await tidied;
   }
@@ -140,30 +140,30 @@ function suffices(pool: Pool, { target, cgroupV1 }: MachinePool): boolean {
   );
 }
 
-async function keepPool({ name }: Pool, { say }: CloseOptions): Promise<string[]> {
+async function keepPool({ name }: Pool, { onProgress }: CloseOptions): Promise<string[]> {
   await keepCluster(name, {});
   const warning = await keepInProject(name);
-  if (warning !== undefined) say(warning);
-  say(
+  if (warning !== undefined) onProgress(warning);
+  onProgress(
     `the machines of ${name} are left running for the clusters that were kept\nremove both with: ${advise("down", { name, kind: "temporary" })}`,
   );
   return [];
 }
 
-async function removePool({ name }: Pool, { say, giveUp }: CloseOptions): Promise<string[]> {
+async function removePool({ name }: Pool, { onProgress, giveUp }: CloseOptions): Promise<string[]> {
   if (giveUp.aborted)
     return [`the machines of ${name} (remove them with: ${advise("down", { name, kind: "temporary" })})`];
-  say(`removing the machines of ${name}`);
+  onProgress(`removing the machines of ${name}`);
   const ifDied = (how: string): string =>
     `the machines of ${name} (${how}; remove them with: ${advise("down", { name, kind: "temporary" })})`;
-  return [...(await delegateRemoval(name, {}, { giveUp, working: say }, ifDied)).left];
+  return [...(await delegateRemoval(name, {}, { giveUp, working: onProgress }, ifDied)).left];
 }
 
 async function makePool(wanted: MachinePool, words: string, options: PoolOptions): Promise<Pool> {
-  const { matrix, run, say } = options;
+  const { matrix, run, onProgress } = options;
   const { target, cgroupV1 } = wanted;
   const name = cellName(matrix, words, run);
-  say(`creating ${count(target.count, "machine")} for the cells of this run: ${name}`);
+  onProgress(`creating ${count(target.count, "machine")} for the cells of this run: ${name}`);
   const ownership = {
     ...newOwnership({ name, ttl: target.ttl, readyTimeout: 0 }, { kind: "process", run, cell: words }),
     creator: newIdentity().creator,
@@ -177,7 +177,7 @@ async function replaceMachine(pool: Pool, host: string, options: PoolOptions): P
   // The new machine ends with the others, so that the run bills no longer than it has announced.
   const ttl = secondsLeft(pool);
   if (ttl < shortestLife) return `the ttl of its machines ends at ${ownership.expires ?? ""}`;
-  options.say(`replacing the machine ${host} of ${name}`);
+  options.onProgress(`replacing the machine ${host} of ${name}`);
   const order = { name, target, cgroupV1, ownership, program: options.program, replacement: { host, ttl } };
   return (await runJob(order, options)).failure;
 }
@@ -191,10 +191,10 @@ async function restorePool(pool: Pool, options: PoolOptions): Promise<boolean> {
 
 async function runJob(
   order: PoolOrder,
-  { say, signal, giveUp }: PoolOptions,
+  { onProgress, signal, giveUp }: PoolOptions,
 ): Promise<Pick<Pool, "failure" | "made">> {
   const worker = startWorker({ kind: "hosts", ...order }, ({ text }) => {
-    if (text !== "") say(text);
+    if (text !== "") onProgress(text);
   });
   const end = await withSignalForwarding(worker, { signal, giveUp });
   if ("died" in end) return { failure: end.died, made: true };

@@ -149,7 +149,7 @@ function installPluginsFor(run: Run, kind: "local" | "ssh" | "gcp"): Promise<voi
 }
 
 function workOf({ emit, options }: Run): WorkOptions & { readonly signal: AbortSignal } {
-  return { say: (text) => emit({ kind: "images", text }), signal: options.signal };
+  return { onProgress: (text) => emit({ kind: "images", text }), signal: options.signal };
 }
 
 /** The options with which a run creates or replaces cloud machines. */

@@ -181,7 +181,7 @@ async function tidyUp(run: PreparedRun): Promise<void> {
 async function removePools({ cloud, record, options, note }: Run): Promise<void> {
   if (options.cloudPools !== undefined) return;
   const kept = record.results().some((result) => result.kept);
-  record.leave(await cloud.close(kept, { say: note, giveUp: options.giveUp }));
+  record.leave(await cloud.close(kept, { onProgress: note, giveUp: options.giveUp }));
 }
 
 /** A key that we ignore, such as a host port, may be why a cell did not pass. */

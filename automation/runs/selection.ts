@@ -162,7 +162,7 @@ function closestFilters(text: string, cells: readonly CellSpec[]): string[] {
 function unknownAxis(text: string, pair: string, axes: readonly string[]): ConfigError {
   const [name = ""] = pair.split("=", 1);
   const [near] = meantBy(name, axes);
-  const cure = near === undefined ? `the axes are ${oneOf(axes)}` : `did you mean ${near}?`;
+  const remedy = near === undefined ? `the axes are ${oneOf(axes)}` : `did you mean ${near}?`;
   if (!pair.includes("=")) {
     return optionError(
       "--only",
@@ -170,7 +170,7 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
       `write ${near === undefined ? printable(axes.includes(pair.split(":")[0] ?? "") ? pair.replace(/: ?/, "=") : `${axes[0] ?? "axis"}=${pair}`) : `${near}=VALUE`}; the axes are ${oneOf(axes)}`,
     );
   }
-  return optionError("--only", `${show(name)} is not an axis of this matrix`, cure);
+  return optionError("--only", `${show(name)} is not an axis of this matrix`, remedy);
 }
 
 /** The clusters of the cells that no rule refuses. */

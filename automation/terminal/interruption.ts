@@ -19,7 +19,7 @@ export class Interruption {
     const now = performance.now() / 1000;
     if (!this.signal.aborted) {
       this.#at = now;
-      if (this.cleaning !== undefined) this.say(`interrupted: ${this.cleaning()}`);
+      if (this.cleaning !== undefined) this.print(`interrupted: ${this.cleaning()}`);
       this.#first.abort();
     } else if (now - this.#at > Interruption.#sameSeconds) this.#second.abort();
   };
@@ -31,7 +31,7 @@ export class Interruption {
 
   constructor(
     /** Prints a message. The live terminal view replaces this function with its own. */
-    public say: (text: string) => void,
+    public print: (text: string) => void,
     /** Adapts the commands in a message to how the program was started. */
     readonly reword = (text: string): string => text,
   ) {

@@ -152,7 +152,8 @@ export function liveView(terminal: Terminal, colours = false, options: LiveOptio
 }
 
 function after(before: Running | undefined, event: RunEvent & { kind: "phase" }): Running {
-  const [phase, text] = [shownPhase(event), event.text];
+  const phase = shownPhase(event);
+  const text = event.text;
   const now = performance.now();
   const same = before?.phase === phase ? before : undefined;
   const line = readableLine(joinRemedy(text), 500);

@@ -14,10 +14,10 @@ export async function runWithProgress(
   options: ViewOptions,
   interruption: Interruption,
 ): Promise<RunReport> {
-  const { signal, giveUp, say, reword } = interruption;
+  const { signal, giveUp, print, reword } = interruption;
   const view = chooseView(options);
   const clusters = new Set<string>();
-  interruption.say = (text) => view.show({ kind: "note", text: reword(text) });
+  interruption.print = (text) => view.show({ kind: "note", text: reword(text) });
   interruption.cleaning = () => {
     if (clusters.size === 0) return "no cluster runs";
     const what = count(clusters.size, "cluster");
@@ -42,7 +42,7 @@ export async function runWithProgress(
     });
   } finally {
     view.close();
-    interruption.say = say;
+    interruption.print = print;
     interruption.cleaning = undefined;
   }
 }

@@ -59,7 +59,8 @@ export interface Service {
  */
 export function serveJobs({ work, isRoutine, preload }: Service): void {
   let cancel: AbortController | undefined;
-  let [turn, frameworkSeen] = [new AbortController(), new AbortController()];
+  let turn = new AbortController();
+  let frameworkSeen = new AbortController();
   let phaseNow: Phase | undefined;
   let preloaded: Promise<unknown> | undefined;
   let jobs = 0;
@@ -124,7 +125,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     }
     // The parent has died since it sent the job, or will give it to another worker.
     if (!process.connected) return;
-    [turn, frameworkSeen] = [new AbortController(), new AbortController()];
+    turn = new AbortController();
+    frameworkSeen = new AbortController();
     frameworkSeen.signal.onabort = () => send({ kind: "framework-seen" });
     const { signal } = (cancel = new AbortController());
     void serve(message, signal)
@@ -134,7 +136,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
       })
       .then((isFit) => {
         if (isFit && !signal.aborted) {
-          [cancel, phaseNow] = [undefined, undefined];
+          cancel = undefined;
+          phaseNow = undefined;
           send({ kind: "idle" });
         } else leave();
       });

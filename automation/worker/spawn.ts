@@ -137,7 +137,9 @@ export class WorkerProcess {
     onProgress: (progress: Progress) => void,
     link?: CellLink,
   ): Worker<J> {
-    let [aborted, killed, over] = [false, false, false];
+    let aborted = false;
+    let killed = false;
+    let over = false;
     let end: WorkerEnd<J> | undefined;
     let timer: NodeJS.Timeout | undefined;
     let onIdle = (): void => undefined;

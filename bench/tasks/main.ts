@@ -62,7 +62,8 @@ function watchCosts(run: number): Disposable & { readonly tests: Map<number, Cos
       if (costs !== undefined && kind !== undefined)
         costs[kind] += one.cpu - (before.get(one.pid) ?? one.cpu);
     }
-    [before, previous] = [new Map(all.map(({ pid, cpu }) => [pid, cpu])), current];
+    before = new Map(all.map(({ pid, cpu }) => [pid, cpu]));
+    previous = current;
   }, 500);
   return { tests, [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -35,7 +35,8 @@ const executor = {
 };
 
 async function main(tasks: number, lastState: string): Promise<void> {
-  let [launched, ended] = [0, 0];
+  let launched = 0;
+  let ended = 0;
   let subscription: { readonly framework_id: Id; readonly stream: string } | undefined;
   const call = async (type: string, content: object): Promise<http.IncomingMessage> => {
     const headers = {

@@ -16,9 +16,9 @@ import { nearestName } from "../../core/config/fields/name";
 export function checkShape(component: Component, args: unknown): { readonly hasInputs: boolean } {
   const { kind, name } = component;
   const isNamed = typeof name === "string" && name !== "";
-  const problem = (path: Path, message: string, cure: string): ConfigError => {
+  const problem = (path: Path, message: string, remedy: string): ConfigError => {
     const place = { file: isNamed ? shownName(component) : kind, line: 0, column: 0 };
-    return configRefusal(new ConfigError([{ place, path: formatPath(path), message, cure }]));
+    return configRefusal(new ConfigError([{ place, path: formatPath(path), message, cure: remedy }]));
   };
   const version = typeof args === "string" && /^\d+\.\d/.test(args) ? args : "1.11.0";
   const settings = kind === "GcpHosts" ? 'region: "europe-west1"' : `mesos: ${show(version)}`;

@@ -73,7 +73,7 @@ export async function planInProgram(
     const deployed = await readDeployed(spec.name, "program");
     const change = await planFromStack(spec, owner, deployed);
     await reportChange(change, owner, component?.name);
-    const update = await programUpdate(change, say);
+    const update = await programUpdate(change, info);
     if (!pulumi.runtime.isDryRun()) await prepareUpdate(change, update, deployed);
     return { change, update };
   });
@@ -120,7 +120,7 @@ async function planFromStack(
     ownership: { ...newIdentity(ownStack()), run, cell, expires },
     stored: await readIdentity(spec.name, deployed?.plan),
     refresh: wantsRefresh(),
-    say,
+    onProgress: info,
     signal: undefined,
   };
   const planned = await planChange(spec, {
@@ -148,7 +148,7 @@ async function planFromSnapshot(
     const failing = await failingNodes(before, new Set(before.containers.map(({ key }) => key)));
     refuseWith(recoveryRefusal(change, snapshot, failing));
   }
-  say(`the stack has no plan of ${spec.name}, so it was rebuilt from the containers`);
+  info(`the stack has no plan of ${spec.name}, so it was rebuilt from the containers`);
   return change;
 }
 
@@ -159,10 +159,10 @@ async function reportChange(
 ): Promise<void> {
   const { spec, plan } = change.after;
   [...buildNotes(spec), ...billingNotes(spec), ...(expires === undefined ? ttlNotes(change) : [])].forEach(
-    say,
+    info,
   );
   const { lines: open } = openPortsOf(plan);
-  if (open.length > 0) say(open.join("\n"));
+  if (open.length > 0) info(open.join("\n"));
   const summary = changeSummary(change);
   if (summary !== undefined) await pulumi.log.info(summary);
   const warning = dangerWarning(change);
@@ -196,8 +196,8 @@ async function prepareUpdate(
   const { before, after } = change;
   const { name, registry } = after.spec;
   await recordOwnPlace(name, ownStack());
-  await restoreFirewalls(after.plan, before?.applied, say);
-  await restoreImages(change, say);
+  await restoreFirewalls(after.plan, before?.applied, info);
+  await restoreImages(change, info);
   if (wantsRefresh()) await refreshApps(change);
   // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
   if (before !== undefined && update.begin === undefined) await killUntrackedProcesses(name);
@@ -208,7 +208,7 @@ async function prepareUpdate(
 /** No resource changes when an app restarts, so Pulumi would not wait for it. */
 async function refreshApps(change: ClusterChange): Promise<void> {
   const { pullOnHosts, restartOutdatedApps } = await import("../../core/change/app-images.js");
-  const work = { say, signal: new AbortController().signal };
+  const work = { onProgress: info, signal: new AbortController().signal };
   await pullOnHosts(change.after, work);
   const running = change.before?.applied;
   const problem = running && (await restartOutdatedApps(change, running, work));
@@ -223,7 +223,7 @@ function warn(text: string): Promise<void> {
   return pulumi.log.warn(forThisShell(text));
 }
 
-function say(line: string): void {
+function info(line: string): void {
   void pulumi.log.info(forThisShell(line));
 }
 

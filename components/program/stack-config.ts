@@ -44,7 +44,8 @@ export interface StackSettings extends ClusterArgs {
 export function readStackSettings(): StackSettings {
   try {
     const config = new pulumi.Config("mesos-matrix");
-    const [run, expires] = [config.get("run"), config.get("expires")];
+    const run = config.get("run");
+    const expires = config.get("expires");
     const { name, value, file } = clusterOfStack();
     return {
       ...(value as ClusterArgs),

@@ -26,7 +26,7 @@ import { reserveName, releaseName } from "../../core/inventory/name-reservation"
 
 export async function programUpdate(
   change: ClusterChange,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<ProgramUpdate & { readonly isRetry: boolean }> {
   const { plan } = change.after;
   const snapshot = await readSnapshot(plan.cluster);
@@ -34,7 +34,7 @@ export async function programUpdate(
   const note = storedNote ?? newNoteName(plan.cluster);
   const isRetry = begun !== finished && change.before?.applied !== undefined;
   if (isRetry)
-    say(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
+    onProgress(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
   const isDue = begun !== finished || needsSteps(change);
   const number = isDue ? begun + 1 : begun;
 
@@ -44,7 +44,7 @@ export async function programUpdate(
   const noted: string[] = [];
   const clear = async (engine: string | undefined): Promise<void> => {
     for (const name of await removeOrphans(plan.cluster, note, dockerIds, engine))
-      say(`removed ${name}, which an interrupted update had left`);
+      onProgress(`removed ${name}, which an interrupted update had left`);
     const networks = plan.network === undefined ? hostNetworks(plan) : [plan.network];
     for (const name of new Set(networks.map((network) => network.name)))
       await removeOrphanedNetwork(plan, name, dockerIds, engine);
@@ -62,7 +62,7 @@ export async function programUpdate(
       deleteDrillJournal(plan.cluster);
     }
     const { readyToChange } = await import("../../core/change/before-change.js");
-    await readyToChange(change, { onProgress: say, isRetry }).catch(report);
+    await readyToChange(change, { onProgress, isRetry }).catch(report);
     hasBegun = true;
     // The network of a local cluster waits for nothing else.
     if (plan.network !== undefined) await clearHost(localHost);
@@ -92,7 +92,7 @@ export async function programUpdate(
       if (applied === undefined) return undefined;
       if (hasBegun && change.before?.applied !== undefined) {
         const { finishUpdate } = await import("../../core/change/after-change.js");
-        await finishUpdate(change, { isRetry, onProgress: say }).catch(report);
+        await finishUpdate(change, { isRetry, onProgress }).catch(report);
       }
       return { ...applied, update: number };
     },

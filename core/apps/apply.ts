@@ -16,7 +16,7 @@ import { WaitProgress } from "../readiness/wait-progress";
 import { removeStrays } from "./remove";
 import { AppError, pauseMilliseconds, refusalText, request, type AppClient } from "./requests";
 
-type Say = (line: string) => void;
+type OnProgress = (line: string) => void;
 
 /** How an entry's apps in Marathon differ from its definition. */
 export interface Drift {
@@ -38,22 +38,26 @@ export function applyApps(
   client: AppClient,
   apps: readonly AppPlan[],
   hasChanged: (app: AppPlan) => boolean,
-  say: Say,
+  onProgress: OnProgress,
 ): Promise<void> {
-  return sendAndWait(client, apps, say, async (app) => {
+  return sendAndWait(client, apps, onProgress, async (app) => {
     if (!hasChanged(app) && (await outdatedApps(client, app)).length === 0) return undefined;
-    await removeStrays(client, app, say);
+    await removeStrays(client, app, onProgress);
     return {};
   });
 }
 
 /** Restores the entries that were changed or removed in Marathon, and waits until all are healthy. */
-export function restoreApps(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
-  return sendAndWait(client, apps, say, async (app) => {
-    await removeStrays(client, app, say);
+export function restoreApps(
+  client: AppClient,
+  apps: readonly AppPlan[],
+  onProgress: OnProgress,
+): Promise<void> {
+  return sendAndWait(client, apps, onProgress, async (app) => {
+    await removeStrays(client, app, onProgress);
     const drift = await appDrift(client, app);
     if (drift === undefined) return undefined;
-    say(`${drift.text}; restoring it`);
+    onProgress(`${drift.text}; restoring it`);
     return app.kind === "app" ? resetsFor(drift.changed) : {};
   });
 }
@@ -97,7 +101,7 @@ function inMarathon(
 async function sendAndWait(
   client: AppClient,
   apps: readonly AppPlan[],
-  say: Say,
+  onProgress: OnProgress,
   decide: (app: AppPlan) => Promise<JsonObject | undefined>,
 ): Promise<void> {
   const sorted = apps.toSorted((a, b) => (a.id < b.id ? -1 : 1));
@@ -113,7 +117,7 @@ async function sendAndWait(
       if (resets !== undefined) refusals.push(...(await send(client, app, resets)));
   }
   if (refusals.length > 0) throw new AppError(refusals.join("\n"));
-  await waitUntilHealthy(client, sorted, say);
+  await waitUntilHealthy(client, sorted, onProgress);
 }
 
 /** Returns Marathon's refusal, if any. */
@@ -133,14 +137,18 @@ async function send(
   return [`Marathon refuses ${id}: ${redact(refusalText(answer), secrets)}`];
 }
 
-async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say: Say): Promise<void> {
+async function waitUntilHealthy(
+  client: AppClient,
+  apps: readonly AppPlan[],
+  onProgress: OnProgress,
+): Promise<void> {
   if (apps.length === 0) return;
   const ids = apps.flatMap(({ definition }) => appIds(definition));
   const timeoutSeconds = Math.max(...apps.map((app) => app.timeoutSeconds));
   const secretEnv = apps.flatMap((app) => app.secretEnv ?? []);
   const steadiness = new Steadiness();
   const commands = new CommandWatch(client, true);
-  const progress = new WaitProgress(say, performance.now());
+  const progress = new WaitProgress(onProgress, performance.now());
   const outcome = await waitFor(
     async () => {
       const states = await statesOf(client, ids);
@@ -158,7 +166,7 @@ async function waitUntilHealthy(client: AppClient, apps: readonly AppPlan[], say
     { timeoutSeconds, pauseMilliseconds },
   );
   if (outcome.ended === "ready") {
-    say(`${withVerb(apps.map(({ id }) => id))} healthy`);
+    onProgress(`${withVerb(apps.map(({ id }) => id))} healthy`);
     return;
   }
   const { value: lagging, seconds } = outcome;

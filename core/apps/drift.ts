@@ -42,7 +42,8 @@ export function resetsFor(settings: readonly string[]): JsonObject {
 
 function differences(shown: Value, given: Value, path: string): string[] {
   if (FREE_FORM.test(path)) return isDeepStrictEqual(shown ?? {}, given ?? {}) ? [] : [path];
-  const [left, right] = [shown ?? {}, given ?? {}];
+  const left = shown ?? {};
+  const right = given ?? {};
   if (isMapping(left) && isMapping(right)) {
     const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
     return [...keys].flatMap((key) =>

@@ -20,17 +20,17 @@ const previousOutput = "PULUMI_COMMAND_STDOUT";
  */
 async function main(verb: string): Promise<number> {
   const { apps, app, hosts, marathons } = JSON.parse(await text(process.stdin)) as AppsInput & AppInput;
-  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  const onProgress = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
     await withHosts(hosts, async (links) => {
       const deletable = parseJson(process.env[deletableVariable] ?? "") as string[] | undefined;
       const client = new MarathonClient(marathons, links, undefined, deletable);
-      if (verb === "delete") return deleteApp(client, app, say);
+      if (verb === "delete") return deleteApp(client, app, onProgress);
       const secrets = JSON.parse(process.env[secretsVariable] ?? "{}") as AppSecrets;
       const printed = process.env[previousOutput] ?? "";
       const previous = printed === "" ? { sent: [] } : (JSON.parse(printed) as SentApps);
       const filled = apps.map((one) => withSecrets(one, secrets));
-      process.stdout.write(`${JSON.stringify(await updateApps(client, filled, previous, say))}\n`);
+      process.stdout.write(`${JSON.stringify(await updateApps(client, filled, previous, onProgress))}\n`);
     });
     return 0;
   } catch (error) {
@@ -42,7 +42,7 @@ async function main(verb: string): Promise<number> {
         report,
         JSON.stringify({ kind: "not-ready", message, missing: [error.message], blame: undefined }),
       );
-    say(error.message);
+    onProgress(error.message);
     return 4;
   }
 }

@@ -22,7 +22,7 @@ export async function deleteLeftApps(
   client: AppClient,
   earlier: readonly Target[],
   entries: readonly AppPlan[],
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   const wanted = {
     app: entries.flatMap(({ definition }) => appIds(definition)),
@@ -31,7 +31,7 @@ export async function deleteLeftApps(
   const timeoutSeconds = entries[0]?.timeoutSeconds ?? defaultSeconds;
   for (const { id, kind } of earlier.filter((one) => !wanted[one.kind].includes(one.id))) {
     const nested = [...wanted.app, ...wanted.group].filter((one) => one.startsWith(`${id}/`));
-    await deleteApp(client, { id, kind, nested, timeoutSeconds }, say);
+    await deleteApp(client, { id, kind, nested, timeoutSeconds }, onProgress);
   }
 }
 
@@ -39,11 +39,11 @@ export async function deleteLeftApps(
 export async function deleteApp(
   client: AppClient,
   app: Pick<AppPlan, "id" | "kind" | "nested" | "timeoutSeconds">,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   const targets =
     app.kind === "group" && (app.nested ?? []).length > 0 ? await straysIn(client, app, []) : [app];
-  for (const target of targets) await remove(client, target, app.timeoutSeconds, say);
+  for (const target of targets) await remove(client, target, app.timeoutSeconds, onProgress);
   await removeEmptyGroups(client, posix.dirname(app.id));
 }
 
@@ -54,9 +54,10 @@ export async function deleteApp(
 export async function removeStrays(
   client: AppClient,
   app: AppPlan,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
-  for (const stray of await straysOf(client, app)) await remove(client, stray, app.timeoutSeconds, say);
+  for (const stray of await straysOf(client, app))
+    await remove(client, stray, app.timeoutSeconds, onProgress);
 }
 
 /** Lists what `removeStrays` would remove. */
@@ -91,7 +92,7 @@ async function remove(
   client: AppClient,
   { id, kind }: Target,
   timeoutSeconds: number,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   await requireDeletable(client, { id, kind });
   const answer = await request(client, "DELETE", `/v2/${kind}s${id}?force=true`);
@@ -111,7 +112,7 @@ async function remove(
     throw new AppError(
       `${id} is still running ${outcome.seconds.toFixed(1)} s after Marathon was told to remove it`,
     );
-  say(`${id} is removed`);
+  onProgress(`${id} is removed`);
 }
 
 /**

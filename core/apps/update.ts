@@ -12,12 +12,12 @@ export async function updateApps(
   client: AppClient,
   apps: readonly AppPlan[],
   { sent }: SentApps,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<SentApps> {
   // Removing comes first, because a new app may need the id or the resources of an old one.
-  await deleteLeftApps(client, sent, apps, say);
+  await deleteLeftApps(client, sent, apps, onProgress);
   const revisions = new Map(sent.map(({ id, revision }) => [id, revision]));
-  await applyApps(client, apps, ({ id, revision }) => revisions.get(id) !== revision, say);
+  await applyApps(client, apps, ({ id, revision }) => revisions.get(id) !== revision, onProgress);
   return {
     sent: apps.map(({ id, kind, revision }) => ({ id, kind, ...(revision !== undefined && { revision }) })),
   };

@@ -42,7 +42,7 @@ export async function finishUpdate(
 async function awaitMovedTasks(change: ClusterChange, onProgress: StepOptions["onProgress"]): Promise<void> {
   const { before, after } = change;
   if (before === undefined || changesApps(change) || formerAgents(before, after.plan).length === 0) return;
-  const options = { signal: new AbortController().signal, say: onProgress, working: onProgress };
+  const options = { signal: new AbortController().signal, onProgress, working: onProgress };
   refuseWith(await awaitApps({ plan: located(after.plan) }, options));
 }
 

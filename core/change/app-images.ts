@@ -34,7 +34,9 @@ export async function restartOutdatedApps(
   const unchanged = appsOf(after.plan).filter(([id, app]) => same(deployed.get(id), app));
   for (const [id, app] of unchanged)
     if (imageOf(app, "MESOS") !== undefined)
-      work.say(`${id} keeps its image, which Mesos pulls itself; set forcePullImage, and restart the app`);
+      work.onProgress(
+        `${id} keeps its image, which Mesos pulls itself; set forcePullImage, and restart the app`,
+      );
   const apps = unchanged.filter(([, app]) => imageOf(app) !== undefined);
   if (apps.length === 0) return undefined;
   const plan = located(running);
@@ -85,7 +87,7 @@ export async function pullAgain(
     if (image === undefined || (image.RepoDigests ?? []).length === 0) continue;
     const failure = await pull(name, registryOf(registry), work, engine);
     if (failure !== undefined)
-      work.say(`${name} stays as it is, because it could not be pulled: ${failure.engineMessage}`);
+      work.onProgress(`${name} stays as it is, because it could not be pulled: ${failure.engineMessage}`);
   }
 }
 
@@ -109,7 +111,7 @@ async function restartIfOutdated(
   client: AppClient,
   id: string,
   outdated: ReadonlySet<string>,
-  { say }: WorkOptions,
+  { onProgress }: WorkOptions,
 ): Promise<boolean> {
   if (outdated.size === 0) return false;
   let answer = await tryRequest(client, "GET", `/v2/apps${id}/tasks`);
@@ -119,7 +121,7 @@ async function restartIfOutdated(
     answer = await tryRequest(client, "POST", `/v2/apps${id}/restart?force=true`);
   }
   const isRestarting = !(answer instanceof Error) && answer.status < 300;
-  say(
+  onProgress(
     isRestarting
       ? `restarting ${id}, because its image has changed`
       : `${id} may keep an old image, because Marathon did not respond; refresh the images again once it does`,
@@ -128,11 +130,11 @@ async function restartIfOutdated(
 }
 
 /** The update may be what repairs a host, so an unreachable one must not stop it. */
-function unlessUnexpected(consequence: string, { say }: WorkOptions): (error: unknown) => undefined {
+function unlessUnexpected(consequence: string, { onProgress }: WorkOptions): (error: unknown) => undefined {
   return (error) => {
     const failure = expectedFailure(error);
     if (failure === undefined) throw error;
-    say(`${consequence}: ${failure.message}`);
+    onProgress(`${consequence}: ${failure.message}`);
     return undefined;
   };
 }

@@ -30,7 +30,7 @@ export function appNames(plan: ClusterPlan): string[] {
 }
 
 interface NameOptions {
-  readonly say: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   readonly signal: AbortSignal;
   /** The longest wait. By default, Mesos-DNS gets time for one more poll. */
   readonly timeoutSeconds?: number | undefined;
@@ -39,7 +39,7 @@ interface NameOptions {
 /** Waits until Mesos-DNS resolves the apps' names. This takes time, because it polls the master at intervals. */
 export async function waitForNames(
   plan: ClusterPlan,
-  { say, signal, timeoutSeconds = Infinity }: NameOptions,
+  { onProgress, signal, timeoutSeconds = Infinity }: NameOptions,
 ): Promise<void> {
   const { readiness } = plan;
   const nodes = readiness.nodes.flatMap((node) => {
@@ -48,7 +48,9 @@ export async function waitForNames(
   });
   if (nodes.length === 0) return;
   const refresh = Number(dnsSettings(plan)?.refreshSeconds ?? defaultRefresh);
-  say(`waiting for Mesos-DNS, which polls for apps every ${refresh} s (mesosDns.config.refreshSeconds)`);
+  onProgress(
+    `waiting for Mesos-DNS, which polls for apps every ${refresh} s (mesosDns.config.refreshSeconds)`,
+  );
   const outcome = await withHosts(readiness.hosts, (links) =>
     waitUntil(
       async () => (await observe({ ...readiness, nodes }, links, signal)).flatMap((one) => one.unmet),
@@ -57,5 +59,5 @@ export async function waitForNames(
     ),
   );
   // Do not fail if a name is missing, because the user's Mesos-DNS config may change how names are formed.
-  if (outcome.ended !== "ready") say(`not yet: ${outcome.value.join("; ")}`);
+  if (outcome.ended !== "ready") onProgress(`not yet: ${outcome.value.join("; ")}`);
 }

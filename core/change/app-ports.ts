@@ -13,7 +13,7 @@ export interface BalancerStatus {
 }
 
 interface PortCheckOptions {
-  readonly say: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   readonly signal: AbortSignal;
   readonly timeoutSeconds?: number | undefined;
 }
@@ -42,7 +42,7 @@ export async function servicePortProblem(
 /** Lists the service ports of the file's apps that our HAProxy finds in use. Other load balancers do not report this. */
 export async function unboundServicePorts(
   plan: ClusterPlan,
-  { say, signal, timeoutSeconds = Infinity }: PortCheckOptions,
+  { onProgress, signal, timeoutSeconds = Infinity }: PortCheckOptions,
 ): Promise<ServicePort[]> {
   const balancer = plan.containers.find(({ role }) => role === "load-balancer");
   // Only our bridge has a settings file, and only on a host's network can a port be taken.
@@ -58,7 +58,7 @@ export async function unboundServicePorts(
       seen && (await askNode<BalancerStatus>(seen, "/status", links, signal)).value;
     const first = await read();
     if (isGood(first) || timeoutSeconds <= 0) return first;
-    say("waiting for the load balancer to serve the apps");
+    onProgress("waiting for the load balancer to serve the apps");
     const limits = { timeoutSeconds: Math.min(syncSeconds, timeoutSeconds), pauseMilliseconds: 250, signal };
     return (await waitUntil(read, isGood, limits)).value;
   };

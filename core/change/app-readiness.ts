@@ -11,7 +11,7 @@ import { servicePortProblem } from "./app-ports";
 interface AwaitOptions {
   readonly signal: AbortSignal;
   /** Gets a note for each app that someone has scaled down or deleted. */
-  readonly say: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   readonly working: (line: string) => void;
   /** Default: `appsTimeout`. */
   readonly timeoutSeconds?: number | undefined;
@@ -40,7 +40,7 @@ export async function appStatuses(
  */
 export async function awaitApps(
   { plan, undeployed }: VisibleDeployment,
-  { signal, say, working, timeoutSeconds: given }: AwaitOptions,
+  { signal, onProgress, working, timeoutSeconds: given }: AwaitOptions,
 ): Promise<string | undefined> {
   const { cluster, readiness, apps: entries } = plan;
   if (entries.length === 0) return undefined;
@@ -58,14 +58,14 @@ export async function awaitApps(
     return [headline, ...failing, ...explanations].join("\n");
   }
   const changed = apps.filter((app) => app.changed !== undefined);
-  for (const { text } of changed) say(text);
+  for (const { text } of changed) onProgress(text);
   const unchanged = entries.flatMap((entry) =>
     appDefinitions(entry.definition)
       .filter(([id]) => changed.every((app) => app.id !== id))
       .map(([, definition]) => ({ ...entry, definition })),
   );
   const left = given === undefined ? undefined : given - seconds;
-  const rest = { say: working, signal, timeoutSeconds: left };
+  const rest = { onProgress: working, signal, timeoutSeconds: left };
   const unbound = await servicePortProblem({ ...plan, apps: unchanged }, rest);
   if (unbound !== undefined) return `${cluster} is not ready: ${unbound}`;
   await waitForNames({ ...plan, apps: unchanged }, rest);

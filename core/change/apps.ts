@@ -15,31 +15,31 @@ import { located } from "../inventory/host-addresses";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
 import { readContents } from "../system/secrets";
 
-type Say = (line: string) => void;
+type OnProgress = (line: string) => void;
 
 /**
  * Restores Marathon apps that were changed by hand, because Pulumi only redeploys an app when the config
  * changes.
  * @returns a description of the problem, or undefined if all apps match the config and are healthy
  */
-export function keepApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
-  return withApps(cluster, (client, apps) => restoreApps(client, apps, say));
+export function keepApps(cluster: PreparedCluster, onProgress: OnProgress): Promise<string | undefined> {
+  return withApps(cluster, (client, apps) => restoreApps(client, apps, onProgress));
 }
 
 /**
  * Deploys the apps of a cluster that has been reset.
  * @returns a description of the problem, or undefined if all apps are healthy
  */
-export function deployApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
-  return withApps(cluster, (client, apps) => applyApps(client, apps, () => true, say));
+export function deployApps(cluster: PreparedCluster, onProgress: OnProgress): Promise<string | undefined> {
+  return withApps(cluster, (client, apps) => applyApps(client, apps, () => true, onProgress));
 }
 
 /**
  * Sends the apps that Marathon lacks, as after an update that ended it and was undone.
  * @returns a description of the problem, or undefined if all apps are healthy
  */
-export function sendLostApps(cluster: PreparedCluster, say: Say): Promise<string | undefined> {
-  return withApps(cluster, (client, apps) => applyApps(client, apps, () => false, say));
+export function sendLostApps(cluster: PreparedCluster, onProgress: OnProgress): Promise<string | undefined> {
+  return withApps(cluster, (client, apps) => applyApps(client, apps, () => false, onProgress));
 }
 
 async function withApps(
@@ -77,7 +77,10 @@ export async function secretsOfApps({ spec, plan }: PreparedCluster): Promise<Ap
  * to block an update that might repair Marathon.
  * @throws PreconditionError if Marathon fails to remove an app
  */
-export async function removeAbandonedApps({ before, after }: ClusterChange, say: Say): Promise<void> {
+export async function removeAbandonedApps(
+  { before, after }: ClusterChange,
+  onProgress: OnProgress,
+): Promise<void> {
   const abandoned = abandonedApps({ before, after });
   const running = before && remainingPlan(before);
   if (running === undefined || abandoned.length === 0) return;
@@ -86,7 +89,7 @@ export async function removeAbandonedApps({ before, after }: ClusterChange, say:
     const answer = await tryRequest(client, "GET", "/v2/leader");
     if (answer instanceof Error || answer.status !== 200) return;
     try {
-      await deleteLeftApps(client, abandoned, after.plan.apps, say);
+      await deleteLeftApps(client, abandoned, after.plan.apps, onProgress);
     } catch (error) {
       throw error instanceof AppError ? new PreconditionError(error.message) : error;
     }

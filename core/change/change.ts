@@ -95,13 +95,16 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
 }
 
 /** Refuses what cannot work, before any slow step. */
-async function checkRequest(request: ChangeRequest, { say, onReview }: ChangeOptions): Promise<Review> {
+async function checkRequest(
+  request: ChangeRequest,
+  { onProgress, onReview }: ChangeOptions,
+): Promise<Review> {
   const { spec, ownIds } = request;
   const review = await reviewForLocalEngine(spec);
   onReview?.(review);
   if (request.reportOnly !== true) {
     throwIfRefused(spec.name, review);
-    for (const warning of checkCertificates([spec])) say(warning);
+    for (const warning of checkCertificates([spec])) onProgress(warning);
   }
   // For a stack that the CLI manages, `readDeployed` has checked the local engine.
   if (spec.target.kind === "local" && request.stored !== undefined)
@@ -140,11 +143,14 @@ async function prepareInputs(request: ChangeRequest, options: ChangeOptions): Pr
 }
 
 /** A local cluster on another machine's engine mounts copies of this machine's files. */
-async function withEnginePaths(request: ChangeRequest, { say, signal }: WorkOptions): Promise<ChangeRequest> {
+async function withEnginePaths(
+  request: ChangeRequest,
+  { onProgress, signal }: WorkOptions,
+): Promise<ChangeRequest> {
   const { spec, ownership } = request;
   if (selectedMachine() === undefined || spec.target.kind !== "local") return request;
   const { withCopiedMounts } = await import("../images/copies/mounts.js");
-  return { ...request, spec: await withCopiedMounts(spec, ownership, { say, signal }) };
+  return { ...request, spec: await withCopiedMounts(spec, ownership, { onProgress, signal }) };
 }
 
 /** Drafts the plan, asks the running cluster whether it can keep what the draft keeps, and drafts again if not. */
@@ -164,7 +170,7 @@ async function decidePlan(
     reused === undefined ? new Set<string>() : await failingNodes(reused, changingPrograms(reused, draft));
   if (outgrown.length > 0 || failing.size > 0)
     draft = draftPlan(request, inputs, { lost, outgrown, failing });
-  for (const note of keptNotes(spec, inputs, draft)) work.say(note);
+  for (const note of keptNotes(spec, inputs, draft)) work.onProgress(note);
 
   const plan = finishPlan(request, reused === undefined ? draft : keepingLibmesos(spec, draft, reused, work));
   return {
@@ -180,7 +186,7 @@ async function decidePlan(
 async function checkHosts(
   request: ChangeRequest,
   after: PreparedCluster,
-  { say }: WorkOptions,
+  { onProgress }: WorkOptions,
 ): Promise<void> {
   const { spec, running, ownIds } = request;
   const { plan } = after;
@@ -189,22 +195,22 @@ async function checkHosts(
   if (running === undefined) return;
   await Promise.all([reachLeavingHosts(running, plan), requireCleanNewHosts(running, plan, ownIds)]);
   if (running.plan === undefined || running.hosts === undefined) return;
-  for (const warning of await forgottenHostWarnings(running.plan, running.hosts, plan)) say(warning);
+  for (const warning of await forgottenHostWarnings(running.plan, running.hosts, plan)) onProgress(warning);
 }
 
 /** Finds, pulls or builds the images of a cluster. */
 async function provideImages(
   { spec, running, refresh = false }: ChangeRequest,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<PlanInputs["images"]> {
   return resolveImages(spec, {
-    say,
+    onProgress,
     signal,
     refresh,
     kept: keptImages(spec, running?.plan),
     hosts: hostsWithImages(spec, running?.plan),
     resolver: refresh || !lacksResolver(running?.plan),
-    dockerProxy: refresh || !(await keepsEngineSocket(spec, say)),
+    dockerProxy: refresh || !(await keepsEngineSocket(spec, onProgress)),
     platform: await targetPlatform(spec, signal),
   });
 }

@@ -18,7 +18,7 @@ type Image = Pick<ResolvedImage, "id" | "reference">;
 /** Sends the hosts that stay the images that they have lost. The update itself reports a host that does not answer. */
 export async function restoreImages(
   { before, after }: ClusterChange,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   if (before?.applied === undefined) return;
   const sent = new Set(Object.values(before.applied.images).map(({ id }) => id));
@@ -28,7 +28,7 @@ export async function restoreImages(
   );
   const peers = sshHostsOf(plan);
   const delivery = {
-    say,
+    onProgress,
     signal: undefined,
     registry: registryOf(after.spec.registry),
     peers,

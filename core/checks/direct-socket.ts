@@ -9,7 +9,10 @@ import { renewalRemedy } from "../plan/kept/withheld-features";
  * created before mesos-matrix introduced Docker proxies. Adding a proxy would recreate those agents and end their
  * tasks, so a proxy is added only if the user asks for one.
  */
-export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) => void): Promise<boolean> {
+export async function keepsEngineSocket(
+  spec: ClusterSpec,
+  onProgress: (line: string) => void,
+): Promise<boolean> {
   if (!spec.agents.some((group) => wantsDockerProxy(spec, group))) return false;
   const agents = await listContainers({ label: [`${LABEL.cluster}=${spec.name}`, `${LABEL.role}=agent`] });
   const inspected = await inspectContainers(agents.map(({ id }) => id));
@@ -18,7 +21,7 @@ export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) =
     mounts.some((paths) => paths.includes(engineSocket)) &&
     !mounts.some((paths) => paths.includes(proxyFolder));
   if (keeps) {
-    say(
+    onProgress(
       `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
         renewalRemedy("it recreates the agents, which ends their tasks"),
     );

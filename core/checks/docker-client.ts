@@ -40,13 +40,13 @@ export async function dockerInputs(
   { images, remote, cgroupV2Hosts = [] }: Pick<PlanInputs, "images" | "remote" | "cgroupV2Hosts">,
   deployed: ClusterPlan | undefined,
   running: readonly ContainerPlan[],
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<DockerInputs | undefined> {
   const groups = spec.agents
     .map((group, g) => ({ group, owner: `agents[${g}]` }))
     .filter(({ group }) => usesDocker(spec, group));
   if (groups.length === 0) return undefined;
-  const options = { say, signal, refresh: false, registry: registryOf(spec.registry) };
+  const options = { onProgress, signal, refresh: false, registry: registryOf(spec.registry) };
   const engines =
     remote === undefined
       ? await localEngine(groups, images, running, options)

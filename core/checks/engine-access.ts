@@ -42,7 +42,7 @@ export async function prepareAccess(
     // The cluster may work without a relay on macOS and Windows, where the engine's VM forwards published ports.
     const mayWorkAnyway = routed || process.platform !== "linux";
     if (!mayWorkAnyway || !(error instanceof PreconditionError)) throw error;
-    work.say(`continuing without a relay: ${error.message}`);
+    work.onProgress(`continuing without a relay: ${error.message}`);
     return;
   }
   const sources = [spec.masters, ...spec.agents].flatMap(({ mounts = [] }) =>
@@ -79,14 +79,14 @@ async function requireVisibleToEngine(sources: readonly string[], image: string)
  */
 export async function isDefaultBridgeRouted(
   { registry }: Pick<ClusterSpec, "registry">,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<boolean> {
   if (selectedMachine() !== undefined) return false;
   const { podman, rootless } = await engineFacts();
   if (podman === undefined) return hasRouteToBridge();
   // A rootless Podman has its own network namespace, so a bridge that we can reach would be that of root's Podman.
   if (rootless === true) return false;
-  routedToPodman ??= await hasRouteToBridgeInUse({ say, signal, registry: registryOf(registry) });
+  routedToPodman ??= await hasRouteToBridgeInUse({ onProgress, signal, registry: registryOf(registry) });
   return routedToPodman;
 }
 

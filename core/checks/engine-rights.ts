@@ -63,7 +63,7 @@ export async function unavailableRights(
   spec: ClusterSpec,
   images: PlanInputs["images"],
   running: readonly ContainerPlan[],
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<Right[]> {
   if (spec.target.kind !== "local") return [];
   const { dataFolder = "" } = await engineFacts();
@@ -83,7 +83,7 @@ export async function unavailableRights(
         if (refusal.test(error.message)) granted().set(right, false);
       }
       if (granted().get(right) !== false) return [];
-      say(`warning: ${warning}`);
+      onProgress(`warning: ${warning}`);
       return [right];
     }),
   );

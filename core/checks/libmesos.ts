@@ -44,21 +44,21 @@ const useTestImage =
 export async function prepareLibmesos(
   cluster: LibmesosCluster,
   { image, env }: TestPlace,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<TestLibmesos | undefined> {
   const version = cluster.libmesos;
   if (version === undefined) return undefined;
   const own = setByUser(env);
   const setsAddress = !own.address;
-  if (setsAddress) await requireRouteToScheduler(cluster, image, { say, signal });
+  if (setsAddress) await requireRouteToScheduler(cluster, image, { onProgress, signal });
   if (own.library) {
-    say(
+    onProgress(
       `MESOS_NATIVE_JAVA_LIBRARY is already set, so the test uses that library and not libmesos ${version}`,
     );
     return { setsAddress };
   }
   if (image === undefined) requirePlatform(process.platform, process.arch);
-  const options = { say, signal, refresh: false, registry: registryOf(cluster.registry) };
+  const options = { onProgress, signal, refresh: false, registry: registryOf(cluster.registry) };
   const folder = await (image === undefined ? portableCopy : copyForEngine)(version, options);
   const error = await (image === undefined
     ? loadErrorHere(folder, signal)
@@ -78,11 +78,11 @@ export async function prepareLibmesos(
 /** Fetches libmesos for the user's containers, if the cluster has both and runs on this machine. */
 export async function libmesosForContainers(
   { libmesos, containers, target, registry }: ClusterSpec,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<MountSpec | undefined> {
   if (libmesos === undefined || containers === undefined || target.kind !== "local") return undefined;
   return portableMount(
-    await copyForEngine(libmesos, { say, signal, refresh: false, registry: registryOf(registry) }),
+    await copyForEngine(libmesos, { onProgress, signal, refresh: false, registry: registryOf(registry) }),
   );
 }
 
@@ -97,13 +97,13 @@ export function keepingLibmesos(
   spec: ClusterSpec,
   plan: ClusterPlan,
   before: ClusterPlan,
-  { say }: WorkOptions,
+  { onProgress }: WorkOptions,
 ): ClusterPlan {
   if (spec.libmesosFollowsMasters !== true) return plan;
   const kept = withEarlierLibmesos(plan, before, markUsed);
   const names = kept.containers.filter((one, i) => !same(one, plan.containers[i])).map(({ key }) => key);
   if (names.length > 0 && plan.libmesos !== before.libmesos)
-    say(
+    onProgress(
       `the earlier libmesos stays in ${list(names)}\nto recreate ${names.length === 1 ? "that container" : "those containers"} with the new one, write libmesos: "${plan.libmesos ?? ""}"`,
     );
   return kept;

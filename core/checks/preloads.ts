@@ -45,18 +45,18 @@ export async function keyLogs(
   spec: ClusterSpec,
   images: PlanInputs["images"],
   deployed: ClusterPlan | undefined,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<Preloads> {
   const logs: Record<string, PreloadInputs> = {};
   try {
     for (const section of sectionsWithTls(spec)) {
-      const options = { say, signal, refresh: false, registry: registryOf(spec.registry) };
+      const options = { onProgress, signal, refresh: false, registry: registryOf(spec.registry) };
       const log = await preloadFor("key-log", imageOf(images, section), deployed, options);
       if (log !== undefined) logs[section] = log;
     }
   } catch (error) {
     signal?.throwIfAborted();
-    say(`warning: TLS traffic cannot be recorded: ${errorMessage(error).split("\n", 1)[0] ?? ""}`);
+    onProgress(`warning: TLS traffic cannot be recorded: ${errorMessage(error).split("\n", 1)[0] ?? ""}`);
   }
   return logs;
 }

@@ -94,8 +94,8 @@ function ineffectiveOverrides(cluster: unknown, { version, image }: ClusterOverr
     const why = wanted === undefined ? undefined : noEffectReason(cluster, ["mesos", key]);
     if (why === undefined) return [];
     const message = `the ${key} ${show(wanted)} from the command line would change nothing: ${why}`;
-    const cure = `remove these, or give no ${key} on the command line`;
-    return [{ path: ["cluster", "masters", key], at: "value", message, cure }];
+    const remedy = `remove these, or give no ${key} on the command line`;
+    return [{ path: ["cluster", "masters", key], at: "value", message, remedy }];
   });
 }
 
@@ -104,5 +104,5 @@ function conflictingNameFaults(document: unknown): Fault[] {
   const inner = valueAt(document, ["cluster", "name"]);
   if (outer === undefined || inner === undefined || outer === inner) return [];
   const message = `the cluster is named ${show(outer)} at the top of the file and ${show(inner)} here`;
-  return [{ path: ["cluster", "name"], at: "value", message, cure: "keep one of the two names" }];
+  return [{ path: ["cluster", "name"], at: "value", message, remedy: "keep one of the two names" }];
 }

@@ -84,11 +84,11 @@ const checkedBuildSchema = mesosBuildSchema.superRefine((mesos, context) => {
 export const upgradeBuildSchema = checkedBuildSchema.superRefine(({ version, commit, image }, context) => {
   if (context.issues.length > 0) return;
   if (version === undefined && commit === undefined) {
-    const cure = 'add version: "1.12.0-rc1", or commit: and base:';
-    context.addIssue(customIssue({ message: "the target of the upgrade has no version", cure }));
+    const remedy = 'add version: "1.12.0-rc1", or commit: and base:';
+    context.addIssue(customIssue({ message: "the target of the upgrade has no version", remedy }));
   } else if (image === undefined) {
-    const cure = "add one, such as image: { deb: mesos.deb }, or write only the version";
-    context.addIssue(customIssue({ message: "the target of the upgrade has no image", cure }));
+    const remedy = "add one, such as image: { deb: mesos.deb }, or write only the version";
+    context.addIssue(customIssue({ message: "the target of the upgrade has no image", remedy }));
   }
 });
 
@@ -441,7 +441,7 @@ function amountListRule(items: Parameters<typeof resourceListRule>[0]): Finding 
   if (finding === undefined || items.some((item) => isMapping(item) && "name" in item)) return finding;
   const parts = items.map((item) => (isMapping(item) ? pairsText(Object.entries(item)) : String(item)));
   const text = correctedResources(parts.join(";"));
-  return text === undefined ? finding : { ...finding, cure: `write resources: ${yamlText(text)}` };
+  return text === undefined ? finding : { ...finding, remedy: `write resources: ${yamlText(text)}` };
 }
 
 function resourcesRemedy(value: unknown): string | undefined {

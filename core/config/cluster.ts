@@ -209,7 +209,7 @@ function versionsMissing(view: View): Fault[] {
       path: view.toDocument(path),
       at: "value",
       message: `no Mesos version is given for ${without.join(" and ")}`,
-      cure: `add ${path.at(-1) ?? ""}: "1.11.0"${path.length > 1 ? " below mesos:" : ""}`,
+      remedy: `add ${path.at(-1) ?? ""}: "1.11.0"${path.length > 1 ? " below mesos:" : ""}`,
     },
   ];
 }

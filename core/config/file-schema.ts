@@ -68,7 +68,7 @@ const testBuild = withRule(
   }),
   (image) =>
     JSON.stringify(image).includes("{version}")
-      ? { message: "all cells share the test's image, so it has no {version}", cure: imagePerVersionRemedy }
+      ? { message: "all cells share the test's image, so it has no {version}", remedy: imagePerVersionRemedy }
       : undefined,
 );
 
@@ -211,7 +211,7 @@ const testSchema = field(
     .superRefine(({ image, mounts, service }, context) => {
       if (mounts === undefined || (image ?? service) !== undefined) return;
       const message = "the test runs on this machine itself, where every folder is already available";
-      context.addIssue(customIssue({ message, cure: "remove mounts, or write image: too" }, ["mounts"]));
+      context.addIssue(customIssue({ message, remedy: "remove mounts, or write image: too" }, ["mounts"]));
     }),
   {
     wanted: "a mapping with the command",
@@ -337,17 +337,17 @@ function testFindings(test: Readonly<Record<string, unknown>>): [key: string, Fi
       ? undefined
       : {
           message: `the service has its own ${own}`,
-          cure: `write ${own} for it under cluster.containers instead`,
+          remedy: `write ${own} for it under cluster.containers instead`,
         };
   const lacking = (value: unknown): Finding | undefined => {
     const [variable] = /\$\{MESOS_MATRIX_(?:PROXY|CLUSTER_FILE)\}/.exec(JSON.stringify(value ?? "")) ?? [];
     return service === undefined || variable === undefined
       ? undefined
-      : { message: `a service does not get ${variable}`, cure: "use the variables with the addresses" };
+      : { message: `a service does not get ${variable}`, remedy: "use the variables with the addresses" };
   };
   const noCommand = {
     message: "the test has no command",
-    cure: "add command: [node, my-test.js], or service: with one of your containers",
+    remedy: "add command: [node, my-test.js], or service: with one of your containers",
   };
   const findings = {
     command: service === undefined && command === undefined ? noCommand : lacking(command),
@@ -365,7 +365,7 @@ function serviceGlobRule(glob: string): Finding | undefined {
   if (fixedPart(glob) !== "" && !/[\\\0]/.test(glob)) return undefined;
   return {
     message: `${show(glob)} names no folder or file of the service`,
-    cure: 'begin with the folder of the results, as in "/reports/*.xml"',
+    remedy: 'begin with the folder of the results, as in "/reports/*.xml"',
   };
 }
 
@@ -373,7 +373,7 @@ function kindRule(kind: string): Rule<string> {
   return (given) =>
     given === kind
       ? undefined
-      : { message: `${show(given)} is not a known kind of file`, cure: `write kind: ${kind}` };
+      : { message: `${show(given)} is not a known kind of file`, remedy: `write kind: ${kind}` };
 }
 
 /**
@@ -384,7 +384,7 @@ function junitGlobRule(glob: string): Finding | undefined {
     return undefined;
   return {
     message: `${show(glob)} is not a pattern of files below the folder MESOS_MATRIX_OUT, which is separate for each cell`,
-    cure: 'let the test write its JUnit files there, and write junit: "**/*.xml"',
+    remedy: 'let the test write its JUnit files there, and write junit: "**/*.xml"',
   };
 }
 
@@ -393,7 +393,7 @@ function commandRule(command: readonly string[]): Finding | undefined {
   return {
     message:
       command.length === 0 ? "the command is empty" : "the command's first word, the program, is empty",
-    cure: "write the program and its arguments, such as command: [node, my-test.js]",
+    remedy: "write the program and its arguments, such as command: [node, my-test.js]",
   };
 }
 

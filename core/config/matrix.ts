@@ -225,6 +225,6 @@ function gradleWarnings([program = "", ...args]: readonly string[]): string[] {
 
 /** The test's build has the rules of a container's build, but cannot use `{version}` either. */
 function inTestImage(fault: Fault): Fault {
-  const isCircular = fault.cure === versionRemedy && startsWith(fault.path, ["test", "image"]);
-  return isCircular ? { ...fault, cure: imagePerVersionRemedy } : fault;
+  const isCircular = fault.remedy === versionRemedy && startsWith(fault.path, ["test", "image"]);
+  return isCircular ? { ...fault, remedy: imagePerVersionRemedy } : fault;
 }

@@ -1,6 +1,6 @@
 import { basename, isAbsolute, resolve } from "node:path";
 import { missingMountPoints, withPlacedMounts } from "./containers/container-mounts";
-import { ConfigError, type Problem } from "./problems/problem";
+import { ConfigError, withCure } from "./problems/problem";
 import { type Finding, formatPath, type Path, show } from "./problems/fault";
 import type { ClusterSpec, MountSpec } from "./spec";
 
@@ -25,21 +25,21 @@ export function hasDockerSocket(path: string): boolean {
 /** Explains why a path cannot be mounted, or returns undefined if it can. */
 export function mountFinding(source: string, found: MountedPath | undefined): Finding | undefined {
   if (found === undefined)
-    return { message: `${show(source)} does not exist`, cure: "create the folder, or correct its path" };
+    return { message: `${show(source)} does not exist`, remedy: "create the folder, or correct its path" };
   const { real, kind } = found;
   if (real === "/")
-    return { message: `${show(source)} is the whole machine`, cure: "name the folder that is needed" };
+    return { message: `${show(source)} is the whole machine`, remedy: "name the folder that is needed" };
   if (hasDockerSocket(real)) {
     const message = `${show(source)} contains Docker's socket, which grants root on the machine`;
     return {
       message,
-      cure: "mount a subfolder instead; for Docker tasks, write containerizers: docker,mesos",
+      remedy: "mount a subfolder instead; for Docker tasks, write containerizers: docker,mesos",
     };
   }
   if (kind === "other")
     return {
       message: `${show(source)} is neither a folder nor a file`,
-      cure: "name the folder that is needed",
+      remedy: "name the folder that is needed",
     };
   return undefined;
 }
@@ -51,7 +51,7 @@ export function containerMountFinding(source: string, found: MountedPath | undef
   const volume = /[A-Za-z0-9][\w.-]{0,62}/.exec(basename(source))?.[0] ?? "data";
   return {
     ...finding,
-    cure: `for the container's data, write the named volume ${volume} instead; otherwise create the folder, which is read-only without :rw`,
+    remedy: `for the container's data, write the named volume ${volume} instead; otherwise create the folder, which is read-only without :rw`,
   };
 }
 
@@ -88,13 +88,13 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInsp
         if (target.kind === "gcp")
           return {
             message: `${show(source)} cannot exist on a machine that is yet to be created`,
-            cure: "remove the mount, or use target: ssh with machines that have the folder",
+            remedy: "remove the mount, or use target: ssh with machines that have the folder",
           };
         return isAbsolute(source)
           ? undefined
           : {
               message: `${show(source)} is not an absolute path on a host`,
-              cure: "write one that begins with /",
+              remedy: "write one that begins with /",
             };
       }),
     ),
@@ -138,7 +138,7 @@ function findings(
   });
 }
 
-function refuse(file: string, found: readonly Omit<Problem, "place">[]): void {
+function refuse(file: string, found: readonly (Finding & { readonly path: string })[]): void {
   const place = { file, line: 0, column: 0 };
-  if (found.length > 0) throw new ConfigError(found.map((one) => ({ place, ...one })));
+  if (found.length > 0) throw new ConfigError(found.map((one) => ({ place, ...withCure(one) })));
 }

@@ -66,7 +66,8 @@ function withKnownKeys(cluster: Mapping): Mapping {
     if (meant === undefined) continue;
     const siblings = valueAt(known, parent) as Record<string, unknown>;
     // The right key may exist too, for example because an axis sets a value below it.
-    const [written, present] = [valueAt(cluster, path), siblings[meant]];
+    const written = valueAt(cluster, path);
+    const present = siblings[meant];
     siblings[meant] =
       isMapping(written) && isMapping(present) ? { ...written, ...present } : (present ?? written);
   }

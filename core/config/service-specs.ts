@@ -63,7 +63,7 @@ export function serviceFaults(view: View): Fault[] {
       path: view.toDocument([key]),
       at: "key",
       message: what[key] ?? "",
-      cure: 'add marathon: "1.8.244"',
+      remedy: 'add marathon: "1.8.244"',
     })),
     ...twice,
     ...mesosDnsFaults(view),
@@ -81,7 +81,7 @@ export function serviceVersionsMissing(view: View): Fault[] {
         path: view.toDocument([key, "version"]),
         at: "value",
         message: `no version is given for ${name}`,
-        cure:
+        remedy:
           Object.keys(service).length === 0
             ? `add ${key}: { version: "${version}" }`
             : `add version: "${version}" below ${key}:`,

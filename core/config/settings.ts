@@ -75,6 +75,7 @@ function exposedSecret(path: Path): Fault {
     path,
     at: "value",
     message: "this is a Pulumi secret, but the state and docker inspect would show it in clear text",
-    cure: "use secrets only for flags, the env of masters, agents and apps, a container's environment, a registry's password and a host's privateKey",
+    remedy:
+      "use secrets only for flags, the env of masters, agents and apps, a container's environment, a registry's password and a host's privateKey",
   };
 }

@@ -63,7 +63,7 @@ export function unversionedImageFaults(uses: readonly ImageUse[]): Fault[] {
     const others = more.length === 0 ? "" : ` and ${more.length} more`;
     const message = `one image cannot be ${program} ${first ?? ""}, ${second ?? ""}${others}, and {version} does not appear in this one`;
     return [
-      { path, at: "value", message, cure: `write {version} where the version belongs: ${example(source)}` },
+      { path, at: "value", message, remedy: `write {version} where the version belongs: ${example(source)}` },
     ];
   });
 }

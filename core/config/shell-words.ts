@@ -42,7 +42,7 @@ function syntaxWarnings(key: string, command: readonly string[]): string[] {
   if (shells.test(program)) return [];
   const variables = command.flatMap((word) => {
     const finding = testValueRule(key === "command" ? word.replaceAll(password, "") : word);
-    return finding === undefined ? [] : [`test.${key}: ${finding.message}\n  ${finding.cure}`];
+    return finding === undefined ? [] : [`test.${key}: ${finding.message}\n  ${finding.remedy}`];
   });
   const word = command.find((one) => shellOperators.includes(one));
   if (word !== undefined) {

@@ -30,10 +30,11 @@ export function testServiceFaults(
   written: string,
   { cluster: { containers = [] }, drill }: CellSpec,
 ): Fault[] {
-  const fault = (message: string, cure: string): Fault[] => [
-    { path: ["test", "service"], at: "value", message, cure },
+  const fault = (message: string, remedy: string): Fault[] => [
+    { path: ["test", "service"], at: "value", message, remedy },
   ];
-  const [name, names] = [usableName(written), containers.map((one) => one.name)];
+  const name = usableName(written);
+  const names = containers.map((one) => one.name);
   if (!names.includes(name)) {
     const near = nearest(name, names);
     const choice =

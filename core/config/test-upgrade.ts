@@ -12,13 +12,13 @@ import { plural } from "../base/text";
 export function upgradeRule(version: string): Finding | undefined {
   if (apacheLibrary(version) !== undefined) return undefined;
   if (apacheLibrary(`${version}.0`) !== undefined)
-    return { message: `${show(version)} is not a known Mesos version`, cure: `write "${version}.0"` };
+    return { message: `${show(version)} is not a known Mesos version`, remedy: `write "${version}.0"` };
   const message = isVersion(version)
     ? `image: apache has no Mesos ${version}`
     : `${show(version)} is not a known Mesos version`;
   return {
     message,
-    cure: `write one of ${apacheVersions().join(", ")}, or { version, image } for your own build`,
+    remedy: `write one of ${apacheVersions().join(", ")}, or { version, image } for your own build`,
   };
 }
 
@@ -60,7 +60,10 @@ export function withUpgradeReview(before: Review, after: Review, to: string): Re
 }
 
 /** Marks a problem that the cluster has only after `test.upgrade`. */
-export function afterUpgrade<Problem extends Finding>(problem: Problem, to: string): Problem {
+export function afterUpgrade<Problem extends Pick<Finding, "message">>(
+  problem: Problem,
+  to: string,
+): Problem {
   return { ...problem, message: `after test.upgrade to ${to}, ${problem.message}` };
 }
 
@@ -71,8 +74,8 @@ export function upgradeFaults(cells: readonly CellSpec[], document: View): Fault
   const wrong = cells.find(({ cluster }) => !upgradesInPlace(cluster));
   if (wrong === undefined) return [];
   const message = `the cluster of ${wrong.displayName} cannot be upgraded while it runs, which needs image: apache without install:`;
-  const cure = "write image: apache for masters and agents, or to: { version, image }, or remove upgrade";
-  return [{ path: document.toDocument(["test", "upgrade"]), at: "key", message, cure }];
+  const remedy = "write image: apache for masters and agents, or to: { version, image }, or remove upgrade";
+  return [{ path: document.toDocument(["test", "upgrade"]), at: "key", message, remedy }];
 }
 
 export function upgradesInPlace({ masters, agents }: ClusterSpec): boolean {

@@ -255,7 +255,7 @@ export async function dockerStream(args: readonly string[], options: StreamOptio
 
 /** Progress reporting and cancellation for work that may take minutes. */
 export interface WorkOptions {
-  readonly say: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   readonly signal: AbortSignal | undefined;
 }
 

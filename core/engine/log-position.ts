@@ -27,7 +27,10 @@ export class LogPosition {
       this.#replay.lines.splice(known, 1);
       return false;
     }
-    if (at > this.#newest) [this.#newest, this.#last] = [at, []];
+    if (at > this.#newest) {
+      this.#newest = at;
+      this.#last = [];
+    }
     if (at === this.#newest) this.#last.push(line);
     return true;
   }

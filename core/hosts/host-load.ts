@@ -22,7 +22,7 @@ export async function measureLoad(
 ): Promise<HostLoad | HostError> {
   const mayLackEngine = spec.target.kind === "ssh" && spec.target.prepare;
   try {
-    const login = logIn(host, spec, { say: () => undefined, signal });
+    const login = logIn(host, spec, { onProgress: () => undefined, signal });
     const [load] = await withOpenedLinks([login], (links) =>
       Promise.all(links.map((link) => loadOf(link, mayLackEngine))),
     );

@@ -19,7 +19,7 @@ import { usableLogin } from "./logins";
 export async function logIn(
   host: SshHostSpec,
   spec: ClusterSpec,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<SshLink> {
   const { port, users } = await choices(host, spec.name);
   const open = (user: string): Promise<SshLink> =>
@@ -38,7 +38,7 @@ export async function logIn(
     if (link === undefined) continue;
     if (users.length === 1 || user === "root" || (await isFit(link, spec))) {
       if (user !== users[0])
-        say(`${host.name}: using the user ${user}; set user: to skip trying ${users[0] ?? ""}`);
+        onProgress(`${host.name}: using the user ${user}; set user: to skip trying ${users[0] ?? ""}`);
       return link;
     }
     unfit ??= user;

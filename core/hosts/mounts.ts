@@ -30,7 +30,7 @@ export async function mountProblems(
     const finding = judge(source, readAnswer(answers[i] ?? ""));
     return finding === undefined
       ? []
-      : [new HostError(`${where(link.host)}: mounts: ${finding.message}\n  ${finding.cure}`)];
+      : [new HostError(`${where(link.host)}: mounts: ${finding.message}\n  ${finding.remedy}`)];
   });
 }
 

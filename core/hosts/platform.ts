@@ -30,7 +30,7 @@ export async function targetPlatform(
   if (target.kind === "gcp") return x86;
   const hosts = await listedHosts(target);
   const { masterPort, prepareRemote } = await import("./prepare.js");
-  const quiet = { say: () => undefined, signal, reportOnly: true };
+  const quiet = { onProgress: () => undefined, signal, reportOnly: true };
   const isBlocked = async (link: SshLink): Promise<boolean> =>
     (await forwardingProblem(link, "127.0.0.1", masterPort)) !== undefined ||
     (!target.prepare && (await engineProblem(link)) !== undefined);
@@ -53,7 +53,7 @@ export async function cellPlatform(
   const { target } = spec;
   if (target.kind !== "ssh") return targetPlatform(spec, signal);
   const machines = (await listedHosts(target)).map((host) =>
-    withOpenedLinks([logIn(host, spec, { say: () => undefined, signal })], machinesOf).catch(
+    withOpenedLinks([logIn(host, spec, { onProgress: () => undefined, signal })], machinesOf).catch(
       (error: unknown) => {
         if (!(error instanceof HostError)) throw error;
         return [];

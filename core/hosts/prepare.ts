@@ -51,7 +51,7 @@ export async function prepareRemote(
   deployed?: ClusterPlan,
   running?: Deployed,
 ): Promise<RemoteInputs> {
-  const { say } = work;
+  const { onProgress } = work;
   const { target } = spec;
   if (target.kind !== "ssh") throw new Error("a target on this machine has no hosts");
   const hosts = asDeployed(await listedHosts(target), deployed);
@@ -90,14 +90,14 @@ export async function prepareRemote(
         inspected.map((one, i) => ({ ...one.host, ...known[i], one })),
         deployed,
       ).map(({ one, ...host }): InspectedHost => ({ ...one, host }));
-      for (const { check } of seen) for (const plan of check.plans) say(plan);
+      for (const { check } of seen) for (const plan of check.plans) onProgress(plan);
       const caller = await ownAddress(
         seen.map(({ link }) => link),
         seen.map(({ host }) => host.ip),
       );
       if (!caller.reached) {
         const value = caller.address === "" ? "is empty" : `(${caller.address}) may not work`;
-        say(`the hosts cannot connect to this machine, so MESOS_MATRIX_HOST_IP ${value}`);
+        onProgress(`the hosts cannot connect to this machine, so MESOS_MATRIX_HOST_IP ${value}`);
       }
       const machines = { hosts: seen.map(({ host }) => host), callerIp: caller.address };
       const inputs = reservePorts(spec, placeNodes(spec, machines, deployed), seen, deployed, work);

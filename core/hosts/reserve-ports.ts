@@ -25,7 +25,7 @@ import { type HostedNode, portsHeldBy } from "./neighbours";
 import { shortDigest } from "../base/short-digest";
 
 export interface PortOptions {
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   /** Whether to throw a `PortsHeldError` instead of warning of a port that another cluster has too. Default: false. */
   readonly refusesHeldPorts?: boolean;
   /** Whether the plan is only shown, and so must keep no other cluster waiting. Default: false. */
@@ -63,7 +63,7 @@ export function reservePorts(
   machines: Omit<RemoteInputs, "ports">,
   seen: readonly HostPorts[],
   deployed: ClusterPlan | undefined,
-  { say, refusesHeldPorts = false, reportOnly = false }: PortOptions,
+  { onProgress, refusesHeldPorts = false, reportOnly = false }: PortOptions,
 ): RemoteInputs {
   const nodes = claimingNodes(spec, machines);
   const of = (key: string): HostPorts => {
@@ -86,7 +86,7 @@ export function reservePorts(
   const clashes = nodes.flatMap((node) => clashesOf(node, heldAt(node.host), ports[node.key]));
   if (refusesHeldPorts && clashes.length > 0) throw new PortsHeldError(clashes, held, containers);
   throwCombined(taken.map((one) => portTaken(one, of(one.host), spec.name)));
-  for (const clash of clashes) say(withRemedy(`warning: ${clashText(clash)}`, clashRemedy(clash)));
+  for (const clash of clashes) onProgress(withRemedy(`warning: ${clashText(clash)}`, clashRemedy(clash)));
   for (const node of reportOnly ? [] : nodes) {
     for (const range of portsTakenBy(node, ports[node.key]))
       reserve(reservations(of(node.host).host), portRangeText(range), spec.name);

@@ -24,11 +24,13 @@ interface Guarded {
 export async function restoreFirewalls(
   plan: ClusterPlan,
   applied: ClusterPlan | undefined,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   const { guarded, peers } = firewallsToKeep(plan, applied);
   const results = await Promise.all(
-    guarded.map(({ host, firewall }) => ifReachable(host, (link) => restoreOn(link, firewall, peers, say))),
+    guarded.map(({ host, firewall }) =>
+      ifReachable(host, (link) => restoreOn(link, firewall, peers, onProgress)),
+    ),
   );
   const failures = results.filter((failure) => failure !== undefined);
   if (failures.length > 0) throw new HostError(failures.join("\n"));
@@ -83,11 +85,11 @@ async function restoreOn(
   link: SshLink,
   firewall: FirewallPlan,
   peers: readonly string[],
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<string | undefined> {
   const { key } = link.host;
   if (!lacksRules(await listRules(link), firewall, peers)) return undefined;
-  say(`${key} has lost the cluster's firewall rules, or has old ones; loading them again`);
+  onProgress(`${key} has lost the cluster's firewall rules, or has old ones; loading them again`);
   const { code, stderr } = await load(link, firewall);
   if (code === 0) return undefined;
   return `${key}: the cluster's ports are open, because its rules cannot be loaded: ${stderr.trim()}\n  repair iptables there, or write firewall: unmanaged`;

@@ -33,7 +33,7 @@ export async function withBuildFlags(spec: ClusterSpec, found: Images, work: Wor
   }
   const { refusals, warnings } = reviewFlags(spec, images);
   if (refusals.length > 0) throw new PreconditionError(refusals.join("\n"));
-  for (const warning of warnings) work.say(warning);
+  for (const warning of warnings) work.onProgress(warning);
   return images;
 }
 
@@ -50,8 +50,8 @@ export function reviewFlags(spec: ClusterSpec, images: Images): { refusals: stri
       flag,
       owners.flatMap(({ name }) => images[name]?.flags ?? []),
     );
-    const cure = near === undefined ? "remove it" : `did you mean ${near}?`;
-    return `${path}: the ${[...roles].join(" and ")} in ${[...references].join(" and ")} ${roles.size > 1 ? "have" : "has"} no flag --${flag}\n  ${cure}`;
+    const remedy = near === undefined ? "remove it" : `did you mean ${near}?`;
+    return `${path}: the ${[...roles].join(" and ")} in ${[...references].join(" and ")} ${roles.size > 1 ? "have" : "has"} no flag --${flag}\n  ${remedy}`;
   };
   const refusals = [
     ...Object.keys(spec.flags)

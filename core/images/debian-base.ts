@@ -59,14 +59,14 @@ export function foreignBase(platform: string): string {
  * Finds or pulls the Debian base image. This cannot use `lookUp`, because `lookUp` itself needs the base
  * image to convert schema 1 images.
  */
-async function provideBase({ say, signal, registry }: PullOptions, platform: string): Promise<string> {
-  const options = { say, signal, registry, platform };
+async function provideBase({ onProgress, signal, registry }: PullOptions, platform: string): Promise<string> {
+  const options = { onProgress, signal, registry, platform };
   const present = await presentBase(options);
   if (present !== undefined) return present;
   const failures: PullFailure[] = [];
   for (const reference of referencesFor(official, registry)) {
     const download = (asked: string | undefined): Promise<PullFailure | undefined> =>
-      pull(reference, registry, { say, signal, platform: asked });
+      pull(reference, registry, { onProgress, signal, platform: asked });
     const failure = await pullFor(reference, platform, download, options);
     const pulled = await presentBase(options);
     if (pulled !== undefined) return pulled;

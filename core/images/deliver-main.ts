@@ -27,18 +27,18 @@ async function carryOut(
   { id, reference, registry, host, cluster }: Order,
   signal: AbortSignal,
 ): Promise<number> {
-  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  const onProgress = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
     const link = await SshLink.open(host, signal);
     try {
       const peers = cluster === undefined ? [] : recordedHosts(cluster);
       // Pulumi passes on what this command printed the last time.
       const earlierId = /^sha256:\w+$/.exec(process.env.PULUMI_COMMAND_STDOUT ?? "")?.[0];
-      const delivery = { say, signal, registry, peers, earlierId, cluster };
+      const delivery = { onProgress, signal, registry, peers, earlierId, cluster };
       const to = { key: host.key, engine: link.engine, machine: `${host.login.address}:${host.login.port}` };
       const delivered = await deliver({ id, reference }, to, delivery);
       // Pulumi's table keeps a command's last line, which would otherwise be an unfinished total.
-      if (delivered.how === "sent") say(`sent ${reference}`);
+      if (delivered.how === "sent") onProgress(`sent ${reference}`);
       if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {
       await link.close();
@@ -46,7 +46,7 @@ async function carryOut(
     return 0;
   } catch (error) {
     signal.throwIfAborted();
-    say(error instanceof HostError ? error.message : String(error));
+    onProgress(error instanceof HostError ? error.message : String(error));
     return 3;
   }
 }

@@ -62,14 +62,21 @@ export async function deliver(
   const present = await idOnHost([id, reference, ...published]);
   if (present !== undefined) return { how: "present", id: present };
   await refuseOtherPlatform(reference, own.platform, host);
-  const say = (line: string): void => delivery.say(`${host.key}: ${line}`);
+  const onProgress = (line: string): void => delivery.onProgress(`${host.key}: ${line}`);
   for (const digest of published) {
-    const failure = await pull(digest, delivery.registry, { say, signal: delivery.signal }, host.engine);
+    const failure = await pull(
+      digest,
+      delivery.registry,
+      { onProgress, signal: delivery.signal },
+      host.engine,
+    );
     const pulled = failure === undefined ? await idOnHost([digest]) : undefined;
     if (pulled !== undefined) return { how: "pulled", id: pulled };
-    say(`its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`);
+    onProgress(
+      `its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`,
+    );
   }
-  say(`sending ${reference}`);
+  onProgress(`sending ${reference}`);
   // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
   const name = (await findImage(reference, delivery.from))?.id === id ? reference : id;
   const sent = await idOnHost(await upload({ id, name, engine: delivery.from }, host, delivery));
@@ -96,7 +103,7 @@ async function deliverFromPeers(
     };
     const { found, unreachable } = await onHosts([peer], copy, false);
     if (found[0] !== undefined) return found[0];
-    for (const { why } of unreachable) delivery.say(why);
+    for (const { why } of unreachable) delivery.onProgress(why);
   }
   throw new PreconditionError(
     `this machine's engine has lost ${image.reference} (${image.id})\npass --refresh-images to get it again`,

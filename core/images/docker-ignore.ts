@@ -26,7 +26,8 @@ export function ignoreRules(text: string): DockerIgnore {
   const ignores = (file: string): boolean => {
     if (patterns.length === 0) return false;
     const names = file.split("/");
-    let [isIgnored, excepted] = [false, 0];
+    let isIgnored = false;
+    let excepted = 0;
     for (const { isException, parts } of patterns) {
       const depth = names.findLastIndex((_, i) => matches(parts, names.slice(0, i + 1))) + 1;
       // Docker's builders disagree on whether a pattern for a folder overrides an earlier exception inside it.

@@ -63,7 +63,7 @@ async function contextOf(image: NodeImage, options: ImageOptions): Promise<Build
   } catch (error) {
     options.signal?.throwIfAborted();
     const message = errorMessage(error);
-    options.say(`${message.split("\n")[0] ?? ""}; trying ${officialNode}`);
+    options.onProgress(`${message.split("\n")[0] ?? ""}; trying ${officialNode}`);
     return onNodeImage(image, platform, options, message);
   }
 }

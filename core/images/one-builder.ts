@@ -42,7 +42,10 @@ function buildLocks(): string {
  * Waits for the build lock. Returns undefined if we cannot tell whether the lock's holder is alive. Two processes may
  * then build the same image, which is harmless.
  */
-async function waitForLock(reference: string, { say, signal }: WorkOptions): Promise<Lock | undefined> {
+async function waitForLock(
+  reference: string,
+  { onProgress, signal }: WorkOptions,
+): Promise<Lock | undefined> {
   const machine = selectedMachine();
   // Several machines build the same image at once.
   const key = machine === undefined ? reference : `${reference} ${lastingAddress(machine)}`;
@@ -57,7 +60,7 @@ async function waitForLock(reference: string, { say, signal }: WorkOptions): Pro
       if (livenessOf(error.holder.process) !== "lives") return undefined;
       // Print nothing if another cell of this run holds the lock, because the user already sees that cell's progress.
       if (!reported && error.holder.pid !== process.pid)
-        say(`waiting for process ${error.holder.pid}, which builds ${reference}`);
+        onProgress(`waiting for process ${error.holder.pid}, which builds ${reference}`);
     }
     await pause(retryDelay, undefined, { signal });
   }

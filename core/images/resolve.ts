@@ -87,8 +87,8 @@ export async function resolveImages(
   spec: ClusterSpec,
   resolving: ResolveOptions,
 ): Promise<PlanInputs["images"]> {
-  const { say, signal, platform, refresh = false } = resolving;
-  const options = { say, signal, refresh, platform, registry: registryOf(spec.registry) };
+  const { onProgress, signal, platform, refresh = false } = resolving;
+  const options = { onProgress, signal, refresh, platform, registry: registryOf(spec.registry) };
   const inTurn = async (some: readonly ImageRequest[]): Promise<PlanInputs["images"]> => {
     const images: Record<string, ResolvedImage> = {};
     for (const request of some) {
@@ -99,7 +99,7 @@ export async function resolveImages(
         });
       const before = resolving.kept?.[request.owner];
       if (before?.asked === image.asked && before.id !== image.id)
-        say(`${request.owner}: ${image.reference} is now ${image.id} (it was ${before.id})`);
+        onProgress(`${request.owner}: ${image.reference} is now ${image.id} (it was ${before.id})`);
       images[request.owner] = request.owner.startsWith(sectionOf(""))
         ? await withDeclaredVolumes(image)
         : image;
@@ -173,7 +173,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
       find: async (options) => {
         const mesos = await mesosImage(wanted, role, options);
         if (mesos.sameCommitAs !== undefined)
-          options.say(`${owner}: Mesos ${version}, the same commit as ${mesos.sameCommitAs}`);
+          options.onProgress(`${owner}: Mesos ${version}, the same commit as ${mesos.sameCommitAs}`);
         return withSoftware(
           java === undefined ? mesos : await withJava(mesos, options, java),
           install,
@@ -247,7 +247,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
  */
 export async function checkPlatform(
   spec: ClusterSpec,
-  { say, signal, platform = x86 }: ResolveOptions,
+  { onProgress, signal, platform = x86 }: ResolveOptions,
 ): Promise<void> {
   const request = requests(spec).find(
     ({ owner, source }) => owner !== "zookeeper" && source?.kind === "apache",
@@ -258,7 +258,7 @@ export async function checkPlatform(
       `image: apache is for x86-64, but the hosts are ${processorOf(platform)}\nuse x86-64 hosts, or Clusterd (mesos: "${clusterdVersions().at(-1) ?? ""}")`,
     );
   }
-  await requireEmulation({ say, signal, refresh: false, registry: registryOf(spec.registry) }).catch(
+  await requireEmulation({ onProgress, signal, refresh: false, registry: registryOf(spec.registry) }).catch(
     (error: unknown) => {
       throw explained(error, request);
     },

@@ -7,7 +7,11 @@ const pause = 3000;
  * Creates a pass-through stream that periodically reports the number of bytes transferred, and the total if it
  * is known.
  */
-export function measured(what: string, total: number | undefined, say: (line: string) => void): Transform {
+export function measured(
+  what: string,
+  total: number | undefined,
+  onProgress: (line: string) => void,
+): Transform {
   let bytes = 0;
   let last = performance.now();
   return new Transform({
@@ -15,7 +19,7 @@ export function measured(what: string, total: number | undefined, say: (line: st
       bytes += chunk.length;
       if (performance.now() - last > pause) {
         last = performance.now();
-        say(`${what}: ${megabytes(bytes)}${total === undefined ? "" : ` of ${megabytes(total)}`} MB`);
+        onProgress(`${what}: ${megabytes(bytes)}${total === undefined ? "" : ` of ${megabytes(total)}`} MB`);
       }
       done(null, chunk);
     },

@@ -85,7 +85,8 @@ function layersOf({ RootFS }: DockerImage): readonly string[] {
 }
 
 function isBuiltOn(image: DockerImage, base: DockerImage): boolean {
-  const [own, below] = [layersOf(image), layersOf(base)];
+  const own = layersOf(image);
+  const below = layersOf(base);
   return below.length > 0 && below.every((layer, i) => own[i] === layer);
 }
 
@@ -97,7 +98,8 @@ async function addedBytes(images: readonly DockerImage[]): Promise<number[]> {
   const histories = await inBatches(images, (some) => Promise.all(some.map(({ Id }) => imageHistory(Id))));
   const steps = new Map<string, number>();
   return histories.map((history) => {
-    let [parent, bytes] = [0, 0];
+    let parent = 0;
+    let bytes = 0;
     for (const { Created, CreatedBy, Size } of history.toReversed()) {
       const key = JSON.stringify([parent, Created, CreatedBy, Size]);
       if (!steps.has(key)) bytes += Size;

@@ -18,7 +18,7 @@ const failedRecently = () =>
 async function fetchedNode(signal) {
   if (!canFetch || (packageNodeProblem() === undefined && (await failedRecently()))) return undefined;
   try {
-    await fetchNode({ say: (line) => console.error(`mesos-matrix: ${line}`), signal });
+    await fetchNode({ onProgress: (line) => console.error(`mesos-matrix: ${line}`), signal });
   } catch (error) {
     if (signal.aborted) return undefined;
     console.error(`mesos-matrix: ${/** @type {Error} */ (error).message}`);

@@ -4,19 +4,19 @@
 /** The oldest supported Node version. Older ones cannot `require` ESM-only packages. */
 const oldest = { major: 22, minor: 12 };
 
-/** @param {string} version @param {string} cure */
-const tooOld = (version, cure) =>
-  `this program needs Node ${oldest.major}.${oldest.minor} or newer, but this is Node ${version}\n${cure}`;
+/** @param {string} version @param {string} remedy */
+const tooOld = (version, remedy) =>
+  `this program needs Node ${oldest.major}.${oldest.minor} or newer, but this is Node ${version}\n${remedy}`;
 
 /**
  * @param {string} version as in process.versions.node
- * @param {string} cure the remedy to suggest
+ * @param {string} remedy the remedy to suggest
  * @returns {string | undefined} an error message if the version is too old
  */
-function nodeProblem(version, cure) {
+function nodeProblem(version, remedy) {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   if (major > oldest.major || (major === oldest.major && minor >= oldest.minor)) return undefined;
-  return tooOld(version, cure);
+  return tooOld(version, remedy);
 }
 
 /**

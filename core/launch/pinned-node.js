@@ -27,13 +27,14 @@ const timeoutSeconds = 1800;
 /**
  * Creates `cachedNode` if it is missing. Each call works in a folder of its own and ends with a rename, so neither an
  * interruption nor a second process can leave half a file.
- * @param {{say: (line: string) => void, signal: AbortSignal | undefined}} options
+ * @param {{onProgress: (line: string) => void, signal: AbortSignal | undefined}} options
  */
-async function fetchNode({ say, signal }) {
+async function fetchNode({ onProgress, signal }) {
   if (fs.existsSync(cachedNode)) return;
-  say(`fetching ${spec} with npm, once`);
+  onProgress(`fetching ${spec} with npm, once`);
   const started = Date.now();
-  const report = () => say(`still fetching Node, ${Math.round((Date.now() - started) / 1000)} s so far`);
+  const report = () =>
+    onProgress(`still fetching Node, ${Math.round((Date.now() - started) / 1000)} s so far`);
   const ticker = timers.setInterval(report, 10_000);
   let draft;
   try {
@@ -95,7 +96,8 @@ function verify(archive) {
 
 /** @param {string} archive @returns {Promise<string>} the binary */
 async function unpack(archive) {
-  const [cwd, member] = [path.dirname(archive), "package/bin/node"];
+  const cwd = path.dirname(archive);
+  const member = "package/bin/node";
   const { code, stderr } = await run(["tar", "-xzof", path.basename(archive), member], { cwd, timeout: 600 });
   if (code === 127) throw new Error(`cannot unpack ${spec}: tar is not on PATH\ninstall tar`);
   if (code !== 0) throw notStored(stderr.trim().split("\n")[0] ?? "");

@@ -15,12 +15,12 @@ function statePresent() {
 
 /**
  * Creates the state folder. If there is no passphrase yet, writes a random one to a file that only this user can read.
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  */
-function makeState(say) {
+function makeState(onProgress) {
   fs.mkdirSync(backendDir, { recursive: true, mode: 0o700 });
   fs.mkdirSync(path.dirname(passphraseFile), { recursive: true, mode: 0o700 });
-  if (!fs.existsSync(passphraseFile)) makePassphrase(say);
+  if (!fs.existsSync(passphraseFile)) makePassphrase(onProgress);
   // Do not replace an empty file silently: the real passphrase may be stored elsewhere.
   if (fs.statSync(passphraseFile).size === 0) {
     throw new Precondition(`${passphraseFile} is empty`, [
@@ -34,15 +34,15 @@ function makeState(say) {
  * Creates the file backend's folder and our passphrase file if Pulumi needs them and they are missing. The setup script
  * creates both, but a CI job may restore only the cache, and a user may move the state.
  * @param {NodeJS.ProcessEnv} env
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  * @throws {Precondition} with the remedy in its message
  */
-function prepareState(env, say) {
+function prepareState(env, onProgress) {
   const folder = folderOf(env.PULUMI_BACKEND_URL ?? "");
   if (folder !== undefined) makeFolder(folder, "Pulumi's state", "XDG_STATE_HOME or PULUMI_BACKEND_URL");
   if (env.PULUMI_CONFIG_PASSPHRASE_FILE !== passphraseFile || fs.existsSync(passphraseFile)) return;
   makeFolder(path.dirname(passphraseFile), "the passphrase", "XDG_CONFIG_HOME");
-  makePassphrase(say, folder);
+  makePassphrase(onProgress, folder);
 }
 
 /** @param {string} folder @param {string} purpose @param {string} variables the variables that set the folder's path */
@@ -59,10 +59,11 @@ function makeFolder(folder, purpose, variables) {
   }
 }
 
-/** @param {(line: string) => void} say @param {string} state */
-function makePassphrase(say, state = backendDir) {
+/** @param {(line: string) => void} onProgress @param {string} state */
+function makePassphrase(onProgress, state = backendDir) {
   const stacks = path.join(state, ".pulumi", "stacks");
-  if (fs.existsSync(stacks)) say(`warning: ${stacks} may hold stacks that only an earlier passphrase opens`);
+  if (fs.existsSync(stacks))
+    onProgress(`warning: ${stacks} may hold stacks that only an earlier passphrase opens`);
   // Write a temporary file and hard-link it into place, so that concurrent setup runs end up with the same passphrase.
   const draft = `${passphraseFile}.${process.pid}`;
   fs.writeFileSync(draft, `${crypto.randomBytes(32).toString("base64url")}\n`, { mode: 0o600 });

@@ -199,7 +199,7 @@ export interface RegistryFeature extends Fact {
   readonly since: string;
   readonly what: string;
   /** How to remove the feature from the registry. */
-  readonly cure: string;
+  readonly remedy: string;
 }
 
 export const registryFeatures: readonly RegistryFeature[] = [
@@ -207,7 +207,7 @@ export const registryFeatures: readonly RegistryFeature[] = [
     capability: "QUOTA_V2",
     since: "1.9.0-rc1",
     what: "a quota",
-    cure: "take back every quota",
+    remedy: "take back every quota",
     fact: "the entry comes with a quota and goes with the last one",
     source: "apache/mesos docs/downgrades.md, src/master/registrar.cpp",
   },
@@ -215,7 +215,7 @@ export const registryFeatures: readonly RegistryFeature[] = [
     capability: "AGENT_DRAINING",
     since: "1.9.0-rc1",
     what: "an agent that is drained or deactivated",
-    cure: "activate it with REACTIVATE_AGENT",
+    remedy: "activate it with REACTIVATE_AGENT",
     fact: "the entry comes with a drained or deactivated agent and goes with the last one",
     source: "apache/mesos docs/downgrades.md, src/master/registrar.cpp",
   },

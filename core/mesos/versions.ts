@@ -130,9 +130,11 @@ export function releaseOf(tag: string): string {
  * would be cut from it. Throws on a malformed tag.
  */
 export function compareVersions(one: string, other: string): number {
-  const [from, to] = [positions.get(one), positions.get(other)];
+  const from = positions.get(one);
+  const to = positions.get(other);
   if (from !== undefined && to !== undefined) return from - to;
-  const [left, right] = [sortKey(one), sortKey(other)];
+  const left = sortKey(one);
+  const right = sortKey(other);
   if (left === undefined || right === undefined)
     throw new Error(`${left === undefined ? one : other} is no known Mesos version`);
   return left.map((number, i) => number - (right[i] ?? 0)).find((difference) => difference !== 0) ?? 0;

@@ -20,7 +20,8 @@ type Identity = Readonly<Record<IdentityFlag["flag"], string | undefined>>;
  */
 export function refusesId(old: ContainerPlan, now: ContainerPlan, plan: ClusterPlan): boolean {
   if (now.role !== "agent") return false;
-  const [was, is] = [identityOf(old), identityOf(now)];
+  const was = identityOf(old);
+  const is = identityOf(now);
   if (identityFlags.every(({ flag }) => was[flag] === is[flag])) return false;
   return !includes(is, was) || (!isAdditive(now, plan) && !includes(was, is));
 }

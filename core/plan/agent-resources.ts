@@ -43,7 +43,8 @@ interface Share {
 export function hasAllOf(now: Offered, old: Offered): boolean {
   if (isInFile(now) || isInFile(old))
     return now.resources === old.resources && now.defaultRole === old.defaultRole;
-  const [is, was] = [sharesOf(now), sharesOf(old)];
+  const is = sharesOf(now);
+  const was = sharesOf(old);
   const stillDetected = detectedIn(was).every((name) => detectedIn(is).includes(name));
   const keepsRole = detectedIn(was).length === 0 || (now.defaultRole ?? "*") === (old.defaultRole ?? "*");
   const keyOf = ({ name, role, root, whole, details }: Share): string =>

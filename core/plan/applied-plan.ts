@@ -41,7 +41,8 @@ export function appliedPlan(
   const ids: Record<string, string> = {};
   const containers: ContainerPlan[] = [];
   for (const container of plan.containers) {
-    const [name, id] = [logicalName(plan, container), containerIds[container.key]];
+    const name = logicalName(plan, container);
+    const id = containerIds[container.key];
     if (id === undefined) return undefined;
     const old = snapshot?.containers.get(name);
     const stays = old?.id === id;
@@ -63,7 +64,8 @@ export function withReplacements(
   const replaced = new Map(
     plan.containers.flatMap((container) => {
       const { madeWith: _, ...current } = container;
-      const [now, id] = [snapshot?.containers.get(logicalName(plan, container)), containerIds[container.key]];
+      const now = snapshot?.containers.get(logicalName(plan, container));
+      const id = containerIds[container.key];
       return now === undefined || id === undefined || now.id === id
         ? []
         : [[container.key, asStored(current, now)] as const];

@@ -9,7 +9,8 @@ export interface MarathonEnd {
 
 /** Decides whether an update ends Marathon: because it is removed, or its successor cannot take over its state. */
 export function marathonEnd(before: ClusterPlan, after: ClusterPlan): MarathonEnd | undefined {
-  const [old, now] = [kindOf(before), kindOf(after)];
+  const old = kindOf(before);
+  const now = kindOf(after);
   if (old === undefined) return undefined;
   if (now === undefined) return { why: "Marathon is removed" };
   const why = whyStateIsUnreadable(old, now);

@@ -69,7 +69,8 @@ export function obstacles(ranges: readonly string[], used: readonly UsedRange[])
 }
 
 export function overlaps(a: string, b: string): boolean {
-  const [one, other] = [spanOf(a), spanOf(b)];
+  const one = spanOf(a);
+  const other = spanOf(b);
   return one.first <= other.last && other.first <= one.last;
 }
 

@@ -63,7 +63,7 @@ export function isInstalled(name: Plugin): boolean {
  * Waits for another command's download. The lock only saves a second download, because Pulumi unpacks a plugin under
  * a lock of its own. So this goes on without it if the holder is stuck or cannot be seen.
  */
-async function awaitTurn({ say, signal }: WorkOptions): Promise<Lock | undefined> {
+async function awaitTurn({ onProgress, signal }: WorkOptions): Promise<Lock | undefined> {
   mkdirSync(pulumiHome(), { recursive: true });
   const deadline = performance.now() + downloadSeconds * 1000;
   for (let first = true; ; first = false) {
@@ -72,7 +72,7 @@ async function awaitTurn({ say, signal }: WorkOptions): Promise<Lock | undefined
     } catch (error) {
       if (!(error instanceof LockedError)) throw error;
       if (livenessOf(error.holder.process) !== "lives" || performance.now() > deadline) return undefined;
-      if (first) say(`waiting for process ${error.holder.pid}, which is downloading Pulumi's plugins`);
+      if (first) onProgress(`waiting for process ${error.holder.pid}, which is downloading Pulumi's plugins`);
     }
     await pause(200, undefined, { signal }).catch(() => undefined);
     if (signal?.aborted === true) return undefined;
@@ -80,17 +80,17 @@ async function awaitTurn({ say, signal }: WorkOptions): Promise<Lock | undefined
 }
 
 /** Returns quietly if it is interrupted, because every caller checks its signal before it starts Pulumi. */
-async function install(name: Plugin, { say, signal }: WorkOptions): Promise<void> {
+async function install(name: Plugin, { onProgress, signal }: WorkOptions): Promise<void> {
   const interrupted = (): boolean => signal?.aborted === true;
   if (interrupted()) return;
   const root = environment().MESOS_MATRIX_PULUMI_ROOT;
   const cli = root === undefined ? "pulumi" : path.join(root, "bin", "pulumi");
   const args = ["plugin", "install", "resource", name, pluginVersions[name]];
   const plugin = `Pulumi's ${name} plugin ${pluginVersions[name]}`;
-  say(`downloading ${plugin}`);
+  onProgress(`downloading ${plugin}`);
   let seconds = 0;
   const reminder = setInterval(
-    () => say(`downloading ${plugin}, ${(seconds += reminderSeconds)} s so far`),
+    () => onProgress(`downloading ${plugin}, ${(seconds += reminderSeconds)} s so far`),
     reminderSeconds * 1000,
   );
   // Without --exact, Pulumi installs nothing if it has a later version, and then downloads this one for each stack.

@@ -158,7 +158,7 @@ async function inspectCulprit(
     exitCode,
     restarts,
     lastLines: lines,
-    cause: cause === undefined ? undefined : `${cause.cause} (${cause.cure})`,
+    cause: cause === undefined ? undefined : `${cause.cause} (${cause.remedy})`,
   };
 }
 

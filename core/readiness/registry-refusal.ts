@@ -40,8 +40,8 @@ export async function registryRefusal(
   const lines = unsupported
     .filter(({ capability }) => held.has(capability))
     .map(
-      ({ version, capability, what, cure }) =>
-        `masters of Mesos ${version} would refuse or lose data in the registry: ${what} (${capability})\n${cure}, then try again`,
+      ({ version, capability, what, remedy }) =>
+        `masters of Mesos ${version} would refuse or lose data in the registry: ${what} (${capability})\n${remedy}, then try again`,
     );
   return lines.length === 0 ? undefined : `not changed: ${[...new Set(lines)].join("\n")}`;
 }

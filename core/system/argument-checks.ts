@@ -93,8 +93,8 @@ export function checkArgument(
     const { wanted, accepts, keys, instead } = own;
     if (!accepts(given)) {
       const meant = fitting(given, own);
-      const cure = meant === undefined ? `pass ${wanted}` : `pass ${literal(meant)}; it must be ${wanted}`;
-      problems.push(argumentProblem(call, path, `${described(given)} was given`, cure));
+      const remedy = meant === undefined ? `pass ${wanted}` : `pass ${literal(meant)}; it must be ${wanted}`;
+      problems.push(argumentProblem(call, path, `${described(given)} was given`, remedy));
     } else if (keys !== undefined) {
       for (const [key, inner] of Object.entries(given as object)) {
         const known = Object.hasOwn(keys, key) ? keys[key] : undefined;
@@ -132,7 +132,7 @@ export function requirePlain(
   const isCircular = parents.includes(value);
   if (isCircular || !(Array.isArray(value) || classOf(value) === "Object")) {
     const message = isCircular ? "this object contains itself" : `${described(value)} was given`;
-    const cure =
+    const remedy =
       classOf(value) === "Promise"
         ? "await it first"
         : classOf(value) === "URL"
@@ -140,7 +140,7 @@ export function requirePlain(
           : typeof value === "function" && ["test", "test.command"].includes(formatPath(path))
             ? 'write test: { command: ["npm", "test"] }, or pass the function to withCluster'
             : "pass only strings, numbers, booleans, arrays and plain objects";
-    throw new ConfigError([argumentProblem(call, path, message, cure)]);
+    throw new ConfigError([argumentProblem(call, path, message, remedy)]);
   }
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value as object))
     requirePlain(call, inner, [...path, key], [...parents, value]);
@@ -179,8 +179,8 @@ export function mustAwait<T>(
   return promise;
 }
 
-export function argumentProblem(call: string, path: Path, message: string, cure: string): Problem {
-  return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure };
+export function argumentProblem(call: string, path: Path, message: string, remedy: string): Problem {
+  return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure: remedy };
 }
 
 function suggestion(

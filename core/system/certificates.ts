@@ -60,7 +60,9 @@ export function inspectCertificates(
 }
 
 function checkFiles({ env }: Part, find: (setting: Setting) => ReadFile | undefined): void {
-  const [own, key, authority] = [find("CERT_FILE"), find("KEY_FILE"), find("CA_FILE")];
+  const own = find("CERT_FILE");
+  const key = find("KEY_FILE");
+  const authority = find("CA_FILE");
   const chain = own && parsed(own, "TLS certificate", certificatesIn);
   const privateKey =
     key && parsed(key, "TLS key without a passphrase", (text): KeyObject => createPrivateKey(text));

@@ -38,12 +38,12 @@ export interface Scripts<Decision = unknown> {
     readonly canFetch: boolean;
     readonly cachedNode: string;
     readonly fetchNode: (options: {
-      say: (line: string) => void;
+      onProgress: (line: string) => void;
       signal: AbortSignal | undefined;
     }) => Promise<void>;
   };
   readonly secrets: {
-    readonly prepareState: (env: NodeJS.ProcessEnv, say: (line: string) => void) => void;
+    readonly prepareState: (env: NodeJS.ProcessEnv, onProgress: (line: string) => void) => void;
   };
 }
 

@@ -60,12 +60,15 @@ export function rewriteFile(file: string, change: (block: Buffer) => Buffer, isW
 }
 
 function* blocksOf(descriptor: number, size: number): Generator<Buffer> {
-  for (let [at, wanted] = [0, size]; ;) {
+  let at = 0;
+  let wanted = size;
+  for (;;) {
     const buffer = Buffer.allocUnsafe(wanted);
     const read = readSync(descriptor, buffer, 0, wanted, at);
     if (read === 0) return;
     const end = read < wanted || wanted >= longestLine ? read : buffer.lastIndexOf(10) + 1;
     if (end > 0) yield buffer.subarray(0, end);
-    [at, wanted] = [at + end, end > 0 ? size : wanted * 4];
+    at = at + end;
+    wanted = end > 0 ? size : wanted * 4;
   }
 }

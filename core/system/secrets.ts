@@ -91,7 +91,8 @@ function mesosText({ name, flag, isVariable, role, version, source }: FlagFile):
   const text = isVariable && "secret" in source ? secretValue(source, name) : sourceText(source, name);
   if (flag === "acls") {
     const finding = aclFinding(role, version, text);
-    if (finding !== undefined) throw new PreconditionError(`${name}: ${finding.message}\n  ${finding.cure}`);
+    if (finding !== undefined)
+      throw new PreconditionError(`${name}: ${finding.message}\n  ${finding.remedy}`);
   }
   const count = credentialsIn(flag);
   if (count === undefined) return text;

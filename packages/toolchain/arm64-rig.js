@@ -48,8 +48,8 @@ async function missingPackages() {
 const arm64RigPresent = async () =>
   Object.values(arm64Rig).every((part) => fs.existsSync(part)) && (await missingPackages()).length === 0;
 
-/** @param {(line: string) => void} say */
-async function provideArm64Rig(say) {
+/** @param {(line: string) => void} onProgress */
+async function provideArm64Rig(onProgress) {
   requireRoot();
   const missing = await missingPackages();
   if (missing.length > 0) await debian.install(missing, `${missing.join(" and ")} must be installed`);
@@ -57,7 +57,7 @@ async function provideArm64Rig(say) {
     unpackPackages(["qemu-user-static"], "amd64", result, work),
   );
   await cache(arm64Rig.node, unpackNode);
-  say("Debian for arm64, a few minutes under emulation");
+  onProgress("Debian for arm64, a few minutes under emulation");
   await cache(arm64Rig.base, bootstrap);
   await cache(arm64Rig.system, guestSystem);
   await cache(arm64Rig.zookeeper, (result, work) => systemWith(zookeeperPackages, result, work));

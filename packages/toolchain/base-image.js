@@ -15,14 +15,14 @@ const present = async (/** @type {string} */ image) =>
 /** @returns {Promise<boolean>} */
 const baseImagePresent = () => present(baseImage);
 
-/** @param {(line: string) => void} say */
-async function provideBaseImage(say) {
+/** @param {(line: string) => void} onProgress */
+async function provideBaseImage(onProgress) {
   if (!(await present(official))) {
-    say(`pulling ${official}`);
+    onProgress(`pulling ${official}`);
     // The base image is for the engine's own platform, whatever the user's shell prefers.
     const env = { DOCKER_DEFAULT_PLATFORM: "" };
     const { code, stderr } = await run(["docker", "pull", "--quiet", official], { env, timeout: 180 });
-    if (code !== 0) return makeBaseImage(reasonOf(stderr), say);
+    if (code !== 0) return makeBaseImage(reasonOf(stderr), onProgress);
   }
   await must(["docker", "tag", official, baseImage]);
 }
@@ -32,8 +32,8 @@ function reasonOf(stderr) {
   return stderr.replace("Error response from daemon: ", "").trim().replace(/\s+/g, " ") || "no reason given";
 }
 
-/** @param {string} reason why the image could not be pulled @param {(line: string) => void} say */
-async function makeBaseImage(reason, say) {
+/** @param {string} reason why the image could not be pulled @param {(line: string) => void} onProgress */
+async function makeBaseImage(reason, onProgress) {
   const failure = `${official} cannot be pulled (${reason})`;
   if (!debian.isRoot() || process.platform !== "linux") {
     if (/toomanyrequests|too many requests|rate limit/i.test(reason))
@@ -47,7 +47,7 @@ async function makeBaseImage(reason, say) {
       ...(process.platform === "linux" ? [bootstrap] : []),
     ]);
   }
-  say(`${failure}: making it with debootstrap, about a minute`);
+  onProgress(`${failure}: making it with debootstrap, about a minute`);
   const archive = await debian.minimalSystem();
   await must(["docker", "import", "--message", "Debian bookworm by debootstrap", archive, baseImage], {
     timeout: 300,

@@ -68,10 +68,10 @@ function missingPackages() {
   );
 }
 
-/** @param {Record<string, Tool>} tools @param {(line: string) => void} say */
-async function installTools(tools, say) {
+/** @param {Record<string, Tool>} tools @param {(line: string) => void} onProgress */
+async function installTools(tools, onProgress) {
   for (const [name, { install }] of missingTools(tools)) {
-    say(name);
+    onProgress(name);
     await install();
   }
 }
@@ -86,17 +86,17 @@ function toolStep(...names) {
   );
   return {
     present: () => missingTools(tools).length === 0,
-    provide: (/** @type {(line: string) => void} */ say) => installTools(tools, say),
+    provide: (/** @type {(line: string) => void} */ onProgress) => installTools(tools, onProgress),
   };
 }
 
 const buildToolsPresent = () => missingTools(buildTools).length === 0 && missingPackages().length === 0;
 
-/** @param {(line: string) => void} say */
-async function provideBuildTools(say) {
+/** @param {(line: string) => void} onProgress */
+async function provideBuildTools(onProgress) {
   const missing = missingPackages();
   if (missing.length > 0) await debian.install(missing, `the tests need ${missing.join(", ")}`);
-  await installTools(buildTools, say);
+  await installTools(buildTools, onProgress);
 }
 
 /** Returns the folder of a tool's programs. @param {string} name */

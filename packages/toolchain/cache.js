@@ -25,7 +25,7 @@ async function main([action, given, ...rest]) {
   }
   const folder = path.resolve(given);
   await (action === "restore" ? restore(folder) : save(folder)).catch((error) =>
-    say(`not ${action}d: ${messageOf(error)}`),
+    info(`not ${action}d: ${messageOf(error)}`),
   );
   return 0;
 }
@@ -69,7 +69,7 @@ async function forEachPart(earlierImages, work) {
     imagesPart((image) => !earlierImages.includes(image)),
   ];
   const report = async (/** @type {Part} */ part) =>
-    say(`${part.name}: ${await work(part).catch((error) => `skipped: ${messageOf(error)}`)}`);
+    info(`${part.name}: ${await work(part).catch((error) => `skipped: ${messageOf(error)}`)}`);
   await Promise.all(parts.map(report));
 }
 
@@ -79,7 +79,7 @@ function messageOf(error) {
 }
 
 /** @param {string} line */
-function say(line) {
+function info(line) {
   console.error(`cache: ${line}`);
 }
 

@@ -24,13 +24,13 @@ async function engineVersion() {
 
 /**
  * Installs Docker if necessary, starts the engine and waits until it responds.
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  */
-async function startEngine(say) {
+async function startEngine(onProgress) {
   await refuseExternalEngine();
   if (!(await installed())) {
     if (!debian.canInstall()) await offerPodman();
-    say("installing Debian's docker.io (no Docker engine is installed)");
+    onProgress("installing Debian's docker.io (no Docker engine is installed)");
     // Since Debian 13 the client is a separate package.
     const client = Number(debian.debianVersion()) >= 13 ? ["docker-cli"] : [];
     await debian.install(
@@ -45,12 +45,12 @@ async function startEngine(say) {
     ]);
   }
   if (fs.existsSync("/run/systemd/system")) {
-    say("starting docker by systemd");
+    onProgress("starting docker by systemd");
     await must(["systemctl", "start", "docker"], { timeout: readySeconds });
     await waitForEngine(() => undefined, "journalctl -u docker shows why");
     return;
   }
-  await startDockerd(say);
+  await startDockerd(onProgress);
 }
 
 /** Throws if the engine is remote or is Docker Desktop, because only the user can start such an engine. */
@@ -92,17 +92,17 @@ async function offerPodman() {
 const installed = async () =>
   (await run(["dockerd", "--version"])).code === 0 && (await run(["docker", "--version"])).code === 0;
 
-/** @param {(line: string) => void} say */
-async function startDockerd(say) {
+/** @param {(line: string) => void} onProgress */
+async function startDockerd(onProgress) {
   if (dockerdRuns()) {
-    say("waiting for the dockerd that is already starting");
+    onProgress("waiting for the dockerd that is already starting");
     await waitForEngine(() => undefined, "it runs but does not answer: end it, then run the set-up again");
     return;
   }
   removeStalePidFiles();
   fs.mkdirSync(cacheDir, { recursive: true });
   const logFile = path.join(cacheDir, "dockerd.log");
-  say(`starting dockerd (its output goes to ${logFile})`);
+  onProgress(`starting dockerd (its output goes to ${logFile})`);
   const log = fs.openSync(logFile, "w");
   // Detach dockerd and redirect its output, or the caller of the setup script would wait until dockerd exits.
   const daemon = spawn("dockerd", [], { detached: true, stdio: ["ignore", log, log] });

@@ -27,13 +27,13 @@ function foreignClientsPresent() {
   });
 }
 
-/** @param {(line: string) => void} say */
-async function provideForeignClients(say) {
-  say("mesos-go's drivers and scheduler");
+/** @param {(line: string) => void} onProgress */
+async function provideForeignClients(onProgress) {
+  onProgress("mesos-go's drivers and scheduler");
   await buildGoBinary(binaries.clientV0);
   await buildGoBinary(binaries.clientV0Executor);
   await buildGoBinary(binaries.clientV1);
-  say("avmesos and what it needs, by their hashes");
+  onProgress("avmesos and what it needs, by their hashes");
   await makePython(pythonPath("clients", requirements), requirements, "avmesos");
   fs.mkdirSync(folder, { recursive: true });
   for (const [name, target] of Object.entries(targets())) {

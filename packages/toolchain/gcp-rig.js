@@ -64,17 +64,17 @@ function gcpProviderPresent() {
   return fs.existsSync(rig.bridge) && fs.existsSync(rig.providers) && pythonPresent(rig.python);
 }
 
-/** @param {(line: string) => void} say */
-async function provideGcpProvider(say) {
+/** @param {(line: string) => void} onProgress */
+async function provideGcpProvider(onProgress) {
   const rig = gcpRig();
   if (!fs.existsSync(rig.providers)) {
-    say(providers.join(", "));
+    onProgress(providers.join(", "));
     await cache(rig.providers, (draft) => installFromConda(draft, providers, "Google's provider"));
   }
-  say("Google's discovery documents");
+  onProgress("Google's discovery documents");
   await makePython(rig.python, requirements, "the local Google API");
   await requireProgram(["go", "version"], "Pulumi's bridge is built with it", ["https://go.dev/dl/"]);
-  say("Pulumi's bridge for them, a few minutes the first time");
+  onProgress("Pulumi's bridge for them, a few minutes the first time");
   await buildGoBinary(bridge);
 }
 

@@ -44,14 +44,14 @@ function requireRoot() {
   ]);
 }
 
-/** @param {(line: string) => void} say */
-async function provideLabBase(say) {
+/** @param {(line: string) => void} onProgress */
+async function provideLabBase(onProgress) {
   requireRoot();
   fs.mkdirSync(path.dirname(folder), { recursive: true });
   const draft = fs.mkdtempSync(`${folder}-`);
   const system = path.join(draft, "system");
   try {
-    say("Debian with ssh, and Docker on top of it");
+    onProgress("Debian with ssh, and Docker on top of it");
     fs.mkdirSync(system);
     await must(["tar", "-C", system, "--numeric-owner", "-xf", await debian.minimalSystem()], {
       timeout: 300,
@@ -75,7 +75,8 @@ async function provideLabBase(say) {
  * @param {(merged: string) => Promise<void>} change
  */
 async function inLayer(upper, lower, change) {
-  const [work, merged] = [`${upper}-work`, `${upper}-merged`];
+  const work = `${upper}-work`;
+  const merged = `${upper}-merged`;
   for (const part of [upper, work, merged]) fs.mkdirSync(part);
   await must([
     "mount",

@@ -47,15 +47,15 @@ function currentSystem(release) {
 /** @param {Release} release */
 const currentSystemPresent = (release) => fs.existsSync(currentSystem(release));
 
-/** @param {Release} release @param {(line: string) => void} say */
-async function provideCurrentSystem(release, say) {
+/** @param {Release} release @param {(line: string) => void} onProgress */
+async function provideCurrentSystem(release, onProgress) {
   requireRoot();
   const { suite, packages, npm } = recipes[release];
   const folder = currentSystem(release);
   fs.mkdirSync(home, { recursive: true });
   const draft = fs.mkdtempSync(path.join(home, "draft-"));
   try {
-    say(`Debian ${suite} with ${release === "podman" ? "Podman" : "Docker"} and buildx`);
+    onProgress(`Debian ${suite} with ${release === "podman" ? "Podman" : "Docker"} and buildx`);
     fs.chmodSync(draft, 0o755);
     await debian.bootstrap(suite, draft);
     await installInto(draft, packages);

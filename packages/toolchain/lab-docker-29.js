@@ -33,10 +33,10 @@ const docker29Programs = () => ({ engine: programs.map(goBinaryPath), client });
 
 const docker29Present = () => [...docker29Programs().engine, client].every((file) => fs.existsSync(file));
 
-/** @param {(line: string) => void} say */
-async function provideDocker29(say) {
+/** @param {(line: string) => void} onProgress */
+async function provideDocker29(onProgress) {
   if (!fs.existsSync(client)) await provideClient();
-  say(`building Engine ${engineVersion}`);
+  onProgress(`building Engine ${engineVersion}`);
   for (const program of programs) await buildGoBinary(program);
 }
 

@@ -21,10 +21,10 @@ const pluginDir = (/** @type {Plugin} */ name) =>
 /**
  * Installs the Pulumi plugins, unless the user already has them.
  * @param {string} pulumiRoot
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  * @returns {Promise<string | null>} the PULUMI_HOME that holds the plugins, or null to use the user's PULUMI_HOME
  */
-async function providePlugins(pulumiRoot, say) {
+async function providePlugins(pulumiRoot, onProgress) {
   const cli = path.join(pulumiRoot, "bin", "pulumi");
   const have = await installedPlugins(cli);
   const missing = plugins.filter((name) => !have.has(`${name} ${versions[name]}`));
@@ -36,7 +36,7 @@ async function providePlugins(pulumiRoot, say) {
       "unset PULUMI_HOME   # instead: the set-up then has a folder of its own",
     ]);
   }
-  for (const name of plugins) if (!pluginIsCurrent(name)) await providePlugin(name, cli, say);
+  for (const name of plugins) if (!pluginIsCurrent(name)) await providePlugin(name, cli, onProgress);
   return ownPulumiHome;
 }
 
@@ -57,10 +57,10 @@ async function installedPlugins(cli) {
   );
 }
 
-/** @param {Plugin} name @param {string} cli @param {(line: string) => void} say */
-async function providePlugin(name, cli, say) {
+/** @param {Plugin} name @param {string} cli @param {(line: string) => void} onProgress */
+async function providePlugin(name, cli, onProgress) {
   const folder = pluginDir(name);
-  const obstacle = await install(name, cli, say);
+  const obstacle = await install(name, cli, onProgress);
   if (obstacle === undefined) {
     fs.writeFileSync(path.join(folder, "origin"), "official\n");
     return;
@@ -70,21 +70,21 @@ async function providePlugin(name, cli, say) {
   ]);
   const replacement = name === "docker" ? "the same provider, bridged by us" : "a stand-in of our own";
   const time = name === "docker" ? "about 2 minutes" : "under a minute";
-  say(`${obstacle}\nbuilding ${replacement} from Go modules, ${time} the first time`);
+  onProgress(`${obstacle}\nbuilding ${replacement} from Go modules, ${time} the first time`);
   const file = await buildGoBinary(binaries[name]);
   placeBinary(file, folder);
   fs.writeFileSync(path.join(folder, "origin"), `${file}\n`);
 }
 
 /**
- * @param {Plugin} name @param {string} cli @param {(line: string) => void} say
+ * @param {Plugin} name @param {string} cli @param {(line: string) => void} onProgress
  * @returns {Promise<string | undefined>} the reason, if it cannot be installed
  */
-async function install(name, cli, say) {
+async function install(name, cli, onProgress) {
   // Skip the download if the CLI was built from source, because that means Pulumi's server is unreachable.
   if (!path.relative(path.join(cacheDir, "go"), cli).startsWith(".."))
     return `Pulumi's ${name} plugin ${versions[name]} cannot be downloaded either`;
-  say(`installing Pulumi's ${name} plugin ${versions[name]}`);
+  onProgress(`installing Pulumi's ${name} plugin ${versions[name]}`);
   const env = { PULUMI_HOME: ownPulumiHome, PULUMI_SKIP_UPDATE_CHECK: "true" };
   const command = [cli, "plugin", "install", "resource", name, versions[name]];
   const ended = await run(command, { env, timeout: 600 });

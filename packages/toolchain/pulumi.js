@@ -32,14 +32,15 @@ function pulumiPresent(full = false) {
 
 /**
  * Installs the Pulumi CLI and plugins if necessary, and records their location.
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  * @param {object} [options]
  * @param {boolean} [options.full] if the CLI has to be built, include all commands
  * @param {boolean} [options.pinned] use an installed CLI only if it has the version that we test with
  */
-async function providePulumi(say, { full = false, pinned = false } = {}) {
-  const pulumiRoot = (await suitablePulumi(say, pinned)) ?? (await ownPulumi(say, full, pinned));
-  const pulumiHome = await providePlugins(pulumiRoot, say);
+async function providePulumi(onProgress, { full = false, pinned = false } = {}) {
+  const pulumiRoot =
+    (await suitablePulumi(onProgress, pinned)) ?? (await ownPulumi(onProgress, full, pinned));
+  const pulumiHome = await providePlugins(pulumiRoot, onProgress);
   writeDecision({ pulumiRoot, pulumiHome, from: provided() });
 }
 
@@ -68,11 +69,11 @@ function builtRoot(cli) {
 }
 
 /**
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  * @param {boolean} pinned
  * @returns {Promise<string | undefined>} the folder whose bin/ holds a CLI that is new enough and can run Node programs
  */
-async function suitablePulumi(say, pinned) {
+async function suitablePulumi(onProgress, pinned) {
   for (const folder of new Set([...(process.env.PATH ?? "").split(path.delimiter), ...fetchedByPulumi()])) {
     const candidate = path.join(folder, "pulumi");
     if (!path.isAbsolute(folder) || !fs.existsSync(candidate)) continue;
@@ -80,16 +81,16 @@ async function suitablePulumi(say, pinned) {
     const bin = path.dirname(real);
     if (bin === path.join(root, "bin")) continue;
     if (!fs.existsSync(path.join(bin, "pulumi-language-nodejs"))) {
-      say(`not using ${candidate}: there is no pulumi-language-nodejs next to it`);
+      onProgress(`not using ${candidate}: there is no pulumi-language-nodejs next to it`);
       continue;
     }
     const { code, stdout } = await run([real, "version"], { env: { PULUMI_SKIP_UPDATE_CHECK: "true" } });
     const version = stdout.trim();
     if (code === 0 && (pinned ? version === `v${versions.pulumi}` : isSuitable(version))) {
-      say(`using Pulumi ${version} in ${bin}`);
+      onProgress(`using Pulumi ${version} in ${bin}`);
       return rootOf(bin);
     }
-    say(`not using ${candidate}: ${code === 0 ? `it is ${version}` : "it does not run"}`);
+    onProgress(`not using ${candidate}: ${code === 0 ? `it is ${version}` : "it does not run"}`);
   }
   return undefined;
 }
@@ -131,19 +132,19 @@ function isSuitable(version) {
 }
 
 /**
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  * @param {boolean} full
  * @param {boolean} pinned
  * @returns {Promise<string>} the folder whose bin/ holds the CLI
  */
-async function ownPulumi(say, full, pinned) {
+async function ownPulumi(onProgress, full, pinned) {
   // The reduced (slim) CLI can only be built on Linux, because its build excludes Linux-specific files by
   // name.
   const slim = !full && process.platform === "linux";
   const built = builtRoot(slim ? binaries.pulumi : binaries.fullPulumi);
   for (const folder of [downloadedPulumi, built]) if (complete(folder)) return folder;
   const why = pinned ? "" : ` (there is none yet of ${oldestPulumi} or newer)`;
-  say(`getting the Pulumi CLI ${versions.pulumi}${why}`);
+  onProgress(`getting the Pulumi CLI ${versions.pulumi}${why}`);
   const hasCurl = (await run(["curl", "--version"])).code !== 127;
   const failure = hasCurl ? await fetchByNpm() : "Pulumi's installer needs curl, which is not on PATH";
   if (failure === undefined && downloadedPulumiPresent()) return downloadedPulumi;
@@ -154,15 +155,17 @@ async function ownPulumi(say, full, pinned) {
       : "https://curl.se/download.html   # install curl, then run the set-up again",
   ]);
   if (!slim) {
-    say(`${obstacle}\nbuilding it from Go modules, about 4 minutes the first time`);
+    onProgress(`${obstacle}\nbuilding it from Go modules, about 4 minutes the first time`);
     return build(binaries.fullPulumi);
   }
-  say(`${obstacle}\nbuilding what we use of it from Go modules, about 2 minutes the first time`);
+  onProgress(`${obstacle}\nbuilding what we use of it from Go modules, about 2 minutes the first time`);
   try {
     return await build(binaries.pulumi);
   } catch (error) {
     if (error instanceof Precondition) throw error;
-    say(`${error instanceof Error ? error.message : error}\nbuilding all of it instead, about 4 minutes`);
+    onProgress(
+      `${error instanceof Error ? error.message : error}\nbuilding all of it instead, about 4 minutes`,
+    );
     return build(binaries.fullPulumi);
   }
 }

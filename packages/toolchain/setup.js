@@ -34,7 +34,7 @@ const { toilPresent, provideToil } = require("./toil");
  * @property {string} name
  * @property {string} why
  * @property {() => boolean | Promise<boolean>} present
- * @property {(say: (line: string) => void) => void | Promise<void>} provide
+ * @property {(onProgress: (line: string) => void) => void | Promise<void>} provide
  * @property {boolean} [testsOnly]
  * @property {boolean} [byNameOnly] whether the step runs only if it is selected with --only
  * @property {boolean} [needsRoot] whether the step is only for tests that need root, which other users skip
@@ -69,7 +69,7 @@ const steps = [
     group: "builds",
     why: `the Pulumi CLI and its plugins docker ${versions.docker}, command ${versions.command} create and remove clusters`,
     present: () => pulumiPresent(fullPulumi),
-    provide: (say) => providePulumi(say, { full: fullPulumi, pinned: pinnedPulumi }),
+    provide: (onProgress) => providePulumi(onProgress, { full: fullPulumi, pinned: pinnedPulumi }),
   },
   {
     name: "state",
@@ -193,21 +193,21 @@ const steps = [
     name: "lab-stable",
     why: "the file system of the tests' current machine",
     present: () => currentSystemPresent("stable"),
-    provide: (say) => provideCurrentSystem("stable", say),
+    provide: (onProgress) => provideCurrentSystem("stable", onProgress),
     byNameOnly: true,
   },
   {
     name: "lab-testing",
     why: "the file system of the current machine with the newest Docker",
     present: () => currentSystemPresent("testing"),
-    provide: (say) => provideCurrentSystem("testing", say),
+    provide: (onProgress) => provideCurrentSystem("testing", onProgress),
     byNameOnly: true,
   },
   {
     name: "lab-podman",
     why: "the file system of the machine with Podman",
     present: () => currentSystemPresent("podman"),
-    provide: (say) => provideCurrentSystem("podman", say),
+    provide: (onProgress) => provideCurrentSystem("podman", onProgress),
     byNameOnly: true,
   },
   {
@@ -305,15 +305,18 @@ function reportError(error) {
 async function provide(step) {
   const started = Date.now();
   const seconds = () => Math.round((Date.now() - started) / 100) / 10;
-  const say = (/** @type {string} */ line) => console.error(`set-up: ${step.name}: ${line}`);
-  say(step.why);
-  const ticker = timers.setInterval(() => say(`still working, ${Math.round(seconds())} s so far`), 30_000);
+  const onProgress = (/** @type {string} */ line) => console.error(`set-up: ${step.name}: ${line}`);
+  onProgress(step.why);
+  const ticker = timers.setInterval(
+    () => onProgress(`still working, ${Math.round(seconds())} s so far`),
+    30_000,
+  );
   try {
-    await step.provide(say);
+    await step.provide(onProgress);
   } finally {
     timers.clearInterval(ticker);
   }
-  say(`done in ${seconds()} s`);
+  onProgress(`done in ${seconds()} s`);
 }
 
 /** @param {string[]} args @returns {{only?: string[], tests: boolean, mistake?: string}} */

@@ -37,7 +37,8 @@ function openSandbox(signal) {
 /** Moves this very process into a sandbox, which is closed when it exits. @param {boolean} usesDocker */
 function enterSandbox(usesDocker) {
   if (process.env[marker]) return;
-  const [folder, env] = [newFolder(), { ...process.env }];
+  const folder = newFolder();
+  const env = { ...process.env };
   for (const [name, value] of Object.entries(usesDocker ? environment(folder) : isolated(folder))) {
     if (value === undefined) delete process.env[name];
     else process.env[name] = value;
@@ -128,7 +129,8 @@ async function countClusters(runInSandbox, signal) {
     signal,
     timeout: 24 * 3600,
   });
-  const [all, running] = [new Set(), new Map()];
+  const all = new Set();
+  const running = new Map();
   let peak = 0;
   for (const [, action, master, cluster] of stdout.matchAll(/^(\w+) (\w+) (.+)$/gm)) {
     all.add(cluster);

@@ -28,36 +28,36 @@ function missingPackages() {
 
 const testToolsPresent = () => missingPackages().length === 0 && checkersPresent();
 
-/** @param {(line: string) => void} say */
-async function installTestTools(say) {
+/** @param {(line: string) => void} onProgress */
+async function installTestTools(onProgress) {
   const missing = missingPackages();
   if (missing.length > 0) {
-    say(`installing ${missing.join(", ")}`);
-    if (debian.canInstall()) disableServices(missing, say);
+    onProgress(`installing ${missing.join(", ")}`);
+    if (debian.canInstall()) disableServices(missing, onProgress);
     await debian.install(missing, `the tests need ${missing.join(", ")}`);
   }
-  say("ruff and mypy, which check our Python");
+  onProgress("ruff and mypy, which check our Python");
   await provideCheckers();
 }
 
 /**
  * Keeps the packages that are about to be installed from starting servers on every interface. The tests start their own.
  * @param {readonly string[]} packages
- * @param {(line: string) => void} say
+ * @param {(line: string) => void} onProgress
  */
-function disableServices(packages, say) {
+function disableServices(packages, onProgress) {
   if (packages.includes("openssh-server")) {
     const marker = "/etc/ssh/sshd_not_to_be_run";
     fs.mkdirSync(path.dirname(marker), { recursive: true });
     fs.writeFileSync(marker, "");
-    say(`the ssh service stays off until you remove ${marker}`);
+    onProgress(`the ssh service stays off until you remove ${marker}`);
   }
   const unit = "/etc/systemd/system/docker-registry.service";
   if (packages.includes("docker-registry") && fs.lstatSync(unit, { throwIfNoEntry: false }) === undefined) {
     // This is what `systemctl mask` does, but it also works while systemd is not running.
     fs.mkdirSync(path.dirname(unit), { recursive: true });
     fs.symlinkSync("/dev/null", unit);
-    say("the registry service stays off until you run: systemctl unmask docker-registry");
+    onProgress("the registry service stays off until you run: systemctl unmask docker-registry");
   }
 }
 

@@ -14,9 +14,9 @@ const python = path.join(toilPrograms, "python3.10");
 /** pip installs Toil after everything that it depends on. */
 const toilPresent = () => fs.existsSync(path.join(toilPrograms, "_toil_mesos_executor"));
 
-/** @param {(line: string) => void} say */
-async function provideToil(say) {
-  say(`installing into ${folder}`);
+/** @param {(line: string) => void} onProgress */
+async function provideToil(onProgress) {
+  onProgress(`installing into ${folder}`);
   if (!fs.existsSync(python)) await installFromConda(folder, ["python=3.10", "pip"], "Python 3.10");
   await must([python, "-m", "pip", "install", "--quiet", "toil[mesos]==9.6.0"], { timeout: 900 });
 }

@@ -198,7 +198,8 @@ needsLab.describe("up after an ssh host lost its power during an update @soak", 
   it("finishes the update, and keeps the data and the firewall", async () => {
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     await using ann = new Workstation({});
-    const [name, host] = [uniqueName("power"), lab.host(1)];
+    const name = uniqueName("power");
+    const host = lab.host(1);
     const up = (ROUND: string): Promise<Ended> =>
       ann.cli([
         "up",

@@ -7,7 +7,8 @@ import { PullRequest } from "../helpers/pull-request";
 const { combinePreviews } = createRequire(`${root}/`)("./packages/toolchain/action/comment.js") as {
   combinePreviews: (previews: readonly string[], about: object) => string;
 };
-const [current, released] = ["examples/ci", "test/fixtures/earlier-workflows/0.8.0"];
+const current = "examples/ci";
+const released = "test/fixtures/earlier-workflows/0.8.0";
 const previews = {
   prod: "## mesos-matrix: prod: 1 change, all dangerous; loses tasks\n\n### agents of prod\n",
   staging: "## mesos-matrix: staging: no change\n",

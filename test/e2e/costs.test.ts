@@ -245,7 +245,8 @@ describe("mesos-matrix resource usage", () => {
       const state = JSON.stringify([plan, graph.map(({ type, name, inputs }) => [type, name, inputs])]);
       return { resources: graph.length / count, "bytes of state": state.length / count };
     };
-    const [small, large] = [await perAgent(10), await perAgent(50)];
+    const small = await perAgent(10);
+    const large = await perAgent(50);
     for (const [what, each] of Object.entries(large))
       assert.ok(each <= (small[what] ?? 0), `${what} for each agent: ${small[what]} of 10, ${each} of 50`);
   });

@@ -14,7 +14,8 @@ import { matrixFile } from "../helpers/matrix-file";
 async function disturbRemoval(disturb: (cluster: string) => void) {
   using scratch = new Scratch();
   const client = execFileSync("sh", ["-c", "command -v docker"], { encoding: "utf8" }).trim();
-  const [hold, held] = [scratch.file("hold", ""), path.join(scratch.path, "held")];
+  const hold = scratch.file("hold", "");
+  const held = path.join(scratch.path, "held");
   const wait = `touch ${held}; while [ -e ${hold} ]; do sleep 0.1; done`;
   const script = `#!/bin/sh\ncase "$*" in *"network rm"*) ${wait};; esac\nexec ${client} "$@"\n`;
   chmodSync(scratch.file("docker", script), 0o755);

@@ -26,7 +26,8 @@ describe("an unreachable cluster on Google Cloud", () => {
     // Disable plugin downloads, because tests must not contact outside servers.
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
   };
-  const [pool, guest] = [uniqueName("pool"), uniqueName("guest")];
+  const pool = uniqueName("pool");
+  const guest = uniqueName("guest");
   const end = new Date(Date.now() + 8 * 3_600_000).toISOString();
   const home = process.env.XDG_STATE_HOME;
 

@@ -78,7 +78,8 @@ describe("mesos-matrix housekeeping", function () {
     );
     const { code, stderr } = await cli(["up", file], { env });
     assert.equal(code, 0, stderr);
-    const [past, future] = ["2020-01-01T00:00:00.000Z", "2099-01-01T00:00:00.000Z"];
+    const past = "2020-01-01T00:00:00.000Z";
+    const future = "2099-01-01T00:00:00.000Z";
     await remains(expired, { cluster: expired, run: "aaaa", cell: expired, expires: past });
     await remains(ownerless, {
       cluster: ownerless,
@@ -162,7 +163,8 @@ describe("mesos-matrix housekeeping", function () {
   });
 
   it('never makes a cluster expire sooner when the "extend" command is run', async () => {
-    const [cell, endless] = [uniqueName("cell"), uniqueName("endless")];
+    const cell = uniqueName("cell");
+    const endless = uniqueName("endless");
     try {
       const until = "2099-01-01T00:00:00.000Z";
       await remains(cell, { cluster: cell, run: "dddd", cell, owner: deadProcess(), expires: until });

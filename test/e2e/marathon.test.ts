@@ -146,7 +146,8 @@ describe("a cluster with two Marathon instances and apps", function () {
 
   it("keeps its tasks when the master is killed and the Marathon leader restarts", async () => {
     const leader = `${name}-${endpoints.marathon?.leader?.key ?? ""}`;
-    const [tasks, restarts] = [await tasksOf(marathon, "/shop/db"), await restartsOf(leader)];
+    const tasks = await tasksOf(marathon, "/shop/db");
+    const restarts = await restartsOf(leader);
     for (const command of [
       ["kill", name, "leader"],
       ["wait", name],

@@ -53,7 +53,8 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
   before(async () => {
     const images = await clusterImages();
     lab = await Lab.start([{ images }, { images }]);
-    [ann, bob] = [new Workstation({ USER: "ann" }), new Workstation({ USER: "bob" })];
+    ann = new Workstation({ USER: "ann" });
+    bob = new Workstation({ USER: "bob" });
     for (const who of [ann, bob]) await succeeds(who.pulumi(["stack", "init"]));
     writeProgram(ann, settings(2));
     writeProgram(bob, settings(1));
@@ -131,7 +132,8 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
     const before = await withTask();
     for (const verb of ["down", "gc"]) await succeeds(loser.cli([verb, name]));
     assert.deepEqual(await withTask(), before);
-    [ann, bob] = [winner, loser];
+    ann = winner;
+    bob = loser;
   });
 
   describe("after a removal by name @long", function () {

@@ -74,10 +74,8 @@ describe("the npm package installed in an empty project", function () {
 
   it("leaves the project's scripts on the project's own Node", async () => {
     const which = ["node", "--print", "process.execPath"];
-    const [own, inScript] = [
-      await outside(project, which),
-      await outside(project, ["npm", "run", "-s", "which"]),
-    ];
+    const own = await outside(project, which);
+    const inScript = await outside(project, ["npm", "run", "-s", "which"]);
     assert.equal(inScript.stdout, own.stdout);
     assert.ok(!existsSync(path.join(project, "node_modules", ".bin", "node")));
   });

@@ -128,7 +128,8 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
   });
 
   it("sends a machine one of our images that it cannot build @soak", async () => {
-    const [known, unknown] = [uniqueName("run-on"), uniqueName("run-on")];
+    const known = uniqueName("run-on");
+    const unknown = uniqueName("run-on");
     const files = { Dockerfile: project.file("Dockerfile", `FROM ${localBase}\nCOPY step .\nRUN sh step\n`) };
     // A generated file is not part of the image's name, so it can stand for a download that only works here.
     const buildWith = (name: string, step: string) => {
@@ -205,12 +206,12 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     );
     const { cluster } = loadMatrixFile(file).cells[0]!;
     await using connection = await connect();
-    const say = (text: string): void => assert.doesNotMatch(text, /^sending .*two$/);
+    const onProgress = (text: string): void => assert.doesNotMatch(text, /^sending .*two$/);
     project.file("two/unsent", uniqueName("content"));
     const options = {
       deployed: undefined,
       ownership: { run: "run", cell: "cell", expires: undefined },
-      say,
+      onProgress,
       signal: undefined,
     };
     await assert.rejects(

@@ -164,7 +164,8 @@ describe("a secret in the config", function () {
     const mark = cell?.tests?.cases[0]?.message ?? "";
     assert.match(mark, /^\[secret:[\da-f]{8}\]$/);
     const read = (name: string): string => readFileSync(path.join(report.out, cell!.name, name), "utf8");
-    const [log, record] = [read("test.log"), read("exchange.jsonl")];
+    const log = read("test.log");
+    const record = read("exchange.jsonl");
     assert.ok(log.startsWith(`a line that is longer than the secret\n${mark}\ntoken ${mark} refused\n`), log);
     const own = cell?.logs.find((log) => log.file.endsWith("/own.log"));
     assert.deepEqual(own?.tail, [`token ${mark} refused`]);

@@ -82,7 +82,9 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
     backend = process.env.TEAM_BACKEND ?? opaqueBackend(path.join(scratch.path, "team"));
     const machine = (passphrase: string): Workstation =>
       new Workstation({ PULUMI_BACKEND_URL: backend, PULUMI_CONFIG_PASSPHRASE: passphrase });
-    [ann, bob, stranger] = [machine("shared"), machine("shared"), machine("wrong")];
+    ann = machine("shared");
+    bob = machine("shared");
+    stranger = machine("wrong");
     await succeeds(ann.cli(["up", file(ann, 1)]));
     file(stranger, 2, { ...targetIn(lab), identity: "~/anns-key" });
   });

@@ -36,7 +36,8 @@ needsRoot("mount a file system").describe("a warm cluster on a small disk", func
   let name: string;
 
   before(async () => {
-    [disk, scratch] = [new SmallDisk(), new Scratch()];
+    disk = new SmallDisk();
+    scratch = new Scratch();
     const app = {
       ...{ image: "mesos-matrix/debian:bookworm", command: ["sleep", "infinity"], init: true },
       logging: { options: { "max-size": "1m" } },

@@ -54,7 +54,8 @@ function removeFolder(folder: string): void {
 }
 
 async function main(): Promise<void> {
-  const [names, folders] = [recorded("names"), recorded("folders")];
+  const names = recorded("names");
+  const folders = recorded("folders");
   const stacks = [...folders, ...(runFolder === undefined ? [] : [runFolder])]
     .flatMap((cwd) => globSync("{.,*,*/*}/mesos-matrix/stacks/*", { cwd }))
     .map((folder) => path.basename(folder));

@@ -6,7 +6,8 @@ import { text } from "node:stream/consumers";
  * The oldest and newest API versions that Docker Engine 29.0 supports. A request that names no version gets
  * the newest.
  */
-const [oldest, newest] = ["1.44", "1.52"];
+const oldest = "1.44";
+const newest = "1.52";
 /** The API version used with the real engine. Every engine since 20.10 supports it. */
 const below = "1.41";
 

@@ -122,7 +122,10 @@ export class Framework {
   }
 
   #take({ subscribed, offers, update }: SchedulerEvent, scheduler: TestScheduler): void {
-    if (subscribed !== undefined) [this.#id, this.#scheduler] = [subscribed.framework_id, scheduler];
+    if (subscribed !== undefined) {
+      this.#id = subscribed.framework_id;
+      this.#scheduler = scheduler;
+    }
     this.#offers.push(...((offers?.offers ?? []) as readonly Offer[]));
     if (update === undefined) return;
     const { status } = update;

@@ -4,7 +4,8 @@ import { createServer } from "node:net";
  * The range of ports to hand out. It is below the ephemeral range, so that another program does not take a
  * port before the test listens on it.
  */
-const [first, count] = [11_000, 19_000];
+const first = 11_000;
+const count = 19_000;
 let tried = process.pid * 61;
 
 /** Returns a free port that this process has not handed out before. */

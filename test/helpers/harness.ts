@@ -14,7 +14,7 @@ export const root = packageRoot;
 
 /** The default image options, without progress output. */
 export const quietOptions: ImageOptions = {
-  say: () => undefined,
+  onProgress: () => undefined,
   signal: undefined,
   registry: undefined,
   refresh: false,

@@ -42,7 +42,7 @@ export class PlantedCluster implements AsyncDisposable {
       deployed: undefined,
       ownership,
       reportOnly: true,
-      say: () => undefined,
+      onProgress: () => undefined,
       signal: undefined,
     });
     const cluster = new PlantedCluster(spec, plan);

@@ -13,7 +13,8 @@ export function beforeEachPulumi(folder: string, script: string): Record<string,
     path.join(packageRoot, "core", "launch", "layout.js"),
   ) as { readonly cacheDir: string; readonly decisionFile: string };
   const decision = JSON.parse(readFileSync(decisionFile, "utf8")) as { readonly pulumiRoot: string };
-  const [cache, bin] = [path.join(folder, "mesos-matrix"), path.join(folder, "bin")];
+  const cache = path.join(folder, "mesos-matrix");
+  const bin = path.join(folder, "bin");
   for (const made of [cache, bin]) mkdirSync(made, { recursive: true });
   const decisionName = path.basename(decisionFile);
   for (const name of readdirSync(cacheDir).filter((one) => one !== decisionName))

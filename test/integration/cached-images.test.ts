@@ -18,11 +18,9 @@ describe("the images in a CI job's cache", () => {
     using content = new Scratch();
     using cache = new Scratch();
     const name = uniqueName("cached");
-    const [ours, moving, users] = [
-      `mesos-matrix/skopeo:${name}-0123456789ab`,
-      `mesos-matrix/skopeo:${name}-latest`,
-      `mesos-matrix/build:${name}-0123456789ab`,
-    ] as const;
+    const ours = `mesos-matrix/skopeo:${name}-0123456789ab`;
+    const moving = `mesos-matrix/skopeo:${name}-latest`;
+    const users = `mesos-matrix/build:${name}-0123456789ab`;
     const all = [ours, moving, users];
     const ids = (): Promise<(string | undefined)[]> =>
       Promise.all(all.map(async (image) => (await findImage(image))?.id));

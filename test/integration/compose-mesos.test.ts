@@ -183,7 +183,8 @@ describe("the Mesos in a Compose file", function () {
 
   it("needs a variable for the scheme with TLS, and for the whole address on ssh hosts", () => {
     const compose = `${mesos}  app: { image: a, environment: { URL: "http://master:5050" } }`;
-    const [secured, remote] = [load(compose, {}, { tls: true }), load(compose, {}, onHosts)];
+    const secured = load(compose, {}, { tls: true });
+    const remote = load(compose, {}, onHosts);
     const fix = (host: string): object => ({
       app: { environment: { URL: `\${MESOS_MATRIX_SCHEME}://${host}` } },
     });
@@ -270,7 +271,8 @@ describe("the Mesos in a Compose file", function () {
 
   it("is not taken out of a running cluster until the user writes its roles", () => {
     const file = "services: { master: { image: team/mesos-master }, app: { image: a } }";
-    const [kept, recognised] = [load(file, { masters: [] }), load(file, {})];
+    const kept = load(file, { masters: [] });
+    const recognised = load(file, {});
     assert.match(
       composeMesosRefusal(recognised, planned(kept)) ?? "",
       /nothing changed: .*\nto replace it, .* masters: \[master\]\nto keep it, .* masters: \[\]$/,

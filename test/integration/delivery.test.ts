@@ -48,7 +48,7 @@ describe("image delivery", function () {
     const messages: string[] = [];
     const { images } = await prepareCells(
       { run: "r", test, cells },
-      { say: (line) => messages.push(line), signal: undefined },
+      { onProgress: (line) => messages.push(line), signal: undefined },
     );
     assert.equal(images.size, 6);
     for (const found of images.values()) {
@@ -71,7 +71,7 @@ describe("image delivery", function () {
       registry: { address: registry.address, login: undefined },
       masters: { ...clusterSpec().masters, version: "1.7.1", image },
     });
-    const { masters } = await resolveImages(cluster, { say: () => undefined, signal: undefined });
+    const { masters } = await resolveImages(cluster, { onProgress: () => undefined, signal: undefined });
     assert.ok(masters !== undefined);
     const login = {
       ...{ address: host.address, port: 22, user: "root", identity: lab.identity },
@@ -80,7 +80,11 @@ describe("image delivery", function () {
     const link = await SshLink.open({ key: "h1", login });
     try {
       const messages: string[] = [];
-      const delivery = { say: (line: string) => messages.push(line), signal: undefined, registry: undefined };
+      const delivery = {
+        onProgress: (line: string) => messages.push(line),
+        signal: undefined,
+        registry: undefined,
+      };
       const to = { key: "h1", engine: link.engine };
       assert.deepEqual(await deliver(masters, to, delivery), { how: "sent", id: masters.id });
       assert.match(messages.join("\n"), /h1: its engine cannot pull from the registry[^]*h1: sending /);
@@ -108,10 +112,8 @@ describe("image delivery", function () {
     });
     const id = await tinyImage(uniqueName("peer"));
     ids.push(id);
-    const [image, delivery] = [
-      { id, reference: id },
-      { ...quietOptions, registry: undefined },
-    ];
+    const image = { id, reference: id };
+    const delivery = { ...quietOptions, registry: undefined };
     await withLinks([holder!, newcomer!], async ([first, second]) => {
       const to = { key: "h2", engine: second!.engine };
       const withPeers = { ...delivery, peers: [newcomer!, holder!] };

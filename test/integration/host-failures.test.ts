@@ -45,7 +45,7 @@ needsLab.describe("the SSH host check", () => {
       ...clusterSpec({ name: "failing", agents: [agentGroup({ count: 1 })] }),
       target: { kind: "ssh", hosts, hostsFrom: undefined, prepare, firewall: false },
     };
-    return prepareRemote(spec, { say: () => undefined, signal: undefined });
+    return prepareRemote(spec, { onProgress: () => undefined, signal: undefined });
   };
   /**
    * Checks host `n` and returns the error message. The message must be one line, plus at most one line for

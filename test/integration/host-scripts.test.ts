@@ -16,7 +16,9 @@ needsLab.describe("host preparation", () => {
   /**
    * Host 1 is a minimal Debian system, host 2 has a user without Docker access, and host 3 has a full disk.
    */
-  const [bare, user, full] = [1, 2, 3];
+  const bare = 1;
+  const user = 2;
+  const full = 3;
 
   before(async () => {
     lab = await Lab.start([{ docker: false }, { user: "jane" }, { dockerDisk: 64 }]);
@@ -289,7 +291,8 @@ needsLab.describe("host preparation", () => {
 
     it("fails if IPv6 is enabled but cannot be filtered", async () => {
       const host = lab.host(user);
-      const [program, off] = ["/etc/alternatives/ip6tables-restore", "net.ipv6.conf.all.disable_ipv6"];
+      const program = "/etc/alternatives/ip6tables-restore";
+      const off = "net.ipv6.conf.all.disable_ipv6";
       const before = await rules(user);
       const real = (await host.must("readlink", program)).trim();
       await host.must("ln", "-sf", "/bin/false", program);

@@ -41,7 +41,7 @@ for (const buildKit of ["0", "1"]) {
       const progress: string[] = [];
       await build(`RUN echo "--- halfway" # ${uniqueName("x")}`, {
         ...quietOptions,
-        say: (line) => void progress.push(line),
+        onProgress: (line) => void progress.push(line),
       });
       assert.match(progress.join("\n"), /building probe: step \d\/\d: RUN echo .*\nbuilding probe: halfway$/);
     });
@@ -92,8 +92,8 @@ for (const buildKit of ["0", "1"]) {
           ".dockerignore ci link src src/fixture src/fixture/report.json src/start 751 ",
         );
         addRun("00000002");
-        const say = (line: string): never => assert.fail(line);
-        assert.equal((await userBuild(source, { ...quietOptions, say })).reference, reference);
+        const onProgress = (line: string): never => assert.fail(line);
+        assert.equal((await userBuild(source, { ...quietOptions, onProgress })).reference, reference);
       } finally {
         await docker(["rmi", "--force", id]);
       }
@@ -105,10 +105,10 @@ for (const buildKit of ["0", "1"]) {
     it("stops in the middle of a step if it is interrupted", async function () {
       this.timeout(120_000);
       const cancel = new AbortController();
-      const say = (line: string): void => {
+      const onProgress = (line: string): void => {
         if (line.endsWith(": waiting")) cancel.abort();
       };
-      const options = { ...quietOptions, say, signal: cancel.signal };
+      const options = { ...quietOptions, onProgress, signal: cancel.signal };
       await assert.rejects(build("RUN echo --- waiting; sleep 180", options), { name: "AbortError" });
     });
   });
@@ -180,7 +180,7 @@ describe("an image from the user's Dockerfile", () => {
     const outcome = async (): Promise<string> => {
       const said: string[] = [];
       const source = { kind: "build", context, dockerfile: undefined, args: { BASE: base } } as const;
-      const { id } = await userBuild(source, { ...quietOptions, say: (line) => void said.push(line) });
+      const { id } = await userBuild(source, { ...quietOptions, onProgress: (line) => void said.push(line) });
       const isNew = !ids.includes(id);
       if (isNew) ids.push(id);
       return `${said.length > 0 ? "built" : "not built"}, ${isNew ? "new" : "same"}`;

@@ -46,7 +46,7 @@ describe("an image build behind an authenticated proxy on localhost", () => {
   const argvLog = path.join(scratch.path, "argv");
   const createdImages: string[] = [];
   const progress: string[] = [];
-  const options = { ...quietOptions, say: (line: string) => void progress.push(line) };
+  const options = { ...quietOptions, onProgress: (line: string) => void progress.push(line) };
   let tinyproxy: ChildProcess | undefined;
   let port: number;
   let programs: string;

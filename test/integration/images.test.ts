@@ -10,7 +10,7 @@ import { Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { LocalRegistry, robot, tinyImage } from "../helpers/registry";
 
-const quiet: ResolveOptions = { say: () => undefined, signal: undefined };
+const quiet: ResolveOptions = { onProgress: () => undefined, signal: undefined };
 
 /** Returns a cluster spec whose masters and agents use this image source. */
 function spec(version: string, image: ImageSource, registry?: RegistrySpec): ClusterSpec {
@@ -156,7 +156,7 @@ describe("resolveImages with a registry", function () {
     assert.deepEqual(await resolveImages(cluster, { ...quiet, kept }), kept);
     const printed: string[] = [];
     const refreshOptions: ResolveOptions = {
-      say: (line) => printed.push(line),
+      onProgress: (line) => printed.push(line),
       signal: undefined,
       kept,
       refresh: true,
@@ -271,7 +271,7 @@ describe("resolveImages with a registry that requires a login", function () {
       process.env.PATH = `${scratch.path}:${before ?? ""}`;
       const registrySpec = login(robot.password);
       images = await resolveImages(spec("1.7.1", custom, registrySpec), {
-        say: (line) => progress.push(line),
+        onProgress: (line) => progress.push(line),
         signal: undefined,
       });
     } finally {

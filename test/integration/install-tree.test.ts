@@ -102,7 +102,7 @@ describe("an image built from a `make install` tree", function () {
       await docker(["build", "--tag", reference, earlier.path], { timeout: 120 });
       const progress: string[] = [];
       ids.unshift(
-        (await tree.image("master", { ...quietOptions, say: (line) => void progress.push(line) })).id,
+        (await tree.image("master", { ...quietOptions, onProgress: (line) => void progress.push(line) })).id,
       );
       assert.notEqual(ids[0], id, "the rebuilt image has a new id");
       assert.match(progress.join(), /only root can use .*--refresh-images/);

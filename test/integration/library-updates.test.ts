@@ -82,7 +82,8 @@ describe("the updates of a Cluster", function () {
   });
 
   it("keeps the plan and its warning if an update targets another resource", async () => {
-    const [plan, ids] = [await project.plan(), await project.ids()];
+    const plan = await project.plan();
+    const ids = await project.ids();
     await succeeds(project.update({ ...secured, ...agents(1, 2) }, "--target", source));
     assert.deepEqual([await project.plan(), await project.ids()], [plan, ids]);
     assert.match(await project.must("preview"), /resources cpus:1 -> cpus:2[^]*tasks-lost/);

@@ -50,7 +50,8 @@ describe("images for other platforms", () => {
         headers: { accept: manifestType },
       });
       const [os, architecture] = platform.split("/");
-      const [digest, size] = [headers.get("docker-content-digest"), Number(headers.get("content-length"))];
+      const digest = headers.get("docker-content-digest");
+      const size = Number(headers.get("content-length"));
       manifests.push({ mediaType: manifestType, digest, size, platform: { os, architecture } });
     }
     const body = JSON.stringify({ schemaVersion: 2, mediaType: listType, manifests });
@@ -119,7 +120,8 @@ describe("images for other platforms", () => {
 
   it("refuses an image that has no variant for the hosts", async () => {
     const published = await publish(`${prefix}/native`, "1", [native]);
-    const [single, built] = [published.replace(/:1$/, ":variant-0"), `${registry.address}/${prefix}/built:1`];
+    const single = published.replace(/:1$/, ":variant-0");
+    const built = `${registry.address}/${prefix}/built:1`;
     await load(built, native);
     for (const reference of [published, single, built]) {
       const answer = await lookUp([reference], { ...quietOptions, platform: foreign });
@@ -136,9 +138,13 @@ describe("images for other platforms", () => {
   });
 
   it("refuses Apache's releases for other hosts before it pulls or builds anything", async () => {
-    const say = (line: string): void => assert.fail(line);
+    const onProgress = (line: string): void => assert.fail(line);
     await assert.rejects(
-      resolveImages(defaultCluster({ name: "platforms" }), { say, signal: undefined, platform: foreign }),
+      resolveImages(defaultCluster({ name: "platforms" }), {
+        onProgress,
+        signal: undefined,
+        platform: foreign,
+      }),
       /: image: apache is for x86-64, but the hosts are riscv64\nuse x86-64 hosts, or Clusterd/,
     );
   });

@@ -45,7 +45,7 @@ describe("downloading Pulumi's plugins", () => {
 
   /** Installs the plugins for a target in another process. */
   function install(target: string): { said: () => string; done: Promise<void> } {
-    const code = `require(process.argv[1]).installPlugins([process.argv[2]], { say: console.log })`;
+    const code = `require(process.argv[1]).installPlugins([process.argv[2]], { onProgress: console.log })`;
     const module = path.join(__dirname, "..", "..", "core", "pulumi", "plugins.js");
     const { child, ended } = startProgram(process.execPath, ["-e", code, module, target], { env });
     return {

@@ -57,7 +57,7 @@ const specOf = (name: string, cluster: Config): ClusterSpec =>
 const compare = (spec: ClusterSpec): Promise<ClusterComparison> =>
   againstDeployed(spec, {
     file: "cluster.yaml",
-    say: () => undefined,
+    onProgress: () => undefined,
     signal: new AbortController().signal,
   });
 
@@ -69,7 +69,8 @@ function kinds(base: Config, scene: ChangeScene): Set<string> {
     const spec = clusterSpec(cluster as unknown as ClusterSettings);
     return planCluster(spec, unresolvedInputs(spec));
   };
-  const [before, after] = [planOf(base), planOf(scene.change(base))];
+  const before = planOf(base);
+  const after = planOf(scene.change(base));
   return new Set(
     changesBetween(before, after).operations.map(({ operation, kind, key }) => {
       const [was, is] = [before, after].map(({ containers }) => containers.find((one) => one.key === key));

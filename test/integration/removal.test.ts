@@ -25,7 +25,8 @@ describe("container and network removal", () => {
    * remove networks.
    */
   async function removeAs(version: string, lostCount = false): Promise<{ left: string[]; atOnce: number }> {
-    let [removing, atOnce] = [0, 0];
+    let removing = 0;
+    let atOnce = 0;
     using scratch = new Scratch();
     await using proxy = createServer((incoming, answer) => {
       const { method, url = "", headers } = incoming;

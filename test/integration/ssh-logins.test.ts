@@ -45,7 +45,7 @@ needsLab.describe("inspecting a host through the user's ssh configuration", () =
     target: buildTarget({ kind: "ssh", hosts, firewall: "unmanaged" }),
   });
   const inspect = (...hosts: Hosts): Promise<RemoteInputs> =>
-    prepareRemote(specOf(...hosts), { say: (line) => said.push(line), signal: undefined });
+    prepareRemote(specOf(...hosts), { onProgress: (line) => said.push(line), signal: undefined });
   const refusal = (pattern: string): RegExp =>
     new RegExp(`^HostError: host h1 \\(root@box\\): ${pattern}[^\\n]*$`);
 
@@ -149,7 +149,8 @@ needsLab.describe("inspecting a host through the user's ssh configuration", () =
   });
 
   it("finds IPv4 addresses for both sides if ssh uses IPv6", async () => {
-    const [net, wire] = [`fd77:${lab.network.n}:`, `mmlab${lab.network.n}`];
+    const net = `fd77:${lab.network.n}:`;
+    const wire = `mmlab${lab.network.n}`;
     run("ip", "address", "add", `${net}:fe/64`, "dev", wire, "nodad");
     await lab.host(1).must("ip", "address", "add", `${net}:1/64`, "dev", "eth0", "nodad");
     box(`HostName ${net}:1\nHostKeyAlias ${lab.host(1).address}`);

@@ -186,7 +186,8 @@ for (const [kind, start] of Object.entries(backends))
 
     if (isCloud)
       it("stays locked after its update is killed, until the user runs the command that we print", async () => {
-        const [known, events] = [await read(), new EventEmitter()];
+        const known = await read();
+        const events = new EventEmitter();
         const { stack } = await openStack(name, async () => {
           events.emit("running");
           await once(events, "killed");
@@ -207,7 +208,8 @@ for (const [kind, start] of Object.entries(backends))
       });
     else
       it("stays locked while its update runs, and after that is killed, only its own machine releases it", async () => {
-        const [known, events] = [await read(), new EventEmitter()];
+        const known = await read();
+        const events = new EventEmitter();
         const { stack } = await openStack(name, async () => {
           events.emit("running");
           await once(events, "killed");

@@ -47,7 +47,8 @@ for (const [source, target, tag] of [
           SshLink.open({ key: `h${n}`, login: { ...login, address, hostKey } }),
         ),
       );
-      [from, engine] = [links[0]!.engine, links[1]!.engine];
+      from = links[0]!.engine;
+      engine = links[1]!.engine;
     });
     beforeEach(() => void (lines = []));
     after(async () => {
@@ -68,11 +69,11 @@ for (const [source, target, tag] of [
       return { reference, id: (await findImage(reference, from))!.id };
     };
     const send = (image: Image, options: Partial<DeliveryOptions> = {}): Promise<Delivered> => {
-      const say = (line: string): void => void lines.push(line);
+      const onProgress = (line: string): void => void lines.push(line);
       return deliver(
         image,
         { key: "h2", engine },
-        { say, signal: undefined, registry: undefined, from, ...options },
+        { onProgress, signal: undefined, registry: undefined, from, ...options },
       );
     };
     const received = async (): Promise<number> =>
@@ -90,7 +91,8 @@ for (const [source, target, tag] of [
     };
 
     it("sends only the missing layers, compressed, and none for an unchanged image", async () => {
-      const [base, top] = [await layer(), await layer()];
+      const base = await layer();
+      const top = await layer();
       await send(await imageOf(base, await layer()));
       const second = await imageOf(base, top);
       const bytes = await bytesOf(() => send(second));
@@ -109,7 +111,8 @@ for (const [source, target, tag] of [
     });
 
     it("gives an image with a repeated layer the same id as docker save and docker load do", async () => {
-      const [base, top] = [await layer(100), await layer(100)];
+      const base = await layer(100);
+      const top = await layer(100);
       await send(await imageOf(base));
       const image = await imageOf(base, top, base);
       const { id } = await send(image);
@@ -120,18 +123,19 @@ for (const [source, target, tag] of [
     });
 
     it("sends the whole image if the host loses a layer in the meantime", async () => {
-      const [base, top] = [await layer(), await layer()];
+      const base = await layer();
+      const top = await layer();
       const first = await imageOf(base);
       await send(first);
       const second = await imageOf(base, top);
-      const say = (line: string): void => {
+      const onProgress = (line: string): void => {
         // The manifest follows the last layer, so the engine has not looked for the base yet.
         if (line.endsWith(": 2 of 2 MB") && !lines.includes(line))
           run("docker", "--host", engine, "rmi", first.reference);
         lines.push(line);
       };
       lines = [];
-      await send(second, { say });
+      await send(second, { onProgress });
       assert.match(lines.join("\n"), /h2: falling back to the whole image/);
       await assertUsable(second, [base, top]);
     });
@@ -140,7 +144,8 @@ for (const [source, target, tag] of [
       const big = await layer(10 * layerBytes);
       const image = await imageOf(big);
       const images = (): Promise<string> => docker(["images", "--all", "--quiet"], { engine });
-      const [before, start] = [await images(), await received()];
+      const before = await images();
+      const start = await received();
       const stop = new AbortController();
       {
         using _state = withEnv({ XDG_STATE_HOME: scratch.path });
@@ -176,7 +181,8 @@ for (const [source, target, tag] of [
 
     if (source === "containerd") return;
     it("sends a second Mesos version in at most a third of the bytes of the saved image @soak", async () => {
-      const [first, second] = [await mesosImage("1.8.1"), await mesosImage("1.11.0")];
+      const first = await mesosImage("1.8.1");
+      const second = await mesosImage("1.11.0");
       await send(first, { from: undefined });
       const now = await bytesOf(() => send(second, { from: undefined }));
       const version = [

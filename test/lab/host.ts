@@ -113,7 +113,8 @@ export class LabHost {
     const { current, docker = true, dockerDisk, images, layer, shared = {}, user } = this.options;
     const debian12 = [layer ?? [], docker ? labBase.docker : [], labBase.system].flat().join(":");
     const lower = current === undefined ? debian12 : currentSystem(current);
-    const [upper, work] = [path.join(this.folder, "upper"), path.join(this.folder, "work")];
+    const upper = path.join(this.folder, "upper");
+    const work = path.join(this.folder, "work");
     const layers = `lowerdir=${lower},upperdir=${upper},workdir=${work}`;
     run("mount", "-t", "overlay", "overlay", "-o", layers, this.root);
     for (const [hostPath, localPath] of Object.entries(shared)) {

@@ -77,7 +77,8 @@ export async function imageStore(references: readonly string[]): Promise<string>
  */
 export function stock(data: string, store: string): void {
   for (const part of readdirSync(store)) {
-    const [from, to] = [path.join(store, part), path.join(data, part)];
+    const from = path.join(store, part);
+    const to = path.join(data, part);
     if (part === "overlay2") run("cp", "--archive", "--link", from, to);
     else cpSync(from, to, { recursive: true, preserveTimestamps: true });
   }

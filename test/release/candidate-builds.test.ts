@@ -284,7 +284,8 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
       assert.equal((await upgrade(custom)).code, 2);
       const masters = (await nodes()).filter(({ role }) => role === "master").map(serviceAddress);
       const upgrading = upgrade(custom, "--yes");
-      let [isOver, fewest] = [false, 3];
+      let isOver = false;
+      let fewest = 3;
       void upgrading.finally(() => (isOver = true));
       const answers = (address: string): Promise<boolean> =>
         fetch(`http://${address}/health`, { signal: AbortSignal.timeout(3000) }).then(

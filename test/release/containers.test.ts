@@ -363,7 +363,8 @@ describe("a database, its migration and an application in a cluster from up", fu
   const migrations = (): Promise<string> => docker(["logs", `${name}-migrate`]);
 
   before(async () => {
-    [scratch, name] = [new Scratch(), uniqueName("migrated")];
+    scratch = new Scratch();
+    name = uniqueName("migrated");
     mkdirSync(path.join(scratch.path, "image"));
     const check = "HEALTHCHECK --interval=1h CMD touch /checked";
     scratch.file("image/Dockerfile", `FROM ${debian}\n${check}\nCMD ["sleep", "900"]\n`);

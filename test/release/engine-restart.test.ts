@@ -22,7 +22,8 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
   it("continues with the next cell after the restart interrupts a test", async () => {
     using scratch = new Scratch();
     const host = lab.host(1);
-    const [begun, again] = [path.join(scratch.path, "begun"), path.join(scratch.path, "again")];
+    const begun = path.join(scratch.path, "begun");
+    const again = path.join(scratch.path, "again");
     const script = `case $MESOS_MATRIX_MESOS_VERSION in
       1.7.3) touch ${begun}; until test -e ${again}; do sleep 0.2; done; echo "the cluster went away"; exit 9 ;;
     esac`;

@@ -13,7 +13,8 @@ needsLab.describe("a process that a crashed engine has lost track of", function 
     it(`is killed when "${command}" removes its container after a failed update${command === "up" ? " @soak" : ""}`, async () => {
       using scratch = new Scratch();
       await using lab = await Lab.start([{ images: await clusterImages() }]);
-      const [host, name] = [lab.host(1), uniqueName("forgot")];
+      const host = lab.host(1);
+      const name = uniqueName("forgot");
       const hosts = [{ address: host.address, hostKey: host.hostKey }];
       const up = (settings: object): string[] => {
         const target = { kind: "ssh", identity: lab.identity, hosts };
@@ -45,7 +46,8 @@ needsLab.describe("a process that a crashed engine has lost track of", function 
 
   it("is killed when a Pulumi program replaces its container @soak", async () => {
     await using lab = await Lab.start([{ images: await clusterImages() }]);
-    const [host, name] = [lab.host(1), uniqueName("forgot")];
+    const host = lab.host(1);
+    const name = uniqueName("forgot");
     const hosts = [{ address: host.address, hostKey: host.hostKey }];
     let cpus = 1;
     const { stack } = await openStack(name, () => {

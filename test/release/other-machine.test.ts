@@ -32,7 +32,8 @@ class Scene {
         PULUMI_BACKEND_URL: `file://${backend.path}?metadata=skip`,
         PULUMI_CONFIG_PASSPHRASE: "shared",
       };
-      [this.first, this.second] = [new Workstation(shared), new Workstation(shared)];
+      this.first = new Workstation(shared);
+      this.second = new Workstation(shared);
       await this.second.startEngine();
       mkdirSync(path.join(this.first.home, "lab"));
       cpSync(this.lab.identity, path.join(this.first.home, "lab", "key"));
@@ -45,7 +46,8 @@ class Scene {
   }
 
   settings(agents: number): object {
-    const [pinned, known] = [this.lab.host(1), this.lab.host(2)];
+    const pinned = this.lab.host(1);
+    const known = this.lab.host(2);
     const hosts = [
       { address: pinned.address, hostKey: pinned.hostKey },
       {

@@ -56,8 +56,8 @@ async function resolved(image: ImageSource, messages: string[] = []): Promise<st
     masters: { count: 1, version: "1.8.0", image, flags: {}, env: {} },
     agents: [agentGroup()],
   });
-  const say = (line: string): void => void messages.push(line);
-  return resolveImages(spec, { say, signal: undefined }).then(
+  const onProgress = (line: string): void => void messages.push(line);
+  return resolveImages(spec, { onProgress, signal: undefined }).then(
     ({ masters }) => masters?.id ?? "",
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );
@@ -107,7 +107,8 @@ describe("a cluster with custom images", function () {
     assert.equal(up.code, 0, up.stderr);
     assert.match(up.stderr, /loading .*mesos-acefa90695a3\.tar \(\d+ MB\)/);
     assert.match(up.stderr, /building mesos-matrix\/build:[0-9a-f]{12} of .*agent-acefa90695a3/);
-    const [master, agent] = [await facts("master-1"), await facts("agent-1")];
+    const master = await facts("master-1");
+    const agent = await facts("agent-1");
     assert.match(master.image, /^mesos-matrix\/archive:[0-9a-f]{12}$/);
     assert.match(agent.image, /^mesos-matrix\/build:[0-9a-f]{12}$/);
     const version = await (await fetch(`http://${await addressOf(`${name}-master-1`, 5050)}/version`)).json();
@@ -123,7 +124,8 @@ describe("a cluster with custom images", function () {
   });
 
   it("fails the readiness check if an image has the wrong commit or release candidate", async () => {
-    const [from, to] = ["mesos-acefa90695a3.tar", "mesos-1.8.0-rc1.tar"];
+    const from = "mesos-acefa90695a3.tar";
+    const to = "mesos-1.8.0-rc1.tar";
     renameSync(path.join(sources.path, from), path.join(sources.path, to));
     const candidate = file(`{ version: "1.8.0-rc1", ${archived} }`, "{}");
     const wrong = await cli(["up", candidate, "--yes"]);

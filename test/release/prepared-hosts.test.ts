@@ -83,7 +83,8 @@ needsLab.describe("pulumi up on unprepared hosts", function () {
         assert.deepEqual(await openPorts(outside, host.address, used), [22, control], `h${host.n}`);
       }),
     );
-    const [first, second] = [lab.host(1).address, lab.network.hostNamespace(2)];
+    const first = lab.host(1).address;
+    const second = lab.network.hostNamespace(2);
     assert.deepEqual(await closedPorts(second, first, [2181, 5050]), [], "the hosts reach each other");
   });
 

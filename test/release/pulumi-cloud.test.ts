@@ -166,7 +166,8 @@ describe("a program's cluster in an organization of Pulumi Cloud", function () {
   this.timeout(600_000);
   inOrder(this);
   const name = uniqueName("cloud");
-  const [stack, config] = [`acme/infra/${name}`, `Pulumi.${name}.yaml`];
+  const stack = `acme/infra/${name}`;
+  const config = `Pulumi.${name}.yaml`;
   let team: Team;
   let objects: string[];
   const write = (machine: Workstation, count: number): void => {

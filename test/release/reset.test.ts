@@ -16,7 +16,9 @@ import { patient } from "../helpers/harness";
 describe("the containers that outlast a reset", function () {
   this.timeout(900_000);
   let project: Project;
-  let [cluster, zookeeper, server] = ["", "", ""];
+  let cluster = "";
+  let zookeeper = "";
+  let server = "";
   const inspect = async (name: string) => (await inspectContainers([name]))[0] ?? assert.fail(`no ${name}`);
   const addressOf = async (name: string): Promise<string> =>
     Object.values((await inspect(name)).NetworkSettings.Networks ?? {})[0]?.IPAddress ?? "";

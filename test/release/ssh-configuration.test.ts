@@ -24,11 +24,13 @@ needsLab.describe("a cluster on hosts that only the user's ssh configuration rea
     const images = await clusterImages();
     lab = await Lab.start([{ images }, { images }]);
     user = new UserSsh();
-    const [inner, jump] = [lab.host(1), lab.host(2)];
+    const inner = lab.host(1);
+    const jump = lab.host(2);
     await user.fillAgent();
 
     // The first host listens only for the second, on another port, and both sides show nothing but certificates.
-    const [authority, key] = [user.key("authority"), user.key("certified")];
+    const authority = user.key("authority");
+    const key = user.key("certified");
     const authorityKey = readFileSync(`${authority}.pub`, "utf8");
     run("ssh-keygen", "-q", "-s", authority, "-I", "user", "-n", "root", `${key}.pub`);
     run(

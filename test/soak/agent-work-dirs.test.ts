@@ -21,7 +21,8 @@ for (const version of ["1.4.3", "1.11.0"])
     inOrder(this);
     const name = uniqueName("work-dirs");
     const scratch = new Scratch();
-    const [withDocker, withVolume] = [`${name}-agent-1`, `${name}-agent-2-1`];
+    const withDocker = `${name}-agent-1`;
+    const withVolume = `${name}-agent-2-1`;
     const row = "/var/lib/mesos/volumes/roles/db/rows/row";
     const up = (rack: string, groups = 3) => {
       // Only the first agent has the CPU for a task.
@@ -78,7 +79,8 @@ for (const version of ["1.4.3", "1.11.0"])
         await scheduler.reached(id, "TASK_RUNNING");
       };
       await launch("old");
-      const [old, tasks] = [await listed(withVolume), await taskContainers(name)];
+      const old = await listed(withVolume);
+      const tasks = await taskContainers(name);
       assert.equal(tasks.length, 1);
 
       const { code, stderr } = await up("b");

@@ -15,7 +15,8 @@ needsLab.describe(
   "a cluster with Mesos-DNS that shares its SSH hosts with another, seen from inside",
   function () {
     this.timeout(900_000);
-    const [first, name] = [uniqueName("first"), uniqueName("names")];
+    const first = uniqueName("first");
+    const name = uniqueName("names");
     const scratch = new Scratch();
     let lab: Lab;
     let endpoints: Endpoints;

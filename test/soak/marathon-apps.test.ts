@@ -65,7 +65,8 @@ describe("the apps of a lasting cluster", function () {
   const scene = new Scene();
   const { name } = scene;
   const answer = "echo $ANSWER $(head -n 1 $CA)";
-  let [marathon, image] = ["", ""];
+  let marathon = "";
+  let image = "";
   let registry: LocalRegistry;
 
   const apps = (): object[] => [

@@ -35,11 +35,9 @@ describe("comparing a replay with its recording", () => {
   });
 
   it("compares the order of each task's updates, but not the order of tasks", () => {
-    const [runs, ends, other] = [
-      update("a", "TASK_RUNNING"),
-      update("a", "TASK_FAILED"),
-      update("b", "TASK_LOST"),
-    ];
+    const runs = update("a", "TASK_RUNNING");
+    const ends = update("a", "TASK_FAILED");
+    const other = update("b", "TASK_LOST");
     assert.deepEqual(differences([runs, ends, other], [other, runs, ends], agentIp), []);
     for (const replayed of [[ends, runs], [runs], [runs, ends, other], []])
       assert.notDeepEqual(differences([runs, ends], replayed, agentIp), []);

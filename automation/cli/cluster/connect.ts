@@ -14,7 +14,7 @@ import { containerRows } from "../../clusters/access/container-endpoints";
 import { urlOf, webServices, type Endpoints } from "../../clusters/access/endpoints";
 import { runChild, shellCode } from "../../../core/system/child-process";
 import type { Interruption } from "../../terminal/interruption";
-import { print, say, warn } from "../messages";
+import { print, info, warn } from "../messages";
 import { rowFormat } from "./ready-text";
 import { startPage } from "./start-page";
 import { manualTest } from "../../operations/manual-test";
@@ -43,8 +43,10 @@ export async function connectCommand(
     if (!interruption.signal.aborted) lost.signal.throwIfAborted();
     return 0;
   }
-  const end = await withAccess(plan, { ...manualTest(plan, { say, warn, signal }), onLost }, (access) =>
-    runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
+  const end = await withAccess(
+    plan,
+    { ...manualTest(plan, { onProgress: info, warn, signal }), onLost },
+    (access) => runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
   );
   if (interruption.signal.aborted) return 130;
   lost.signal.throwIfAborted();

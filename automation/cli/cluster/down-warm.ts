@@ -3,7 +3,7 @@ import { holdWhenIdle, ignoreHeld } from "../../../core/inventory/holds/hold";
 import { allWarm, type WarmRecord } from "../../../core/inventory/warm-record";
 import { removeWarm } from "../../clusters/warm/remove-warm";
 import type { Interruption } from "../../terminal/interruption";
-import { print, rest, say, warn, working } from "../messages";
+import { print, rest, info, warn, working } from "../messages";
 import { count } from "../../../core/base/text";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
 import { groupBy } from "../../../core/base/collections";
@@ -26,12 +26,12 @@ export async function downWarmCommand(
     const onWait = (): void => working(`waiting for the reset of ${cluster}`);
     using hold = await holdWhenIdle(cluster, "removal", { signal, onWait }).catch(ignoreHeld);
     if (hold === undefined) {
-      say(`${cluster} stays, because a run is using it`);
+      info(`${cluster} stays, because a run is using it`);
       return { cluster, removed: false, inUse: true };
     }
     const left = await removeWarm(cluster);
     if (left.length > 0) warn(`could not be removed: ${left.join(", ")}`);
-    else say(`${cluster} is removed`);
+    else info(`${cluster} is removed`);
     return { cluster, removed: left.length === 0, inUse: false };
   };
   // One login serves all clusters of a machine.
@@ -43,7 +43,7 @@ export async function downWarmCommand(
       return names.map((cluster) => ({ cluster, removed: false, inUse: false }));
     });
   };
-  if (all.length === 0) say("there are no warm clusters; nothing to remove");
+  if (all.length === 0) info("there are no warm clusters; nothing to remove");
   else working(`removing ${count(all.length, "warm cluster")}`);
   const outcomes = (
     await Promise.all([...groupBy(all, (warm) => warm.engine).values()].map(removeAll)).finally(rest)

@@ -6,7 +6,7 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { down, type RemoveOptions } from "../../clusters/removal/remove-cluster";
 import { delegateRemoval } from "../../worker/delegate-removal";
 import type { Interruption } from "../../terminal/interruption";
-import { print, rest, say, warn, working } from "../messages";
+import { print, rest, info, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";
 
 export interface DownCommandOptions {
@@ -41,16 +41,16 @@ export async function downCommand(
   const removed = existed && forgotten === undefined;
   if (options.json === true) print(`${JSON.stringify({ cluster: name, removed, forgotten }, null, 2)}\n`);
   if (forgotten === undefined)
-    say(removed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
+    info(removed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
   const [near] = existed ? [] : meantBy(name, localCandidates.clusters());
-  if (near !== undefined && near !== name) say(`did you mean ${near}?`);
-  if (note !== undefined) say(note);
+  if (near !== undefined && near !== name) info(`did you mean ${near}?`);
+  if (note !== undefined) info(note);
   // If the variables of `eval "$(mesos-matrix env NAME)"` stayed set, they could point a test at another cluster that
   // now uses the same addresses.
   if (process.env.MESOS_MATRIX_CLUSTER === name) {
     const { isTestVariable } = await import("../../clusters/access/test-variables.js");
     const names = Object.keys(process.env).filter(isTestVariable);
-    say(`this shell still has the cluster's variables: unset ${names.join(" ")}`);
+    info(`this shell still has the cluster's variables: unset ${names.join(" ")}`);
   }
   return 0;
 }

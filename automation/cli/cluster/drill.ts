@@ -7,7 +7,7 @@ import { drillCluster, momentSeconds } from "../../drills/running-cluster";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { claimCounts, claimLines, drillSummary } from "../../report/claims";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, rest, say, warn, working } from "../messages";
+import { answer, rest, info, warn, working } from "../messages";
 
 export interface DrillCommandOptions extends Omit<DrillInput, "name"> {
   readonly json?: boolean;
@@ -30,11 +30,11 @@ export async function drillCommand(
   const awaited = `waiting until ${momentTexts.task.awaited}`;
   const outcome = await drillCluster(plan, drill, {
     signal: interruption.signal,
-    say,
+    onProgress: info,
     registry: recordedRegistry(cluster),
     onStep: (text) => {
       interruption.cleaning = () => "undoing the drill";
-      say(text);
+      info(text);
     },
     onWaiting: (text) => working(text === awaited ? `${text} (--when now does not wait)` : text),
   }).finally(rest);

@@ -4,7 +4,7 @@ import { parseOnOption } from "../../../core/config/targets/run-on";
 import { onMachine } from "../../../core/engine/remote/selection";
 import { HostError } from "../../../core/engine/ssh/link";
 import { connectMachine, listMachines } from "../../../core/hosts/machines/connect";
-import { say } from "../messages";
+import { info } from "../messages";
 
 /**
  * Runs `collect` on the engine of each machine that `gc --on` names, one after another.
@@ -25,7 +25,7 @@ export async function onEachMachine(
     try {
       await using connection = await connectMachine(machine, defaultCluster({}), {
         prepare: false,
-        say,
+        onProgress: info,
         signal,
       });
       await onMachine(connection.machine, collect);

@@ -7,7 +7,7 @@ import { stackNames } from "../../../core/pulumi/stack-folder";
 import { googleFailure } from "../../clusters/machines/project";
 import { type CloudOutcome, collectProject } from "../../runs/cloud-garbage";
 import type { Interruption } from "../../terminal/interruption";
-import { rest, say, warn, working } from "../messages";
+import { rest, info, warn, working } from "../messages";
 
 interface Request {
   /** The project that the user has named. */
@@ -26,7 +26,7 @@ export async function collectProjects(
   { signal, giveUp }: Interruption,
 ): Promise<CloudOutcome[]> {
   const { project: named, dryRun } = request;
-  if (named !== undefined) await installPlugins(["gcp"], { say, signal });
+  if (named !== undefined) await installPlugins(["gcp"], { onProgress: info, signal });
   const includes = ({ name, stamp }: CloudGroup): boolean => request.includes({ name, run: stamp.run });
   const outcomes: CloudOutcome[] = [];
   for (const project of named === undefined ? knownProjects(request) : [named]) {

@@ -10,7 +10,7 @@ import { oldRuns, removeRun, runBytes } from "../../runs/results/old-runs";
 import { lockHolderOf, type LockFileHolder } from "../../../core/system/lock-file";
 import { defaultOut } from "../../../core/system/paths";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, print, say, warn } from "../messages";
+import { answer, print, info, warn } from "../messages";
 
 export interface StorageOptions {
   /** The kinds of images to remove, or true for all. */
@@ -51,14 +51,14 @@ export async function gcStorageCommand(options: StorageOptions, { signal }: Inte
   }
   const freed = done.filter(({ outcome }) => outcome !== "could not be removed");
   answer(options, done, freed.length > 1 ? `${sizeOf(freed)} in all\n` : "");
-  if (done.length === 0) say("nothing to remove");
+  if (done.length === 0) info("nothing to remove");
   return freed.length < done.length ? 1 : 0;
 }
 
 /** Shows what `--images` and `--old-runs` would remove. With `--json`, it goes to standard error. */
 export async function showStorage({ out = defaultOut, json }: StorageOptions): Promise<void> {
   const show = (...lines: string[]): void =>
-    json === true ? say(lines.join("\n  ")) : print(`${lines.join("\n  ")}\n`);
+    json === true ? info(lines.join("\n  ")) : print(`${lines.join("\n  ")}\n`);
   try {
     const runs = await runItems(out);
     if (runs.length > 0)

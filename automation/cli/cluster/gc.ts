@@ -13,7 +13,7 @@ import { remove } from "./down";
 import { collectProjects } from "./gc-projects";
 import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../../terminal/interruption";
-import { print, say } from "../messages";
+import { print, info } from "../messages";
 import { identityOf } from "../../../core/plan/identity";
 import { type Confirmed, confirmGarbage } from "../../../core/inventory/confirm-garbage";
 import { stackRefusal } from "../../clusters/removal/plan-removal";
@@ -97,7 +97,7 @@ export async function gcCommand(
   for (const name of names.filter((one) => !isListed(one))) {
     const cluster = await findCluster(name);
     if (cluster.kind === "found") selected.push(knownOf(cluster));
-    else if (cluster.kind === "absent") say(`there is no cluster ${name}`);
+    else if (cluster.kind === "absent") info(`there is no cluster ${name}`);
     else tell({ kind: "cluster", name, outcome: "could not be removed", why: cluster.why });
   }
   await collectAll(selected);
@@ -119,7 +119,7 @@ export async function gcCommand(
 /** Prints what has not been printed yet, and returns the exit code. */
 function conclude(done: readonly Outcome[], { json }: GcCommandOptions): number {
   if (json === true) process.stdout.write(`${JSON.stringify(done, null, 2)}\n`);
-  else if (done.length === 0) say("nothing has expired or was left behind");
+  else if (done.length === 0) info("nothing has expired or was left behind");
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
 }
 

@@ -8,7 +8,7 @@ import { ClusterError } from "../../library/lending/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
 import { defaultIdleTimeout } from "../../clusters/warm/policy";
 import type { Interruption } from "../../terminal/interruption";
-import { rest, say, warn } from "../messages";
+import { rest, info, warn } from "../messages";
 import { watchBorrower } from "./borrower";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 
@@ -41,7 +41,7 @@ export async function lendCommand(
   const interrupted = new Promise<void>((resolve) => addAbortListener(signal, () => resolve()));
   const use = async ({ endpoints, env, reused, saveEvidence }: Loan): Promise<void> => {
     rest();
-    say(`${endpoints.cluster} is ready, and stays up until standard input closes`);
+    info(`${endpoints.cluster} is ready, and stays up until standard input closes`);
     answer({ cluster: endpoints.cluster, reused, env, endpoints });
     const end = await Promise.race([borrower.ended, interrupted]);
     if (end !== "passed" && !signal.aborted) await saveEvidence();
@@ -50,7 +50,13 @@ export async function lendCommand(
     const spec = clusterOf(file, options);
     interruption.cleaning = () => "cleaning up; after another Ctrl-C, that continues in the background";
     const stop = AbortSignal.any([signal, unwanted.signal]);
-    await lendCluster(spec, use, { ...settingsOf(file, options), signal: stop, giveUp, say, warn });
+    await lendCluster(spec, use, {
+      ...settingsOf(file, options),
+      signal: stop,
+      giveUp,
+      onProgress: info,
+      warn,
+    });
     return signal.aborted ? 130 : 0;
   } catch (error) {
     const failure = failureOf(error, signal.aborted, unwanted.signal.aborted);

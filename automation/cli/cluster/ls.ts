@@ -5,7 +5,7 @@ import { listClusters, type Listed } from "../../../core/inventory/list-clusters
 import type { WarmStatus } from "../../../core/inventory/warm-record";
 import { livenessOf, pidOf } from "../../../core/system/process-name";
 import { widthOf } from "../../terminal/wrap";
-import { answer, say, warn } from "../messages";
+import { answer, info, warn } from "../messages";
 
 /**
  * `mesos-matrix ls`: lists every cluster that has resources on the local Docker engine, was created from
@@ -15,7 +15,7 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
   const { clusters, problems } = await listClusters();
   for (const problem of problems) warn(problem);
   if (clusters.length === 0 && options.json !== true) {
-    say(problems.length === 0 ? "no clusters" : "no other place shows a cluster");
+    info(problems.length === 0 ? "no clusters" : "no other place shows a cluster");
     return 0;
   }
   const now = Date.now();

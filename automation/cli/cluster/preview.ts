@@ -8,7 +8,7 @@ import { textPreview } from "../../preview/formats/text";
 import type { Interruption } from "../../terminal/interruption";
 import { advise } from "../../../core/base/advice";
 import { localCandidates } from "../candidates";
-import { print, say } from "../messages";
+import { print, info } from "../messages";
 import type { previewFormats } from "../options";
 
 export interface PreviewCommandOptions {
@@ -48,7 +48,7 @@ export async function previewCommand(
     yes: options.yes ?? false,
     refresh: options.refreshImages ?? false,
     signal,
-    say,
+    onProgress: info,
   });
   const format = options.json === true ? "json" : options.format;
   if (format === "text") print(textPreview(report, { verbose: options.verbose ?? false }));

@@ -44,7 +44,8 @@ export function readyText(endpoints: Endpoints): string {
 /** Explains how to open the addresses that were just printed, if this machine is outside the cluster's network. */
 export function connectLines({ cluster, leader, connectCommand }: Endpoints): string[] {
   if (connectCommand === undefined) return [];
-  const [browse, run] = [`to browse:   ${connectCommand}`, advise("connect", cluster, "--", "CMD")];
+  const browse = `to browse:   ${connectCommand}`;
+  const run = advise("connect", cluster, "--", "CMD");
   return leader.published === undefined
     ? [
         "these addresses are inside the cluster's network, so connect to it first",

@@ -19,7 +19,7 @@ import { appStatuses, awaitApps } from "../../../core/change/app-readiness";
 import { findOpenPorts } from "../../../core/hosts/open-ports";
 import { reachablePart, visibleDeployment } from "../../../core/inventory/deployed";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, rest, say, warn, working } from "../messages";
+import { answer, rest, info, warn, working } from "../messages";
 import { hostStatus } from "./host-status";
 import { readyText } from "./ready-text";
 import { localHost } from "../../../core/plan/host-choice";
@@ -46,7 +46,7 @@ export async function statusCommand(
   const whole = await visibleDeployment(name);
   const deployment = { ...whole, plan: reachablePart(whole) };
   const { readiness, network } = deployment.plan;
-  for (const note of [...taskNetworkNotes(whole.plan), ...certificateNotes(whole.plan)]) say(note);
+  for (const note of [...taskNetworkNotes(whole.plan), ...certificateNotes(whole.plan)]) info(note);
   const mesos = mesosKind(whole.plan.containers);
   const { seen, exits, failures, ofApps } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);
@@ -57,7 +57,7 @@ export async function statusCommand(
     );
     const found = { seen: now, exits: ends, ofApps: await appStatuses(deployment, now, links, signal) };
     if (options.task !== true || judge(now).missing.length > 0) return { ...found, failures: [] };
-    const how = { timeoutSeconds: readiness.timeoutSeconds, onProgress: say, signal };
+    const how = { timeoutSeconds: readiness.timeoutSeconds, onProgress: info, signal };
     return { ...found, failures: await proveByTasks(now, links, how) };
   });
   const { missing: ofMesos, leader } = judge(seen);
@@ -80,7 +80,7 @@ export async function statusCommand(
     ports: isHere ? users.find(({ key }) => key === node.key)?.ports : undefined,
   }));
   const { apps, explanations } = ofApps;
-  const unbound = await unboundServicePorts(deployment.plan, { say, signal, timeoutSeconds: 0 });
+  const unbound = await unboundServicePorts(deployment.plan, { onProgress: info, signal, timeoutSeconds: 0 });
   const unmetForApps = [
     ...apps.filter(({ ready }) => !ready).map(({ id }) => `the app ${id} is healthy`),
     ...unbound.map(({ app, port }) => `the load balancer can bind port ${port} for ${app}`),
@@ -164,7 +164,12 @@ export async function waitCommand(
   ).finally(rest);
   if ("ready" in proof) {
     const timeoutSeconds = timeout === undefined ? undefined : Math.max(0, timeout - proof.seconds);
-    const problem = await awaitApps(deployment, { signal, say, working, timeoutSeconds }).finally(rest);
+    const problem = await awaitApps(deployment, {
+      signal,
+      onProgress: info,
+      working,
+      timeoutSeconds,
+    }).finally(rest);
     if (problem !== undefined) {
       warn(problem);
       return 4;

@@ -6,7 +6,7 @@ import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import { noFramework } from "../../report/summary";
-import { rest, say, warn, working } from "../messages";
+import { rest, info, warn, working } from "../messages";
 import { lostLeader, type AppliedUp, type PlannedUp } from "../../operations/up";
 
 export interface ReadyCluster extends PlannedUp, Omit<AppliedUp, "up"> {
@@ -22,7 +22,7 @@ export async function runCommandOn(
   // A container that was running before may be the command's framework, and then no new one registers.
   const observesContact = isFresh || plan.containers.every(({ role }) => role !== "user");
   const since = new Date().toISOString();
-  using test = await startTest(plan, { isFresh, observesContact, signal, say: working }).finally(rest);
+  using test = await startTest(plan, { isFresh, observesContact, signal, onProgress: working }).finally(rest);
   if (test.failure !== undefined) return test.failure;
   using out = guardedFolder("up");
   const noLeader = (): Error => lostLeader(plan.cluster);
@@ -32,6 +32,6 @@ export async function runCommandOn(
   );
   if (!signal.aborted) for (const text of await containerWarnings(plan, since)) warn(text);
   if (end.code === 0 && (await test.contact?.()) === "none")
-    say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
+    info(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
   return { code: shellCode(end) };
 }

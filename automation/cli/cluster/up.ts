@@ -8,7 +8,7 @@ import { holdCluster } from "../../../core/inventory/holds/hold";
 import { applyUp, planUp, readyEndpoints, type PlannedUp } from "../../operations/up";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, commandCaller, say, warn, working } from "../messages";
+import { answer, commandCaller, info, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
@@ -59,7 +59,7 @@ export async function upCommand(
   if (up.kind !== "ready") return await reportFailure(up, planned, interruption);
 
   for (const line of crowdingNotes(prepared.plan)) warn(line);
-  for (const line of (await findOpenPorts(prepared.plan)).lines) say(line);
+  for (const line of (await findOpenPorts(prepared.plan)).lines) info(line);
 
   if (hasTest)
     return await testAndRemove(
@@ -86,11 +86,12 @@ async function reportFailure(
     warn(`${name} was not removed\nremove it with: ${advise("down", { name, kind: "lasting" })}`);
   if (signal.aborted) {
     // Only the local engine is checked for leftovers, so nothing is claimed about other hosts.
-    if (target.kind === "local" && !keep && (await leftoversOf(name)).length === 0) say(`${name} is removed`);
+    if (target.kind === "local" && !keep && (await leftoversOf(name)).length === 0)
+      info(`${name} is removed`);
     return 130;
   }
   warn(up.message);
-  if (up.kind !== "precondition" && up.kind !== "locked") say(inspectionHint(name, keep));
+  if (up.kind !== "precondition" && up.kind !== "locked") info(inspectionHint(name, keep));
   return exitCodes[up.kind];
 }
 
@@ -109,7 +110,7 @@ async function testAndRemove(
 
   const end = await runCommandOn(cluster, command, signal).catch((error: unknown) => ({ error }));
   if ("message" in end) warn(end.message);
-  else if (request.keep === true) keptClusterLines(spec.name).forEach(say);
+  else if (request.keep === true) keptClusterLines(spec.name).forEach(info);
 
   if (!keep) working(`removing ${spec.name}`);
   const removalFailed =
@@ -118,7 +119,7 @@ async function testAndRemove(
   if (signal.aborted) return 130;
   if ("error" in end) throw end.error;
   if ("code" in end) return end.code === 0 && removalFailed ? 1 : end.code;
-  if (!removalFailed) say(inspectionHint(spec.name, keep));
+  if (!removalFailed) info(inspectionHint(spec.name, keep));
   return exitCodes[end.kind];
 }
 

@@ -15,7 +15,7 @@ import { deployedPlan, readDeployed } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/inventory/holds/hold";
 import { requireNeverWarm } from "../../clusters/warm/blueprint";
 import type { Interruption } from "../../terminal/interruption";
-import { print, say, warn } from "../messages";
+import { print, info, warn } from "../messages";
 import { clusterOf } from "./cluster-options";
 import { upCommand } from "./up";
 import * as path from "node:path";
@@ -74,7 +74,7 @@ export async function upgradeCommand(
   const code = await upCommand({ file: given.file, command: [] }, { ...options, yes }, interruption);
   if (code !== 0 || given.file === undefined) return code;
   left.forEach(warn);
-  say(
+  info(
     `${basename(given.file)} may still name another version, also for the masters or a group of agents\nset it to ${typeof target === "string" ? to : `${to} with this image`}, or the next up will undo the upgrade`,
   );
   return 0;
@@ -113,7 +113,7 @@ async function stepsText(
     ownership,
     reportOnly: true,
     inStages: true,
-    say,
+    onProgress: info,
     signal,
   });
   const { steps, warnings } = await upgradeSteps(change, signal);

@@ -17,7 +17,8 @@ export async function doctorCommand(
   { signal }: Interruption,
 ): Promise<number> {
   const findings = judgeMachine(await inspectMachine());
-  if (!findings.some(blocks)) findings.push(...(await tryMachine({ say: working, signal }).finally(rest)));
+  if (!findings.some(blocks))
+    findings.push(...(await tryMachine({ onProgress: working, signal }).finally(rest)));
   answer(options, findings, findingsText(findings));
   return findings.some(blocks) ? 3 : 0;
 }

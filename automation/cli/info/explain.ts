@@ -25,9 +25,9 @@ export function explainCommand(word: string, options: { readonly json?: boolean 
 
 function unknown(word: string): string {
   const near = nearTopics(word).map(({ kind, name }) => `${name} (${kind})`);
-  const cure =
+  const remedy =
     near.length > 0
       ? `did you mean ${near.join(", ")}?`
       : "explain knows versions, flags, endpoints, calls, fields and metrics of Mesos, the keys and rules of our files, and our own terms";
-  return `${show(word)} is not a known topic\n${cure}`;
+  return `${show(word)} is not a known topic\n${remedy}`;
 }

@@ -5,7 +5,7 @@ import { printable } from "../../../core/base/text";
 import { packageRoot } from "../../../core/system/paths";
 import { PreconditionError } from "../../../core/base/errors";
 import { shellQuoted } from "../../../core/base/shell";
-import { say } from "../messages";
+import { info } from "../messages";
 import { Project, type FoundTests, type ProjectScript } from "./build-tools/project";
 import { findComposeFile, givenComposeFiles, withComposeKeys } from "./compose-project";
 import { jvmNeeds, jvmNotes, withJvmKeys } from "./jvm-project";
@@ -60,7 +60,7 @@ export function initCommand(file: string | undefined, options: InitCommandOption
       : hasCommand
         ? matrixHints(name, test, variable)
         : clusterHints(name, chosen);
-  for (const line of [...jvmNotes(jvm), ...scriptNotes, ...notes, ...composeNotes, ...hints]) say(line);
+  for (const line of [...jvmNotes(jvm), ...scriptNotes, ...notes, ...composeNotes, ...hints]) info(line);
   return 0;
 }
 

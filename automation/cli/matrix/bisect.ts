@@ -8,7 +8,7 @@ import { CloudPools } from "../../runs/machines";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, say, warn } from "../messages";
+import { answer, info, warn } from "../messages";
 import { widthOf } from "../../terminal/wrap";
 import { warmNote } from "./next-steps";
 import { runWithProgress } from "../../terminal/run-with-progress";
@@ -46,9 +46,9 @@ export async function bisectCommand(
     good,
     bad,
     ...(only === undefined ? {} : { only }),
-    earlier: fresh === true ? [] : await unchangedSince(earlierReports(out, say).filter(isOwn)),
+    earlier: fresh === true ? [] : await unchangedSince(earlierReports(out, info).filter(isOwn)),
     signal: interruption.signal,
-    onProgress: say,
+    onProgress: info,
     run: async (matrix) => {
       const report = await runWithProgress(
         matrix,
@@ -60,13 +60,13 @@ export async function bisectCommand(
       return report;
     },
   }).finally(async () => {
-    left.push(...(await cloudPools.close(false, { say, giveUp: interruption.giveUp })));
+    left.push(...(await cloudPools.close(false, { onProgress: info, giveUp: interruption.giveUp })));
     for (const text of left) warn(`could not be removed: ${text}`);
   });
   // Print a blank line to separate the results table from the progress lines, which look similar.
-  if (options.logFormat !== "json") say("");
+  if (options.logFormat !== "json") info("");
   answer(options, result, `${bisectionText(result, widthOf(process.stdout))}\n`);
-  warmNote(cells).forEach(say);
+  warmNote(cells).forEach(info);
   return left.length > 0 && result.exitCode === 0 ? 1 : result.exitCode;
 }
 
@@ -79,6 +79,6 @@ async function unchangedSince(reports: readonly RunReport[]): Promise<RunReport[
   const change = await newestChange(process.cwd(), (at) => runs.some(([from, to]) => from <= at && at <= to));
   const good = reports.filter(({ ended }) => Date.parse(ended) > (change?.at ?? 0));
   if (good.length < reports.length)
-    say(`bisect: verdicts from before the last change in your project (${change?.file ?? ""}) are not used`);
+    info(`bisect: verdicts from before the last change in your project (${change?.file ?? ""}) are not used`);
   return good;
 }

@@ -37,7 +37,8 @@ interface Located {
 
 /** `mesos-matrix compare CELL OTHER`: shows what Mesos did differently in two cells, of the same run or not. */
 export function compareCommand(one: string, other: string, options: CompareCommandOptions): number {
-  const [first, second] = [locate(one, options.out), locate(other, options.out)];
+  const first = locate(one, options.out);
+  const second = locate(other, options.out);
   const isReversed = first.cell?.verdict === "passed" && second.cell?.verdict === "failed";
   const [failed, passed] = isReversed ? [second, first] : [first, second];
   const nameOf = ({ record, cell, run }: Located): string =>
@@ -45,7 +46,8 @@ export function compareCommand(one: string, other: string, options: CompareComma
       ? record
       : `${cell.displayName}${failed.run === passed.run ? "" : ` in run ${run ?? ""}`}`;
   const names = { failed: nameOf(failed), passed: nameOf(passed) };
-  const [here, there] = [attemptOf(failed, names.failed), attemptOf(passed, names.passed)];
+  const here = attemptOf(failed, names.failed);
+  const there = attemptOf(passed, names.passed);
   const bothPassed = [first, second].every(({ cell }) => cell !== undefined && isPass(cell));
   const earlier =
     failed.cell && confirmingAttempts({ cell: failed.cell, out: runFolderOf(failed) }, passed.cell);

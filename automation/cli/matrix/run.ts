@@ -9,7 +9,7 @@ import type { Shard } from "../../runs/shard";
 import { leftoverLines } from "../../terminal/summary";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";
-import { answer, say, warn } from "../messages";
+import { answer, info, warn } from "../messages";
 import { confirmCommand, suggestedCommand, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "../../terminal/run-with-progress";
@@ -89,11 +89,11 @@ export async function runCommand(
   }
   const report = await runWithProgress(matrix, work, view, interruption);
   // Print a blank line to separate the results table from the progress lines, which look similar.
-  if (options.logFormat !== "json") say("");
+  if (options.logFormat !== "json") info("");
   printReport(report, options);
   if (interruption.giveUp.aborted) (await leftoverLines(report)).forEach(warn);
   const earlier = matrix.test.record === false ? [] : (work.select?.failedIn?.cells ?? []);
-  warmNote(report.cells).forEach(say);
-  suggestedCommand(report.cells, { ...options, file, earlier }).forEach(say);
+  warmNote(report.cells).forEach(info);
+  suggestedCommand(report.cells, { ...options, file, earlier }).forEach(info);
   return report.exitCode;
 }

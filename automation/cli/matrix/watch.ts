@@ -10,7 +10,7 @@ import { RoundFolders } from "../../runs/watch/round-folders";
 import { isJudged, type Round, WatchSession } from "../../runs/watch/session";
 import type { CellResult } from "../../report/run-report";
 import type { Interruption } from "../../terminal/interruption";
-import { say, warn } from "../messages";
+import { info, warn } from "../messages";
 import type { ViewOptions } from "../../terminal/view";
 import { warmNote } from "./next-steps";
 import { printReport } from "./report";
@@ -70,9 +70,9 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
       await watcher.settle();
       return results;
     },
-    onOutdated: (files) => interruption.say(outdatedNote(files)),
+    onOutdated: (files) => interruption.print(outdatedNote(files)),
     onUntested: (files) => warn(untestedNote(files, watcher)),
-    onIdle: () => say(`watching for changes (${hint})`),
+    onIdle: () => info(`watching for changes (${hint})`),
   });
   onChanges = (changes) => session.filesChanged(changes);
   let code = 130;
@@ -89,7 +89,7 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
     restoreTerminal?.();
     watcher.close();
   }
-  warmNote([...latest.values()]).forEach(say);
+  warmNote([...latest.values()]).forEach(info);
   broken.signal.throwIfAborted();
   return code;
 }
@@ -106,7 +106,7 @@ async function runRound(
   const again = new Set([...failed].map(withoutStep));
   const wanted = selected.filter(({ displayName }) => cells === "all" || again.has(displayName));
   if (wanted.length === 0) {
-    say("no cell has failed");
+    info("no cell has failed");
     return [];
   }
   const report = await runWithProgress(
@@ -137,5 +137,5 @@ function reportExpected(error: unknown): undefined {
 }
 
 function blankLine({ logFormat }: ViewOptions): void {
-  if (logFormat !== "json") say("");
+  if (logFormat !== "json") info("");
 }

@@ -12,7 +12,7 @@ export const logFormats = ["text", "json"] as const;
 /** A logger that writes to standard error. It is used by commands that do not show a matrix run's progress. */
 export interface Logger {
   /** Reports progress. */
-  readonly say: (text: string) => void;
+  readonly info: (text: string) => void;
   /** Prints a warning, even in quiet mode. */
   readonly warn: (text: string) => void;
   /** Shows the current activity on the terminal's last line. If there is no terminal, logs it as progress. */
@@ -35,12 +35,12 @@ export function chooseLogger(options: ViewOptions): Logger {
     else write(`${printableLines(text)}\n`);
   };
   const nothing = (): void => undefined;
-  if (quiet === true) return { say: nothing, warn, working: nothing, rest: nothing };
-  if (line !== undefined) return { say: warn, warn, working: line.working, rest: line.rest };
+  if (quiet === true) return { info: nothing, warn, working: nothing, rest: nothing };
+  if (line !== undefined) return { info: warn, warn, working: line.working, rest: line.rest };
   let last = "";
   const working = (text: string): void => {
     if (text !== last) warn(text);
     last = text;
   };
-  return { say: warn, warn, working, rest: nothing };
+  return { info: warn, warn, working, rest: nothing };
 }

@@ -108,7 +108,7 @@ async function relayImageFor(
 ): Promise<string | undefined> {
   const { provideRelayImage } = await import("../../../core/images/sources/helper-images.js");
   try {
-    return await provideRelayImage({ say: () => undefined, signal, registry: undefined });
+    return await provideRelayImage({ onProgress: () => undefined, signal, registry: undefined });
   } catch (error) {
     // Continue without the relay container, because published ports are enough for most tests.
     if (leader.published !== undefined && error instanceof PreconditionError) return undefined;

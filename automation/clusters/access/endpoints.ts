@@ -112,7 +112,8 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   };
   const of = (role: string): ReadinessNode[] => plan.readiness.nodes.filter((node) => node.role === role);
   if (leader === undefined) return undefined;
-  const [marathons, [proxy]] = [of("marathon"), of("leader-proxy")];
+  const marathons = of("marathon");
+  const [proxy] = of("leader-proxy");
   const leads = leadingMarathon(seen.filter(({ node }) => node.role === "marathon"));
   const endpoints: Endpoints = {
     cluster: plan.cluster,

@@ -86,7 +86,7 @@ export async function downWithoutState(
 async function hostsOf(
   spec: ClusterSpec,
   skipped: readonly string[],
-  say: DownOptions["onProgress"],
+  onProgress: DownOptions["onProgress"],
 ): Promise<SshHostPlan[]> {
   const { target } = spec;
   if (target.kind !== "ssh") return [];
@@ -94,7 +94,7 @@ async function hostsOf(
   return withOpenedLinks(
     hosts
       .filter(({ name }) => !skipped.includes(name))
-      .map((host) => logIn(host, spec, { say, signal: undefined })),
+      .map((host) => logIn(host, spec, { onProgress, signal: undefined })),
     (links) => Promise.resolve(links.map(({ host }) => ({ ...host, kind: "ssh", ip: host.login.address }))),
   );
 }

@@ -64,7 +64,7 @@ export async function applyInStages(
   return takeStages(stages, options, async (held) => {
     const { deployed, stack } = (await readWithStack(spec.name)) ?? {};
     const given = { deployed, ownership, images: plan.images, heldBack: { from, ...held } };
-    return apply(await planChange(spec, { ...given, say: () => undefined, signal }), stack);
+    return apply(await planChange(spec, { ...given, onProgress: () => undefined, signal }), stack);
   });
 }
 

@@ -29,12 +29,12 @@ export async function readyWithApps(
   { signal, onProgress }: UpProgress,
 ): Promise<UpOutcome> {
   if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
-  const say = (line: string): void => onProgress("ready", line);
+  const report = (line: string): void => onProgress("ready", line);
   const plan = located(prepared.plan);
-  const problem = await servicePortProblem(plan, { say, signal });
+  const problem = await servicePortProblem(plan, { onProgress: report, signal });
   if (problem !== undefined)
     return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
-  await waitForNames(plan, { say, signal });
+  await waitForNames(plan, { onProgress: report, signal });
   return { kind: "ready" };
 }
 
@@ -62,10 +62,10 @@ export async function startApps(
 ): Promise<UpOutcome> {
   const { plan } = prepared;
   if (plan.apps.length === 0) return { kind: "ready", leader };
-  const say = (line: string): void => options.onProgress("ready", line);
-  const failure = await startUserContainers(plan, options.signal, say, "before-apps");
+  const onProgress = (line: string): void => options.onProgress("ready", line);
+  const failure = await startUserContainers(plan, options.signal, onProgress, "before-apps");
   if (failure !== undefined) return failure;
-  const problem = await deployApps(prepared, say);
+  const problem = await deployApps(prepared, onProgress);
   if (problem !== undefined)
     return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
   return readyWithApps(prepared, leader, options);

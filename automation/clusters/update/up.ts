@@ -198,7 +198,7 @@ async function outcomeOfError(
 
 async function replanned(change: ClusterChange, { signal, onProgress }: UpProgress): Promise<AttemptEnd> {
   try {
-    const instead = await inOtherSubnet(change, { signal, say: (text) => onProgress("create", text) });
+    const instead = await inOtherSubnet(change, { signal, onProgress: (text) => onProgress("create", text) });
     return { instead };
   } catch (error) {
     const { name } = change.after.spec;
@@ -223,7 +223,7 @@ export function lostSubnet(errors: readonly string[]): boolean {
 async function inOtherSubnet({ after }: ClusterChange, options: WorkOptions): Promise<ClusterChange> {
   const { spec, plan, ownership } = after;
   const subnet = plan.network?.subnet ?? "";
-  options.say(`another network has taken ${subnet}; choosing another subnet`);
+  options.onProgress(`another network has taken ${subnet}; choosing another subnet`);
   avoidSubnet(subnet);
   const { planChange } = await import("../../../core/change/change.js");
   return planChange(spec, {

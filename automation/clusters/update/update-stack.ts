@@ -190,12 +190,12 @@ export async function updateExisting(
 async function recoverStack(
   found: StackOfCluster,
   { after: { spec, plan }, ownIds }: ClusterChange,
-  say: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   const stack = { name: spec.name, state: found.state ?? {} };
   if (found.copy !== undefined) {
     await requireRestorable(found);
-    say(`the state of ${plan.cluster} is damaged; restoring its last intact copy`);
+    onProgress(`the state of ${plan.cluster} is damaged; restoring its last intact copy`);
     await restoreState(stack);
   }
   // List the objects before taking the lock, so that those of an update that starts afterwards are not among them.
@@ -215,6 +215,6 @@ async function recoverStack(
     );
     for (const { id, kind } of orphans)
       if (kind === "network") await docker(["network", "rm", id], { engine });
-    for (const { name } of orphans) say(`removed ${name}, which an interrupted update had left`);
+    for (const { name } of orphans) onProgress(`removed ${name}, which an interrupted update had left`);
   });
 }

@@ -26,7 +26,8 @@ export function secondsUntilCheck(
   { state, resetAt = "" }: Pick<WarmRecord, "state" | "resetAt">,
   now: Date,
 ): number {
-  const [shortest, longest] = [0.25, 3];
+  const shortest = 0.25;
+  const longest = 3;
   const untilReset = state === "used" ? (Date.parse(resetAt) - now.getTime()) / 1000 || 0 : longest;
   return Math.min(Math.max(untilReset, shortest), longest);
 }

@@ -48,14 +48,14 @@ export async function matchingChange(
  */
 export async function readyForTest(cluster: PreparedCluster, progress: UpProgress): Promise<string> {
   const { plan } = cluster;
-  const say = (line: string): void => progress.onProgress("ready", line);
+  const onProgress = (line: string): void => progress.onProgress("ready", line);
   const record = readWarm(plan.cluster);
   if (record === undefined || isBusy(record.state)) throw new Error("its last test or reset did not finish");
   if (!(await hasCurrentContents(cluster))) throw new Error("its secrets or files have changed");
   const now = record.state === "ready" ? await signatureOf(plan) : undefined;
   if (now !== undefined && now.signature === record.signature) return now.leader;
-  say(`resetting ${plan.cluster}`);
-  return resetCluster(plan.cluster, { onProgress: say, signal: progress.signal });
+  onProgress(`resetting ${plan.cluster}`);
+  return resetCluster(plan.cluster, { onProgress, signal: progress.signal });
 }
 
 /**
@@ -75,10 +75,10 @@ export async function resetIfCurrent(
   // The plan differs if the cluster lost its subnet while it was created.
   if (!outlasts(ownership, seconds) || !same(plan, localPlan(plan.cluster))) return undefined;
   if (!(await hasCurrentContents(cluster))) return undefined;
-  const say = (line: string): void => onProgress("ready", line);
-  say("");
-  say(`resetting ${plan.cluster}`);
-  return resetCluster(plan.cluster, { onProgress: say, signal, signsAtOnce: true, last });
+  const report = (line: string): void => onProgress("ready", line);
+  report("");
+  report(`resetting ${plan.cluster}`);
+  return resetCluster(plan.cluster, { onProgress: report, signal, signsAtOnce: true, last });
 }
 
 /** A cluster must not expire during a test, because `gc` on any machine that shares the engine could then remove it. */

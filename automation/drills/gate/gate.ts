@@ -71,7 +71,9 @@ export class Gate implements SocketEvents {
 
   /** @param definitions the definitions of the protobuf messages, or why there are none */
   constructor(moment: MessageMoment, sockets: Sockets, definitions: Definitions | string) {
-    [this.#moment, this.#sockets, this.#translator.definitions] = [moment, sockets, definitions];
+    this.#moment = moment;
+    this.#sockets = sockets;
+    this.#translator.definitions = definitions;
     this.reached = new Promise<void>((resolve) => (this.#arrive = resolve)).then(() => sockets.catchUp());
   }
 
@@ -154,7 +156,8 @@ export class Gate implements SocketEvents {
       this.#arrive();
       return;
     }
-    [this.#state, link.hasMoment] = ["passing", false];
+    this.#state = "passing";
+    link.hasMoment = false;
     this.withheld.length = 0;
     this.#matches--;
     this.#flush();
@@ -182,7 +185,8 @@ export class Gate implements SocketEvents {
       this.seen.set(stepText(step), (this.seen.get(stepText(step)) ?? 0) + 1);
       return;
     }
-    [this.#state, link.hasMoment] = ["holding", true];
+    this.#state = "holding";
+    link.hasMoment = true;
     this.message = message;
     if (delivery === "before") this.withheld.push({ message, link });
     this.isAnswered = kind === "call" && message.protocol !== "libmesos";

@@ -53,7 +53,9 @@ export class TlsSockets implements Sockets, SocketEvents {
 
   /** @param logKey receives the secrets of the frameworks' sides, for the recorder */
   constructor(wire: Sockets, identity: TlsIdentity, logKey: (line: Buffer) => void) {
-    [this.#wire, this.#identity, this.#logKey] = [wire, identity, logKey];
+    this.#wire = wire;
+    this.#identity = identity;
+    this.#logKey = logKey;
   }
 
   opened(client: number, address: string, isOutgoing: boolean): void {

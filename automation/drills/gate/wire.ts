@@ -105,7 +105,9 @@ export class Wire implements Sockets, AsyncDisposable {
   }
 
   #read(frame: Buffer): void {
-    const [letter, number, data] = [frame.toString("latin1", 0, 1), frame.readUInt32BE(1), frame.subarray(5)];
+    const letter = frame.toString("latin1", 0, 1);
+    const number = frame.readUInt32BE(1);
+    const data = frame.subarray(5);
     if (letter === "O" || letter === "M") this.events?.opened(number, data.toString(), letter === "M");
     else if (letter === "D") this.events?.received(number, data);
     else if (letter === "E") this.events?.ended(number);

@@ -58,7 +58,7 @@ export interface LendOptions {
   readonly signal: AbortSignal;
   /** Stops waiting for the cleanup, which then continues in the background. */
   readonly giveUp: AbortSignal;
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   /** Receives the lines that the user should see even without progress output. */
   readonly warn: (text: string) => void;
 }
@@ -74,7 +74,7 @@ export async function lendCluster<Result>(
   use: (loan: Loan) => Promise<Result>,
   options: LendOptions,
 ): Promise<Result> {
-  const { reuse, evidence, say, signal } = options;
+  const { reuse, evidence, onProgress, signal } = options;
   signal.throwIfAborted();
   const isLocal = spec.target.kind === "local";
   // This query has a short timeout, so it detects a hung engine quickly.
@@ -83,7 +83,8 @@ export async function lendCluster<Result>(
   // Report an unusable folder now, and not after a test has failed.
   if (evidence !== undefined) mkdirSync(evidence, { recursive: true });
   const libmesos = await prepareLibmesos(spec, { image: undefined, env: process.env }, options);
-  if (reuse !== undefined && !isLocal) say("only clusters on this machine can be reused; this one is new");
+  if (reuse !== undefined && !isLocal)
+    onProgress("only clusters on this machine can be reused; this one is new");
   using folder = guardedFolder("lend");
   const out = folder.path;
   const held = await (reuse !== undefined && isLocal
@@ -132,13 +133,16 @@ async function readyCluster(
   options: LendOptions,
 ): Promise<{ readonly cluster: PreparedCluster; readonly leader: string | undefined }> {
   if (leader !== undefined) {
-    const { signal, say } = options;
-    const up = await startApps(change.after, leader, { signal, onProgress: (_phase, text) => say(text) });
+    const { signal, onProgress } = options;
+    const up = await startApps(change.after, leader, {
+      signal,
+      onProgress: (_phase, text) => onProgress(text),
+    });
     if (up.kind === "ready") return { cluster: change.after, leader: up.leader };
     throw await startError(change.after, up, out, options);
   }
   options.signal.throwIfAborted();
-  options.say(`starting ${change.after.spec.name}`);
+  options.onProgress(`starting ${change.after.spec.name}`);
   const worker = startWorker(
     { kind: "up", change, keepFailed: true, startsContainers: true },
     reportTo(options),
@@ -178,8 +182,8 @@ async function lendReady<Result>(
   options: LendOptions,
 ): Promise<Result> {
   const { spec, plan } = cluster;
-  const { signal, say, warn } = options;
-  using test = await startTest(plan, { isFresh: true, observesContact: false, signal, say });
+  const { signal, onProgress, warn } = options;
+  using test = await startTest(plan, { isFresh: true, observesContact: false, signal, onProgress });
   if (test.failure !== undefined) throw await startError(cluster, test.failure, out, options);
   const noLeader = (): Error =>
     new ClusterError("not-ready", `${spec.name} lost its leading master right after it became ready`);
@@ -213,7 +217,7 @@ async function evidenceOf(failed: FailedLoan, evidence: string | undefined): Pro
 /** @returns descriptions of what could not be removed */
 async function remove(name: string, options: LendOptions): Promise<readonly string[]> {
   if (options.giveUp.aborted) return [`all of ${name}`];
-  options.say(`removing ${name}`);
+  options.onProgress(`removing ${name}`);
   const worker = startWorker({ kind: "down", forget: [], name }, reportTo(options));
   const end = await withSignalForwarding(worker, { signal: options.giveUp, giveUp: options.giveUp });
   return "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
@@ -223,8 +227,8 @@ function requireRemoved(left: readonly string[]): void {
   if (left.length > 0) throw new ClusterError("not-removed", `could not be removed: ${left.join(", ")}`);
 }
 
-function reportTo({ say, warn }: LendOptions): (news: Progress) => void {
+function reportTo({ onProgress, warn }: LendOptions): (news: Progress) => void {
   return ({ text, warning }) => {
-    if (text !== "") (warning === true ? warn : say)(text);
+    if (text !== "") (warning === true ? warn : onProgress)(text);
   };
 }

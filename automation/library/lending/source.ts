@@ -37,7 +37,7 @@ export interface Reuse {
 }
 
 interface Progress {
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -60,19 +60,19 @@ export async function holdNew(spec: ClusterSpec, progress: Progress): Promise<He
 
 /** Takes a matching warm cluster, or plans a new one that will stay warm. */
 export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progress): Promise<HeldCluster> {
-  const { say, signal } = progress;
+  const { onProgress, signal } = progress;
   const clusters = await WarmClusters.open({
     ...reuse,
     // An outdated cluster is replaced only by its own matrix, so each version keeps a warm cluster.
     matrix: `lend ${spec.masters.version}`,
     test: { timeout: expectedSeconds },
     freeMemory: machineCapacity("auto").memory,
-    onNote: say,
+    onNote: onProgress,
   });
   const cell = { coordinates: {}, displayName: spec.name, cluster: spec, refused: [], warnings: [] };
   const checkout = await clusters.checkOut(cell, planner(spec, progress), {
     signal,
-    onProgress: (_phase, text) => say(text),
+    onProgress: (_phase, text) => onProgress(text),
   });
   const { change, leader } = checkout;
   return {
@@ -94,7 +94,7 @@ export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progre
 
 function planner(
   spec: ClusterSpec,
-  { say, signal }: Progress,
+  { onProgress, signal }: Progress,
 ): (name: string, ownership: Ownership) => Promise<ClusterChange> {
   // The cluster is planned once for each warm candidate, but its notes are always the same.
   let noted = false;
@@ -105,14 +105,14 @@ function planner(
         deployed: undefined,
         ownership,
         onReview: (review) => {
-          if (!noted) clusterNotes(spec, review).forEach(say);
+          if (!noted) clusterNotes(spec, review).forEach(onProgress);
           noted = true;
         },
-        say,
+        onProgress,
         signal,
       },
     );
-    await installPlugins([spec.target.kind], { say, signal });
+    await installPlugins([spec.target.kind], { onProgress, signal });
     return change;
   };
 }

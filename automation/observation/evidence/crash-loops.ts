@@ -67,7 +67,8 @@ export class CrashLoops {
     streak.tasks.push(task);
     streak.latest = latest;
     if (launch.id < streak.roundEnded) return undefined;
-    [streak.rounds, streak.roundEnded] = [streak.rounds + 1, id];
+    streak.rounds = streak.rounds + 1;
+    streak.roundEnded = id;
     return streak.rounds < loopRounds ? undefined : loopOf(streak);
   }
 

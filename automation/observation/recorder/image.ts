@@ -23,7 +23,11 @@ export async function prepareRecorder(
   const timeout = AbortSignal.timeout(buildSeconds * 1000);
   const signal = AbortSignal.any([timeout, ...(options.signal === undefined ? [] : [options.signal])]);
   try {
-    const limited = { say: options.say, signal, registry: options.registry ?? registryOf(registry) };
+    const limited = {
+      onProgress: options.onProgress,
+      signal,
+      registry: options.registry ?? registryOf(registry),
+    };
     const base = await baseImage(limited, options.platform);
     const { id, reference } = await buildOnce(recorderContext(base), limited);
     return { image: { id, reference } };

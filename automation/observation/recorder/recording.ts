@@ -53,7 +53,8 @@ class ClusterRecording implements Recording {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(plan: ClusterPlan, options: RecordingOptions) {
-    [this.#plan, this.#options] = [plan, options];
+    this.#plan = plan;
+    this.#options = options;
     const nodes = plan.readiness.nodes.filter(({ role }) => role === "master" || role === "agent");
     this.#record = new ExchangeRecord(options);
     this.#decoder = new Decoder({
@@ -184,7 +185,7 @@ class ClusterRecording implements Recording {
         const { engine } = linkOf(links, key);
         if (engine === undefined) return [key, recorder.image.id];
         const { deliver } = await import("../../../core/images/deliver.js");
-        const delivery = { signal, say: () => undefined, registry: undefined };
+        const delivery = { signal, onProgress: () => undefined, registry: undefined };
         return [key, (await deliver(recorder.image, { key, engine }, delivery)).id];
       };
       const images = new Map(await Promise.all(used.map(({ key }) => idOn(key))));

@@ -52,11 +52,9 @@ export function junitReport(report: RunReport): string {
   const matrix = oneLine(report.matrix, longestMessage);
   const isUnexplained = report.exitCode !== 0 && count("failure") + count("error") === 0;
   const ofRun = isUnexplained ? [runCase(report, matrix)] : [];
-  const [tests, failures, errors] = [
-    cells.length + ofRun.length,
-    count("failure"),
-    count("error") + ofRun.length,
-  ];
+  const tests = cells.length + ofRun.length;
+  const failures = count("failure");
+  const errors = count("error") + ofRun.length;
   const inner = cells.flatMap((cell) => {
     const own = casesOf(cell);
     return own === undefined ? [] : [{ cell, tests: own }];

@@ -83,7 +83,8 @@ interface Entry {
 function entriesOf(cells: readonly CellResult[], columns: number): Entry[] {
   const labelOf = ({ displayName, coordinates }: CellResult): string => coordinates[stepAxis] ?? displayName;
   const width = (of: (cell: CellResult) => string): number => Math.max(0, ...cells.map((c) => of(c).length));
-  const [names, verdicts] = [width(labelOf), width(standingOf)];
+  const names = width(labelOf);
+  const verdicts = width(standingOf);
   const rowOf = (cell: CellResult, note: string): string => {
     const time = `${cell.seconds.toFixed(1)} s`.padStart(8) + clusterMark(cell);
     return [labelOf(cell).padEnd(names), standingOf(cell).padEnd(verdicts), time, note].join("  ").trimEnd();

@@ -28,9 +28,9 @@ export async function planOrCheckOut(
   images: PlanInputs["images"],
 ): Promise<AttemptCluster> {
   const { run, cell, about, signal } = attempt;
-  const say = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
+  const onProgress = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
   const keyLogs = run.images.keyLogs.get(attempt.source);
-  const options = { images, keyLogs, say, signal, refusesHeldPorts: true };
+  const options = { images, keyLogs, onProgress, signal, refusesHeldPorts: true };
   const plan = (spec: ClusterSpec, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
     planChange(spec, { ...options, deployed, ownership });
   const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>

@@ -55,6 +55,11 @@ async function upgradeOf(
 ): Promise<ClusterUpgrade> {
   const spec = upgradedCluster(cluster, upgrade);
   const platform = await targetPlatform(spec, signal);
-  const images = await resolveImages(spec, { say: () => undefined, signal, platform, kept: plan.images });
+  const images = await resolveImages(spec, {
+    onProgress: () => undefined,
+    signal,
+    platform,
+    kept: plan.images,
+  });
   return { spec, to: upgrade.to, after: upgrade.after, images };
 }

@@ -111,7 +111,8 @@ function sweptSteps(baselines: Pair<BaselineFacts>): {
   readonly leftOut: readonly Omission[];
 } {
   const works = worksOfTasks(baselines, "drilled");
-  const [one, other] = [novelIn(baselines[0].steps, works[0]), novelIn(baselines[1].steps, works[1])];
+  const one = novelIn(baselines[0].steps, works[0]);
+  const other = novelIn(baselines[1].steps, works[1]);
   const steps = [...one].flatMap(([name, step]) => (other.has(name) ? step : []));
   return {
     // Shards must agree on the order, and that of the messages varies.

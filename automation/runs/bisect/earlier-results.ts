@@ -24,13 +24,13 @@ export interface Tested {
 }
 
 /** Reads the earlier results in a runs folder, newest first. Unreadable ones are reported and skipped. */
-export function earlierReports(out: string, say: (text: string) => void): RunReport[] {
+export function earlierReports(out: string, onProgress: (text: string) => void): RunReport[] {
   return runFolders(out).flatMap((folder) => {
     try {
       return [readRunReport(folder)];
     } catch (error) {
       const [reason = ""] = errorMessage(error).split("\n");
-      say(`the results in ${folder} are not used: ${printable(reason)}`);
+      onProgress(`the results in ${folder} are not used: ${printable(reason)}`);
       return [];
     }
   });

@@ -42,7 +42,8 @@ export function nextSearchStep(
   budget: number,
 ): SearchStep {
   const standing = ({ version }: SeriesMember): VersionStatus | undefined => known.get(version);
-  const [good, bad] = [series[0], series.at(-1)];
+  const good = series[0];
+  const bad = series.at(-1);
   if (good === undefined || bad === undefined) throw new Error("a series has two ends");
   for (const end of [good, bad]) {
     const found = standing(end);

@@ -21,7 +21,8 @@ export interface SeriesMember {
  */
 export function seriesBetween(good: string, bad: string, own: readonly string[] = []): SeriesMember[] {
   const all = amongKnownVersions(own);
-  const [from, to] = [all.indexOf(good), all.indexOf(bad)];
+  const from = all.indexOf(good);
+  const to = all.indexOf(bad);
   const problems = [
     ...(from < 0 ? [unknown("--good", good, own)] : []),
     ...(to < 0 ? [unknown("--bad", bad, own)] : []),
@@ -59,14 +60,14 @@ function rankOf(version: string): number {
 function unknown(option: string, version: string, own: readonly string[]): ConfigError["problems"][number] {
   const message = `${show(version)} is not a known Mesos version`;
   const builds = own.filter((name) => findVersion(name) === undefined);
-  const cures = [
+  const remedies = [
     `the nearest are ${oneOf(nearestVersions(version))}`,
     ...(builds.length === 0 ? [] : [`the file brings ${builds.slice(0, 8).join(", ")}`]),
     ...(isVersion(version)
       ? ["to bring a build of it, add it to the axis with its image (docs/candidates.md)"]
       : []),
   ];
-  return problem(option, message, cures.join("; "));
+  return problem(option, message, remedies.join("; "));
 }
 
 function sameVersion(version: string): ConfigError["problems"][number] {
@@ -82,6 +83,6 @@ function sameCommit(good: string, bad: string): ConfigError["problems"][number] 
   return problem("--good", message, "give an older version as --good or a newer one as --bad");
 }
 
-function problem(path: string, message: string, cure: string): ConfigError["problems"][number] {
-  return { place: { file: "command line", line: 0, column: 0 }, path, message, cure };
+function problem(path: string, message: string, remedy: string): ConfigError["problems"][number] {
+  return { place: { file: "command line", line: 0, column: 0 }, path, message, cure: remedy };
 }

@@ -54,7 +54,7 @@ async function createOrReuse(
   if (change.after.spec.target.kind === "ssh") {
     // A build can reach other hosts only through a registry, and they may have an earlier one under the same tag.
     const { pullOnHosts } = await import("../../../core/change/app-images.js");
-    await pullOnHosts(change.after, { signal, say: (text) => progress("images", text) });
+    await pullOnHosts(change.after, { signal, onProgress: (text) => progress("images", text) });
   }
   const { bringUp } = await import("../../clusters/update/up.js");
   const up = await bringUp(change, {

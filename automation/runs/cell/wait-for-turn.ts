@@ -33,8 +33,8 @@ async function checkAgain(
   { signal, progress }: JobContext,
 ): Promise<UpOutcome> {
   const { plan, ownership } = change.after;
-  const say = (text: string): void => progress("turn", text);
-  say("checking the cluster again");
+  const onProgress = (text: string): void => progress("turn", text);
+  onProgress("checking the cluster again");
   // Only the expiry of a cluster that belongs to the run allows for the wait.
   if (warm !== undefined && Date.parse(ownership.expires ?? "") <= Date.now() + test.timeout * 1000)
     throw new Error("it could have expired during the test");
@@ -42,7 +42,7 @@ async function checkAgain(
   if (now === undefined) throw new Error("it was no longer ready");
   if (now.signature !== signature)
     throw new Error("a container restarted, a framework contacted it, or a mounted file changed");
-  const problem = await keepApps(change.after, say);
+  const problem = await keepApps(change.after, onProgress);
   if (problem !== undefined) throw new Error(problem);
-  return readyWithApps(change.after, now.leader, { signal, onProgress: (_phase, text) => say(text) });
+  return readyWithApps(change.after, now.leader, { signal, onProgress: (_phase, text) => onProgress(text) });
 }

@@ -29,7 +29,8 @@ export function previousReport(where: {
       // A sweep appears either as its steps, or as one cell if a run did not get that far. The newer form counts.
       const newer = new Set([...last.keys()].map(withoutStep));
       for (const cell of report.cells) {
-        const [name, sweep] = [cell.displayName, withoutStep(cell.displayName)];
+        const name = cell.displayName;
+        const sweep = withoutStep(cell.displayName);
         if (!last.has(name) && !last.has(sweep) && !newer.has(name)) last.set(name, cell);
       }
       if (++runs === maxRuns) break;

@@ -89,7 +89,7 @@ export async function measureHost(
 ): Promise<MachineSize | string> {
   if (cluster === undefined) throw new Error("a run without a cluster needs no machine");
   try {
-    const link = await logIn(host, cluster, { say: () => undefined, signal });
+    const link = await logIn(host, cluster, { onProgress: () => undefined, signal });
     const output = await link
       .run("sh", "-c", "nproc; grep MemTotal /proc/meminfo")
       .finally(() => link.close());

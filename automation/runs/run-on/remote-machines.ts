@@ -157,7 +157,12 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     }
     const signal = AbortSignal.any([this.#signal, connection.lost]);
     const reuse = run.options.reuse && cloud === undefined;
-    const machine = await prepareMachine(run, connection, { test, reuse, signal, say: this.#sayFor(name) });
+    const machine = await prepareMachine(run, connection, {
+      test,
+      reuse,
+      signal,
+      onProgress: this.#progressFor(name),
+    });
     this.#failures.delete(name);
     this.all.push(machine);
     this.all.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
@@ -176,7 +181,11 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     const { run, prepare } = this.setting;
     const [cluster] = clustersOf(run.cells);
     if (cluster === undefined) throw new Error("a run without a cluster needs no machine");
-    return connectMachine(listed, cluster, { prepare, signal: this.#signal, say: this.#sayFor(listed.name) });
+    return connectMachine(listed, cluster, {
+      prepare,
+      signal: this.#signal,
+      onProgress: this.#progressFor(listed.name),
+    });
   }
 
   /** Google may have taken a spot machine back already, as between two steps of `bisect`. */
@@ -189,7 +198,7 @@ export class RemoteMachines implements Machines<PreparedMachine> {
 
   async #awaitReturn(listed: ListedMachine): Promise<MachineConnection> {
     const deadline = performance.now() + returnSeconds * 1000;
-    this.#sayFor(listed.name)(`trying to log in again, for up to ${returnSeconds} s`);
+    this.#progressFor(listed.name)(`trying to log in again, for up to ${returnSeconds} s`);
     for (;;) {
       try {
         return await this.#connect(listed);
@@ -210,7 +219,7 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     return this.#connect(machines.find(({ host }) => host.name === lost.host.name) ?? lost);
   }
 
-  #sayFor(name: string): (text: string) => void {
+  #progressFor(name: string): (text: string) => void {
     return (text) =>
       this.setting.run.emit({
         kind: "images",

@@ -18,12 +18,14 @@ export function watchLoad(
 ): Disposable {
   const here = os.availableParallelism();
   const processors = Math.min(here, engineProcessors ?? here);
-  let [since, idleHere] = [steadyClock(), measureIdleProcessors()];
+  let since = steadyClock();
+  let idleHere = measureIdleProcessors();
   const timer = setInterval(() => {
     // We cannot see which processors a virtual machine uses, so assume that all the work is on the engine's.
     const idle = lookAhead === "always" ? Infinity : processors - (here - idleHere());
     const load = { since, processors, idle, freeMemory: machineCapacity("auto").memory };
-    [since, idleHere] = [steadyClock(), measureIdleProcessors()];
+    since = steadyClock();
+    idleHere = measureIdleProcessors();
     onLoad(load);
   }, period);
   return { [Symbol.dispose]: () => clearInterval(timer) };

@@ -10,7 +10,7 @@ import { findProgram, meantProgram } from "./test-program";
 import { printable } from "../../../core/base/text";
 
 interface BuildOptions {
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
   readonly filter?: SecretFilter;
 }
@@ -27,7 +27,7 @@ const shortestTimeout = 600;
 export async function buildTest(
   { build, timeout: testTimeout }: TestSpec,
   out: string,
-  { say, signal, filter }: BuildOptions,
+  { onProgress, signal, filter }: BuildOptions,
 ): Promise<void> {
   if (build === undefined) return;
   const [program = ""] = build;
@@ -38,7 +38,7 @@ export async function buildTest(
   }
   const timeout = Math.max(testTimeout, shortestTimeout);
   const words = build.join(" ");
-  say(`building the test: ${words}`);
+  onProgress(`building the test: ${words}`);
   const newest = new Newest<string>(linesForMessage);
   const log = path.join(out, "build.log");
   const onLine = (line: string): void => newest.add(line);

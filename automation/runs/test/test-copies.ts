@@ -38,7 +38,7 @@ export async function copiedMounts(
   { cluster, labels }: ClusterPlan,
   signal: AbortSignal,
 ): Promise<CopiedMounts> {
-  const options = { say: () => undefined, signal, registry: undefined };
+  const options = { onProgress: () => undefined, signal, registry: undefined };
   // A warm cluster's earlier test may have been killed, and left its copies.
   const use = `test ${Date.now()}`;
   const copies: Record<string, Copy> = {};

@@ -28,7 +28,8 @@ export async function copyInto(
   { root = "/", engine }: CopySite = {},
 ): Promise<void> {
   const { Pack } = await import("tar");
-  const [cwd, name] = [path.dirname(source), path.basename(source)];
+  const cwd = path.dirname(source);
+  const name = path.basename(source);
   const moved = (file: string): string => path.join(target, path.relative(name, file)).slice(1);
   const archive = new Pack({
     cwd,

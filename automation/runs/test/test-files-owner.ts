@@ -20,7 +20,8 @@ export async function reclaimFiles(
   mounts: readonly MountSpec[],
   since: number,
 ): Promise<string[]> {
-  const [uid, gid] = [process.getuid?.(), process.getgid?.()];
+  const uid = process.getuid?.();
+  const gid = process.getgid?.();
   if (uid === undefined || gid === undefined || uid === 0) return [];
   const writable = mounts.filter(({ readOnly }) => !readOnly);
   const sources = [...new Set(writable.map(({ source }) => source))];

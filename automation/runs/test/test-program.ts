@@ -34,7 +34,7 @@ export async function prepareTest(
   const search = own === undefined ? undefined : plainValue(own, "test.env.PATH");
   if (test.image === undefined) {
     if (findProgram(program, source, search ?? process.env.PATH ?? "") !== undefined) {
-      for (const warning of missingScript(test.command)) options.say(warning);
+      for (const warning of missingScript(test.command)) options.onProgress(warning);
       return undefined;
     }
     refuseLocalFile(program, source);

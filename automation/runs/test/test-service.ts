@@ -111,7 +111,8 @@ async function copyFromService(
     if (target === undefined || entry.type === "Directory") return false;
     if (entry.type !== "File" && file.endsWith(".xml"))
       unread.push({ file, reason: "is not a regular file" });
-    [entry.path, entry.mode] = [target, 0o644];
+    entry.path = target;
+    entry.mode = 0o644;
     return entry.type === "File";
   };
   const archive = new UnpackSync({

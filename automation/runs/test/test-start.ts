@@ -19,7 +19,7 @@ interface StartOptions {
   readonly isFresh: boolean;
   readonly observesContact: boolean;
   readonly signal: AbortSignal;
-  readonly say: (text: string) => void;
+  readonly onProgress: (text: string) => void;
   /** Resolves to true once a drill's fault, which may have hit a starting container, is undone. */
   readonly afterFault?: (() => Promise<boolean>) | undefined;
 }
@@ -29,14 +29,15 @@ interface StartOptions {
  * therefore the test's framework, and a recording that has begun sees its subscription.
  */
 export async function startTest(unlocated: ClusterPlan, options: StartOptions): Promise<StartedTest> {
-  const { isFresh, signal, say } = options;
+  const { isFresh, signal, onProgress } = options;
   const plan = located(unlocated);
   const earlier = await recordEarlier(plan, { isFresh, signal });
   const release = (): void => earlier[Symbol.dispose]();
   try {
     const contact = options.observesContact ? await observeContact(plan.readiness) : undefined;
-    let failure = isFresh ? await startUserContainers(plan, signal, say) : undefined;
-    if ((await options.afterFault?.()) === true) failure = await startUserContainers(plan, signal, say);
+    let failure = isFresh ? await startUserContainers(plan, signal, onProgress) : undefined;
+    if ((await options.afterFault?.()) === true)
+      failure = await startUserContainers(plan, signal, onProgress);
     return { contact, failure, [Symbol.dispose]: release };
   } catch (error) {
     release();

@@ -23,7 +23,8 @@ export class Poller {
   check(): void {
     for (const [file, known] of this.#known) {
       const stats = inspect(file);
-      const [before, after] = [known && versionOf(known), stats && versionOf(stats)];
+      const before = known && versionOf(known);
+      const after = stats && versionOf(stats);
       if (before === after) continue;
       this.#known.set(file, stats);
       this.onChange(file, kindOfChange(before, after), (stats ?? known)?.isDirectory() === true);

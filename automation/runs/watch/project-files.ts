@@ -96,7 +96,8 @@ export class ProjectWatcher {
     const before = this.#scope;
     const scope = this.#planned();
     this.#scope = scope;
-    const [old, now] = [new Set(specialPaths(before)), new Set(specialPaths(scope))];
+    const old = new Set(specialPaths(before));
+    const now = new Set(specialPaths(scope));
     const affected = [...old, ...now].filter((place) => old.has(place) !== now.has(place));
     for (const [root, tree] of this.#trees) {
       if (root !== this.project.folder && !scope.outside.includes(root)) this.#closeTree(root);

@@ -37,7 +37,7 @@ export function ineffectiveAxes(axes: readonly Axis[], cluster: unknown, documen
     if (why === undefined) return targets[0]?.[0] === "mesos" ? ineffectiveImages(values, cluster) : [];
     const message = `this axis changes nothing: ${why}`;
     const path = document.toDocument(["axes", name]);
-    return [{ path, at: "key", message, cure: "remove these, or remove the axis" }];
+    return [{ path, at: "key", message, remedy: "remove these, or remove the axis" }];
   });
 }
 
@@ -45,8 +45,8 @@ function ineffectiveImages(values: Axis["values"], cluster: unknown): Fault[] {
   const why = noEffectReason(cluster, ["mesos", "image"]);
   return values.flatMap(({ value, path }): Fault[] => {
     if (why === undefined || valueAt(value, ["image"]) === undefined) return [];
-    const cure = "move their image to cluster.mesos, where a value of the axis can replace it";
-    return [{ path: [...path, "image"], at: "key", message: `this image would not be used: ${why}`, cure }];
+    const remedy = "move their image to cluster.mesos, where a value of the axis can replace it";
+    return [{ path: [...path, "image"], at: "key", message: `this image would not be used: ${why}`, remedy }];
   });
 }
 
@@ -65,7 +65,7 @@ export function equivalentValues(axes: readonly Axis[], cells: readonly CellSpec
       if (twin === undefined) first.set(key, text);
       if (twin === undefined || results.length === 0) return [];
       const message = `${show(text)} produces the same cluster as ${show(twin)} on this axis`;
-      return [{ path, at: "value", message, cure: "keep one of the two" }];
+      return [{ path, at: "value", message, remedy: "keep one of the two" }];
     });
   });
 }
@@ -86,11 +86,11 @@ export function replacedFaults(axes: readonly Axis[], document: View): Fault[] {
     const [target = []] = targets;
     const sets = (key: string): boolean =>
       values.some(({ value }) => (isMapping(value) ? key in value : key === "version"));
-    const faults = (key: string, message: string, cure: string, inCluster: boolean): Fault[] => {
+    const faults = (key: string, message: string, remedy: string, inCluster: boolean): Fault[] => {
       const rival = setting([...target.slice(0, -1), key]);
       if (rival === undefined && !inCluster) return [];
       const path = rival === undefined ? ["cluster", "mesos", key] : ["axes", rival.name];
-      return [{ path: document.toDocument(path), at: "key", message, cure }];
+      return [{ path: document.toDocument(path), at: "key", message, remedy }];
     };
     if (buildKeys(targets).length === 0) return [];
     const axis = `the axis ${printable(name)}`;

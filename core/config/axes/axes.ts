@@ -61,7 +61,7 @@ export function readAxes(view: View, cluster: unknown): ParsedAxes {
   if (Object.keys(view.value).length === 0) {
     fault([], "value", {
       message: "there are no axes",
-      cure: 'add mesos: ["1.8.0-rc3", "1.11.0"]',
+      remedy: 'add mesos: ["1.8.0-rc3", "1.11.0"]',
     });
   }
   for (const [name, listed] of Object.entries(view.value)) {
@@ -96,7 +96,7 @@ export function readValue(
   if (typeof value !== "string" && typeof value !== "number") {
     return {
       message: `${show(value)} was given, but the value of an axis must be text or a number`,
-      cure:
+      remedy:
         typeof value === "boolean"
           ? `write "${value}"`
           : Array.isArray(value)
@@ -108,7 +108,7 @@ export function readValue(
   if (text === "" || text.length > 100 || printable(text) !== text) {
     return {
       message: `${show(text)} cannot name a cell: it must have 1 to 100 printable characters`,
-      cure: "write a shorter or plainer value",
+      remedy: "write a shorter or plainer value",
     };
   }
   return { text, value, path: view.toDocument(path) };
@@ -185,7 +185,7 @@ function freeTargets(name: string, cluster: unknown, axes: readonly Axis[]): rea
   if (rival === undefined) return targets;
   return {
     message: `${show(name)} sets the same value as the axis ${show(rival.name)}`,
-    cure: "keep one of the two axes",
+    remedy: "keep one of the two axes",
   };
 }
 
@@ -202,13 +202,13 @@ function readValues(
     const message = `${show(listed)} was given, but the values of an axis must be a list`;
     fault([name], "value", {
       message,
-      cure: `write ${printable(name)}: ${meantValues(listed, source !== undefined)}`,
+      remedy: `write ${printable(name)}: ${meantValues(listed, source !== undefined)}`,
     });
     return [];
   }
   if (items.length === 0) {
     const message = "the axis has no values, so the matrix would have no cells";
-    fault([name], "value", { message, cure: "give it values, or remove the axis" });
+    fault([name], "value", { message, remedy: "give it values, or remove the axis" });
   }
   const read = items.flatMap(({ item, path }): { value: AxisValue; path?: Path }[] => {
     if (source !== undefined && isRange(item)) {
@@ -238,7 +238,7 @@ function readValues(
       const message = `${show(value.text)} appears twice on this axis, and two cells would ${result}`;
       fault(path, "value", {
         message,
-        cure: `keep one of the two${isBuild ? ", or name one by its commit: and base:" : ""}`,
+        remedy: `keep one of the two${isBuild ? ", or name one by its commit: and base:" : ""}`,
       });
     }
     if (path !== undefined) single.add(value.text);

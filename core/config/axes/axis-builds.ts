@@ -26,10 +26,10 @@ export function buildName(build: BuildValue, keys: readonly string[], view: View
   if (stray !== undefined) {
     const near = nearest(stray, [...keys, "range"]);
     const isSource = ["custom", "archive", "build", "installTree", "deb", "clusterd"].includes(stray);
-    const cure = near === undefined ? `the keys are ${oneOf(keys)}` : `did you mean ${near}?`;
+    const remedy = near === undefined ? `the keys are ${oneOf(keys)}` : `did you mean ${near}?`;
     return {
       message: `${show(stray)} is not a key of a value on this axis`,
-      cure: isSource ? `write image: { ${stray}: ... }` : cure,
+      remedy: isSource ? `write image: { ${stray}: ... }` : remedy,
     };
   }
   const textOf = (key: string): string | undefined => {
@@ -42,7 +42,7 @@ export function buildName(build: BuildValue, keys: readonly string[], view: View
   return (
     version ?? {
       message: "this value of the axis has no version",
-      cure: `add version: "1.11.0"${keys.includes("commit") ? ", or commit: and base:" : ""}`,
+      remedy: `add version: "1.11.0"${keys.includes("commit") ? ", or commit: and base:" : ""}`,
     }
   );
 }

@@ -40,13 +40,13 @@ export function axisTargets(name: string, cluster: unknown): readonly Path[] | F
   if (FIXED.includes(head)) {
     return {
       message: `${show(name)} is the same for all cells of a matrix`,
-      cure: "write it under cluster:",
+      remedy: "write it under cluster:",
     };
   }
   if (head === "agents" && typeof path[1] === "string") {
     return {
       message: `${show(name)} does not say which group of agents it means`,
-      cure: `write agents.*.${path[1]} for all groups or agents[0].${path[1]} for the first`,
+      remedy: `write agents.*.${path[1]} for all groups or agents[0].${path[1]} for the first`,
     };
   }
   if (!schemasAt(clusterSchema, path).some(takesScalar)) return unknownAxis(name);
@@ -57,7 +57,7 @@ export function axisTargets(name: string, cluster: unknown): readonly Path[] | F
   if (Number(path[1]) < groups) return [path];
   return {
     message: `${show(name)} refers to a group of agents that does not exist (the cluster has ${groups}, numbered from 0)`,
-    cure: `write agents[${groups - 1}] here, or add the group under cluster: agents:`,
+    remedy: `write agents[${groups - 1}] here, or add the group under cluster: agents:`,
   };
 }
 
@@ -113,7 +113,7 @@ function missingEntry(name: string, path: Path, cluster: unknown): Finding | und
   if (!Array.isArray(list) || Number(path[at]) < list.length) return undefined;
   return {
     message: `${show(name)} refers to an entry that does not exist (the list has ${list.length}, numbered from 0)`,
-    cure: `write the entry under cluster: ${formatPath(path.slice(0, at))}, and the axis replaces it`,
+    remedy: `write the entry under cluster: ${formatPath(path.slice(0, at))}, and the axis replaces it`,
   };
 }
 
@@ -124,10 +124,10 @@ function unknownAxis(name: string): Finding {
   if (topLevelKeys.includes(name)) {
     return {
       message: `${show(name)} is under axes:, but is not an axis`,
-      cure: `write ${name}: at the beginning of its line, with its keys below it`,
+      remedy: `write ${name}: at the beginning of its line, with its keys below it`,
     };
   }
-  if (name === "test.drill") return { message: `${show(name)} is not an axis`, cure: `write ${drillAxis}` };
+  if (name === "test.drill") return { message: `${show(name)} is not an axis`, remedy: `write ${drillAxis}` };
   const fields = pathsIn(clusterSchema)
     .filter((path) => !FIXED.includes(String(path[0])) && schemasAt(clusterSchema, path).some(takesScalar))
     .map(formatPath);
@@ -142,7 +142,7 @@ function unknownAxis(name: string): Finding {
   ];
   return {
     message: `${show(name)} is not an axis: an axis is a field of the cluster`,
-    cure:
+    remedy:
       near === undefined
         ? "rename or remove it; the axes are mesos, zookeeper, marathon, timings, and paths such as agents[0].version or masters.image"
         : `did you mean ${near}?`,

@@ -109,8 +109,8 @@ function expand(
   const [first] = absent;
   if (first !== undefined) {
     const message = `${name} has no ${what} in the range ${show(text)}`;
-    const cure = `widen it: near ${first} there are ${oneOf(nearestWith(has, first))}; or use another image source`;
-    return found(path, message, cure);
+    const remedy = `widen it: near ${first} there are ${oneOf(nearestWith(has, first))}; or use another image source`;
+    return found(path, message, remedy);
   }
   return found(
     path,
@@ -119,6 +119,6 @@ function expand(
   );
 }
 
-function found(path: Path, message: string, cure: string): RangeFault {
-  return { path, finding: { message, cure } };
+function found(path: Path, message: string, remedy: string): RangeFault {
+  return { path, finding: { message, remedy } };
 }

@@ -40,12 +40,12 @@ export function readCells(axes: readonly Axis[], axesAreSound: boolean, document
         text.startsWith(`${values[i]?.text ?? ""}.`) ? `${name}: ${show(text)}` : [],
       ),
     );
-    const cure = near.length === 1 ? `write ${near.join()}` : "correct the values or remove the entry";
-    faults.push({ path, at: "value", message, cure });
+    const remedy = near.length === 1 ? `write ${near.join()}` : "correct the values or remove the entry";
+    faults.push({ path, at: "value", message, remedy });
   }
   if (cells.length === 0 && included.entries.length === 0 && faults.length === 0) {
     const message = "every cell is excluded, so there is nothing to run";
-    faults.push({ path: document.toDocument(["exclude"]), at: "key", message, cure: "exclude less" });
+    faults.push({ path: document.toDocument(["exclude"]), at: "key", message, remedy: "exclude less" });
   }
   for (const { path, values } of included.entries) {
     const finding = includeEntryFault(values, cells, axes);
@@ -85,8 +85,8 @@ function readEntries(
     const before = faults.length;
     for (const key of Object.keys(item).filter((name) => !names.includes(name))) {
       const [near] = meantBy(key, names);
-      const cure = near === undefined ? `the axes are ${oneOf(names)}` : `did you mean ${near}?`;
-      fault([i, key], "key", { message: `${show(key)} is not an axis of this matrix`, cure });
+      const remedy = near === undefined ? `the axes are ${oneOf(names)}` : `did you mean ${near}?`;
+      fault([i, key], "key", { message: `${show(key)} is not an axis of this matrix`, remedy });
     }
     const values = axes.map(({ name, targets, values: listed }, a) => {
       if (!Object.hasOwn(item, name)) return undefined;
@@ -99,7 +99,7 @@ function readEntries(
     if (Object.keys(item).length === 0) {
       fault([i], "value", {
         message: "the entry is empty, so it matches no cell",
-        cure: `name an axis: ${oneOf(names)}`,
+        remedy: `name an axis: ${oneOf(names)}`,
       });
     }
     if (faults.length === before) entries.push({ path: view.toDocument([i]), values });
@@ -141,13 +141,13 @@ function includeEntryFault(
   if (absent.length > 0) {
     return {
       message: `an included cell needs a value on every axis, and ${absent.join(" and ")} is missing`,
-      cure: `add ${absent.map((name) => `${name}:`).join(" and ")}`,
+      remedy: `add ${absent.map((name) => `${name}:`).join(" and ")}`,
     };
   }
   if (!cells.some((other) => matches(other, cell))) return undefined;
   return {
     message: `the cell ${describe(axes, cell)} is in the matrix already`,
-    cure: "remove this entry, or change a value",
+    remedy: "remove this entry, or change a value",
   };
 }
 
@@ -156,7 +156,7 @@ function tooMany(size: number, document: View): Fault {
     path: document.toDocument(["axes"]),
     at: "key",
     message: `the axes produce ${size} cells, more than the ${MAX_CELLS} allowed in a matrix`,
-    cure: "remove values, or split the matrix into several files",
+    remedy: "remove values, or split the matrix into several files",
   };
 }
 

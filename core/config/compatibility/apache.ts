@@ -28,8 +28,8 @@ export const apacheRules: readonly ClusterRule[] = [
           "your own image (custom, archive, build, deb, installTree)",
           "the simulator (not a real Mesos)",
         ];
-        const cure = `use ${near}, the nearest release, or get ${version} from ${oneOf(others)}`;
-        return [{ path: [...path, "version"], why: `image: apache has no Mesos ${version}`, cure }];
+        const remedy = `use ${near}, the nearest release, or get ${version} from ${oneOf(others)}`;
+        return [{ path: [...path, "version"], why: `image: apache has no Mesos ${version}`, remedy }];
       }),
   },
   {
@@ -48,14 +48,14 @@ export const apacheRules: readonly ClusterRule[] = [
           if (limit.versions?.includes(apacheLibrary(node.version)?.version ?? "") === false) return [];
           if (value !== undefined && limit.allowed.includes(value)) return [];
           if (limit.prefix !== undefined && value?.startsWith(limit.prefix) !== true) return [];
-          const cures = ["remove the flag", ...limit.allowed.slice(0, 1).map((text) => `write ${text}`)];
-          const cure = oneOf([...cures, "use an image from a registry or of your own"]);
+          const remedies = ["remove the flag", ...limit.allowed.slice(0, 1).map((text) => `write ${text}`)];
+          const remedy = oneOf([...remedies, "use an image from a registry or of your own"]);
           return [
             {
               path,
               at: "key",
               why: `image: apache does not support this use of --${name} for ${node.label}`,
-              cure,
+              remedy,
             },
           ];
         }),
@@ -75,7 +75,7 @@ export const apacheRules: readonly ClusterRule[] = [
             .map(({ path, label }) => ({
               path: [...path, "image"],
               why: `image: apache is for x86-64, so ${label} would run slowly under emulation on ${architecture}`,
-              cure: `use an x86-64 machine, Clusterd on arm64 (version: "${clusterdVersions().at(-1) ?? ""}"), or image: simulator (not a real Mesos)`,
+              remedy: `use an x86-64 machine, Clusterd on arm64 (version: "${clusterdVersions().at(-1) ?? ""}"), or image: simulator (not a real Mesos)`,
             })),
   },
 ];

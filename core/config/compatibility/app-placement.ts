@@ -46,12 +46,12 @@ function unmetConstraints({ path, id, app, instances }: PlacedApp, spec: Cluster
     const room = maxTasksFor(field, operator, value, spec.agents);
     if (room >= instances) return [];
     const words = constraint.join(" ");
-    const cure = namesHost(field) ? "add agents" : `add agents with the attribute ${field}`;
+    const remedy = namesHost(field) ? "add agents" : `add agents with the attribute ${field}`;
     return [
       {
         path: [...path, "constraints", i],
         why: `the constraint ${words} lets only ${room} of ${instances} instances of the app ${id} run on these agents`,
-        cure: room === 0 ? `${cure}, or remove the constraint` : `write instances: ${room}, or ${cure}`,
+        remedy: room === 0 ? `${remedy}, or remove the constraint` : `write instances: ${room}, or ${remedy}`,
       },
     ];
   });
@@ -100,7 +100,7 @@ function missingPorts({ path, id, app }: PlacedApp, spec: ClusterSpec): Hit[] {
     .map(({ place, port }) => ({
       path: [...path, ...place],
       why: `the app ${id} needs host port ${port}, but the agents offer only ${offered.map((range) => range.join("-")).join(", ")}`,
-      cure: `give agents this port with resources: "ports:[${port}-${port},31000-32000]", or write 0 for any port`,
+      remedy: `give agents this port with resources: "ports:[${port}-${port},31000-32000]", or write 0 for any port`,
     }));
 }
 
@@ -123,7 +123,7 @@ function missingRole({ path, id, app }: PlacedApp, spec: ClusterSpec): Hit[] {
     {
       path: [...path, "acceptedResourceRoles"],
       why: `the app ${id} accepts only resources of the role ${accepted.join(" or ")}, but the agents have only ${[...offered].join(", ")}`,
-      cure: `write acceptedResourceRoles: ["*"], or give agents resources of that role: "cpus(${accepted[0] ?? ""}):1"`,
+      remedy: `write acceptedResourceRoles: ["*"], or give agents resources of that role: "cpus(${accepted[0] ?? ""}):1"`,
     },
   ];
 }

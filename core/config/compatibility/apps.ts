@@ -55,7 +55,7 @@ export const appRules: readonly ClusterRule[] = [
                   {
                     path: [...path, "container"],
                     why: `the app ${id} is of type DOCKER, but no agent runs Docker tasks`,
-                    cure: 'write containerizers: "docker,mesos" in a group of agents',
+                    remedy: 'write containerizers: "docker,mesos" in a group of agents',
                   },
                 ]
               : [],
@@ -73,7 +73,7 @@ export const appRules: readonly ClusterRule[] = [
           const [meant] = meantBy(key, COMMON_FIELDS);
           if (meant === undefined || meant in app || key === "gpus") return [];
           const why = `the app ${id} has ${show(key)}, which is not a field of Marathon`;
-          return [{ path: [...path, key], why, cure: `rename it to ${meant}` }];
+          return [{ path: [...path, key], why, remedy: `rename it to ${meant}` }];
         }),
       ),
   },
@@ -102,7 +102,8 @@ export const appRules: readonly ClusterRule[] = [
                 {
                   path: [...path, ...place],
                   why: `the app ${id} asks for service port ${port}, which the load balancer uses for ${use}`,
-                  cure: "write another port such as 10080, or 0 and the label HAPROXY_0_VHOST with the app's host name",
+                  remedy:
+                    "write another port such as 10080, or 0 and the label HAPROXY_0_VHOST with the app's host name",
                 },
               ];
             }),
@@ -124,8 +125,8 @@ function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): H
   const tooLarge = wants.flatMap(({ name, unit, asked }): Hit[] => {
     const largest = Math.max(...offers.map((text) => scalar(text, name)));
     const why = `the app ${id} asks for ${asked} ${unit}, but no agent offers more than ${largest}`;
-    const cure = `write ${name}: ${largest} or less, or give the agents more resources`;
-    return asked > largest ? [{ path: [...path, ...(name in app ? [name] : [])], why, cure }] : [];
+    const remedy = `write ${name}: ${largest} or less, or give the agents more resources`;
+    return asked > largest ? [{ path: [...path, ...(name in app ? [name] : [])], why, remedy }] : [];
   });
   if (tooLarge.length > 0 || wants.length === 0) return tooLarge;
   // Add a small epsilon for floating-point error, so that three tasks of 0.1 CPUs fit into 0.3 CPUs.
@@ -138,7 +139,7 @@ function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): H
     {
       path: [...path, "instances"],
       why: `the app ${id} has ${instances} instances of ${each} each, but the agents have room for only ${room}`,
-      cure: `write instances: ${room} or less, or give the agents more resources`,
+      remedy: `write instances: ${room} or less, or give the agents more resources`,
     },
   ];
 }

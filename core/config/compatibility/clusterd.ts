@@ -20,9 +20,9 @@ export const clusterdRules: readonly ClusterRule[] = [
       nodesOn(spec, "clusterd").flatMap(({ version, path, label }): Hit[] => {
         if (sourceHas("clusterd", version) === true) return [];
         const others = [...realSources(version), "your own image (custom, archive, build, deb, installTree)"];
-        const cure = `use ${clusterdVersions().at(-1) ?? ""}, or get ${version} from ${oneOf(others)}`;
+        const remedy = `use ${clusterdVersions().at(-1) ?? ""}, or get ${version} from ${oneOf(others)}`;
         return [
-          { path: [...path, "version"], why: `image: clusterd has no Mesos ${version} for ${label}`, cure },
+          { path: [...path, "version"], why: `image: clusterd has no Mesos ${version} for ${label}`, remedy },
         ];
       }),
   },
@@ -37,7 +37,7 @@ export const clusterdRules: readonly ClusterRule[] = [
         : nodesOn(spec, "clusterd").map(({ path, label }) => ({
             path: [...path, "image"],
             why: `image: clusterd has no ${architecture} packages for ${label}`,
-            cure: "use an x86-64 or arm64 machine, or image: simulator (not a real Mesos)",
+            remedy: "use an x86-64 or arm64 machine, or image: simulator (not a real Mesos)",
           })),
   },
   {
@@ -50,12 +50,12 @@ export const clusterdRules: readonly ClusterRule[] = [
         ? []
         : nodesOn(spec, "clusterd").flatMap(({ version, path, label }): Hit[] => {
             if (sourceHas("clusterd", version) !== true || clusterdOnArm(version)) return [];
-            const cure = "use 1.11.0-0.7.0 or newer, or an x86-64 machine";
+            const remedy = "use 1.11.0-0.7.0 or newer, or an x86-64 machine";
             return [
               {
                 path: [...path, "version"],
                 why: `Clusterd ${version} has no known arm64 package for ${label}`,
-                cure,
+                remedy,
               },
             ];
           }),

@@ -64,7 +64,7 @@ export const environmentRules: readonly ClusterRule[] = [
           path,
           at: "key",
           why: `${variable} would make ${node.label} unreachable for the rest of the cluster`,
-          cure: "remove it (`env NAME` and `status NAME` show the cluster's addresses)",
+          remedy: "remove it (`env NAME` and `status NAME` show the cluster's addresses)",
         })),
   },
   {
@@ -81,7 +81,7 @@ export const environmentRules: readonly ClusterRule[] = [
           path,
           at: "key",
           why: `${variable} has no effect on ${node.label} in Mesos ${node.version}`,
-          cure: "remove it (the nodes of a local cluster reach each other directly)",
+          remedy: "remove it (the nodes of a local cluster reach each other directly)",
         })),
   },
 ];
@@ -94,17 +94,17 @@ function flags(spec: ClusterSpec): Variable[] {
 }
 
 /** Explains why a master or agent ignores a variable. Returns undefined if it reads it, or if that is intended. */
-function whyIgnored({ node, variable, flag }: Variable): Pick<Hit, "why" | "cure"> | undefined {
+function whyIgnored({ node, variable, flag }: Variable): Pick<Hit, "why" | "remedy"> | undefined {
   const { role, version, image, env } = node;
   if (acceptsFlag(role, version, flag)) {
     const unbuilt = buildFinding(flag, [{ role, version, image: image.kind }]);
-    return unbuilt && { why: `${show(variable)} may be ignored: ${unbuilt.message}`, cure: unbuilt.cure };
+    return unbuilt && { why: `${show(variable)} may be ignored: ${unbuilt.message}`, remedy: unbuilt.remedy };
   }
   const status = flagStatus(role, version, flag);
   const hasBothNames = status.kind === "renamed" && Object.keys(env).map(flagOfVariable).includes(status.to);
   if (hasBothNames || isNegated(node, flag) || NO_FLAGS.includes(flag)) return undefined;
   const why = `${show(variable)} is not a flag of Mesos ${version} ${role}s, and is ignored`;
-  return { why, cure: suggestFlag(role, version, flag) };
+  return { why, remedy: suggestFlag(role, version, flag) };
 }
 
 /** Whether a variable has the form `MESOS_NO-FOO`, which turns a boolean flag off. Few shells allow such a name. */
@@ -123,7 +123,7 @@ function badValues(spec: ClusterSpec, selects: (flag: string) => boolean): Hit[]
       const text = value === undefined ? undefined : checkedText(node, flag, value);
       const taker = { role, version, unlisted: isUnlisted(node) };
       const finding = text === undefined ? undefined : textFinding(flag, text, taker, variable);
-      return finding === undefined ? [] : [{ path, why: finding.message, cure: finding.cure }];
+      return finding === undefined ? [] : [{ path, why: finding.message, remedy: finding.remedy }];
     });
 }
 

@@ -188,7 +188,7 @@ export const hostRules: readonly ClusterRule[] = [
             if (group.resources !== undefined || agentSetting(spec, group, "resources") !== undefined)
               return [];
             const why = `without resources, each agent offers the whole machine, which ${agentsOnOneEngine(spec)} agents share`;
-            return [{ path: ["agents", i], why, cure: 'write resources: "cpus:1;mem:512"' }];
+            return [{ path: ["agents", i], why, remedy: 'write resources: "cpus:1;mem:512"' }];
           }),
   },
   {
@@ -204,7 +204,7 @@ export const hostRules: readonly ClusterRule[] = [
             {
               path: ["target", "firewall"],
               why: "firewall: unmanaged lets anyone who can reach the hosts run commands on them",
-              cure: "write firewall: managed, or close the hosts' ports yourself",
+              remedy: "write firewall: managed, or close the hosts' ports yourself",
             },
           ],
   },
@@ -222,7 +222,7 @@ export const hostRules: readonly ClusterRule[] = [
             {
               path: ["target", "firewall"],
               why: "with firewall: unmanaged, Docker forwards your containers' ports past the host's INPUT rules",
-              cure: "write firewall: managed, or close the ports in DOCKER-USER or outside the host",
+              remedy: "write firewall: managed, or close the ports in DOCKER-USER or outside the host",
             },
           ],
   },
@@ -263,7 +263,7 @@ function dockerGroups(spec: ClusterSpec, judge: Judge): Hit[] {
  */
 function overlappingPorts(spec: ClusterSpec): Hit[] {
   const placed = spec.target.kind === "local" ? [] : (placedAgents(spec) ?? []);
-  const cure =
+  const remedy =
     "give each agent its own machine or its own ports, such as ports:[31000-31499] and ports:[31500-31999]";
   return spec.agents.flatMap(({ resources }, group): Hit[] => {
     if (!namesPorts(resources)) return [];
@@ -281,7 +281,7 @@ function overlappingPorts(spec: ClusterSpec): Hit[] {
           ? `two agents of agents[${group}]`
           : `agents[${rival.group}] and agents[${group}]`;
       const why = `${who} both offer ports ${both.join("-")} on one machine`;
-      return [{ path: ["agents", group, "resources"], why, cure }];
+      return [{ path: ["agents", group, "resources"], why, remedy }];
     }
     return [];
   });
@@ -300,7 +300,7 @@ function exceeding(spec: ClusterSpec, host: HostFacts): Hit[] {
       {
         path: ["agents"],
         why: `the agents offer ${name}:${total} in total, but the machine has only ${limit}`,
-        cure: "offer less if your tasks really use what they ask for",
+        remedy: "offer less if your tasks really use what they ask for",
       },
     ];
   });

@@ -26,11 +26,11 @@ export const imageRules: readonly ClusterRule[] = [
         if (!isVendor(image.kind)) return [];
         if (vendorImage(image.kind, role, version) !== undefined) return [];
         if ("usual" in image) {
-          const cure = `use ${nearestVersionsOf(undefined, version).join(", ")}, your own build, or image: simulator`;
-          return [{ path, why: `no real image of Mesos ${version} is known`, cure }];
+          const remedy = `use ${nearestVersionsOf(undefined, version).join(", ")}, your own build, or image: simulator`;
+          return [{ path, why: `no real image of Mesos ${version} is known`, remedy }];
         }
-        const cure = `use ${oneOf(nearestVersionsOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
-        return [{ path, why: `no tag of ${image.kind} is known for Mesos ${version}`, cure }];
+        const remedy = `use ${oneOf(nearestVersionsOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
+        return [{ path, why: `no tag of ${image.kind} is known for Mesos ${version}`, remedy }];
       }),
   },
   {
@@ -48,7 +48,7 @@ export const imageRules: readonly ClusterRule[] = [
           {
             path,
             why: `unless your registry has ${repository}:${version}, this is the branch ${tag}, which usually reports a later version, and is then refused`,
-            cure: `to test the branch, write { version: "${nextRelease(tag)}", image: { custom: { repository: ${repository}, tag: "${tag}" } } }; to test ${version}, remove image`,
+            remedy: `to test the branch, write { version: "${nextRelease(tag)}", image: { custom: { repository: ${repository}, tag: "${tag}" } } }; to test ${version}, remove image`,
           },
         ];
       }),
@@ -67,7 +67,7 @@ export const imageRules: readonly ClusterRule[] = [
           {
             path,
             why: `${image.repository}:${image.tag} is a typo by its publisher`,
-            cure: `write ${meant}`,
+            remedy: `write ${meant}`,
           },
         ];
       }),
@@ -84,9 +84,9 @@ export const imageRules: readonly ClusterRule[] = [
         if (!usesDocker(spec, group) || !isVendor(image.kind)) return [];
         if (imageTraits(image.kind, "agent", version).dockerCli) return [];
         const why = `${image.kind}'s image of Mesos ${version} may lack the docker client that the docker containerizer needs`;
-        const cure =
+        const remedy =
           "put the static docker client first on PATH, or use an image with a client, such as mesosphere's 1.0.0 or newer";
-        return [{ path: ["agents", i, "image"], why, cure }];
+        return [{ path: ["agents", i, "image"], why, remedy }];
       }),
   },
   {
@@ -102,12 +102,12 @@ export const imageRules: readonly ClusterRule[] = [
         if (!isKnown(group.image.kind) || !isKnown(spec.masters.image.kind)) return [];
         if (simulated(group.image) === simulated(spec.masters.image)) return [];
         const [masters, agents] = simulated(group.image) ? ["real", "simulated"] : ["simulated", "real"];
-        const cure = "use one image source for both with mesos: { image: ... }";
+        const remedy = "use one image source for both with mesos: { image: ... }";
         return [
           {
             path: ["agents", i, "image"],
             why: `${masters} masters cannot be mixed with ${agents} agents[${i}]`,
-            cure,
+            remedy,
           },
         ];
       });
@@ -156,6 +156,6 @@ function each(spec: ClusterSpec, judge: (use: ImageUse) => Hit[]): Hit[] {
   ];
   const hits = uses.flatMap(judge);
   return hits.filter(
-    (hit, i) => hits.findIndex(({ why, cure }) => why === hit.why && cure === hit.cure) === i,
+    (hit, i) => hits.findIndex(({ why, remedy }) => why === hit.why && remedy === hit.remedy) === i,
   );
 }

@@ -50,7 +50,7 @@ export const isolatorRules: readonly ClusterRule[] = [
           const since = isolatorSince(name);
           if (since === undefined || isUnlisted(group) || atLeast(group.version, `${since}-rc1`)) return [];
           const why = `Mesos ${group.version} has no isolator ${name}, which was added in ${since}`;
-          return [{ path: ["agents", i], why, cure: `remove ${name}, or use agents of ${since} or newer` }];
+          return [{ path: ["agents", i], why, remedy: `remove ${name}, or use agents of ${since} or newer` }];
         }),
       ),
   },
@@ -228,7 +228,7 @@ function eachFeature(
   return spec.agents.flatMap((group, i) =>
     features(spec, group).flatMap((feature): Hit[] => {
       const found = judge(feature, group);
-      return found === undefined ? [] : [{ path: ["agents", i], why: found[0], cure: found[1] }];
+      return found === undefined ? [] : [{ path: ["agents", i], why: found[0], remedy: found[1] }];
     }),
   );
 }

@@ -17,7 +17,7 @@ export const libmesosRules: readonly ClusterRule[] = [
             {
               path: ["libmesos"],
               why: `no libmesos was published for Mesos ${libmesos}`,
-              cure: `write libmesos: "${nearestVersionsOf("apache", libmesos, 1)[0] ?? ""}", the nearest release`,
+              remedy: `write libmesos: "${nearestVersionsOf("apache", libmesos, 1)[0] ?? ""}", the nearest release`,
             },
           ],
   },

@@ -15,7 +15,7 @@ export const networkRules: readonly ClusterRule[] = [
             {
               path: ["target"],
               why: `every private range is routed, so the cluster will hide some addresses of ${coveringRoute}`,
-              cure: "name an unused range with target: { kind: local, subnet: ... }",
+              remedy: "name an unused range with target: { kind: local, subnet: ... }",
             },
           ],
   },

@@ -21,7 +21,7 @@ import type { RuleInfo } from "./rule";
 /** An incompatibility between two components, such as Marathon and Mesos. */
 export interface PairFinding extends RuleInfo {
   readonly why: string;
-  readonly cure: string;
+  readonly remedy: string;
 }
 
 const compatibility = "mesosphere/marathon docs/docs/mesos-compatibility.md";
@@ -166,15 +166,15 @@ export function marathonMesos(marathon: string, mesos: string): PairFinding[] {
 /** Checks a Mesos-DNS tag (`0.6.0`) and its image against the masters' Mesos version. */
 export function mesosDnsMesos(dns: MesosDnsChoice, mesos: string): PairFinding[] {
   const mesosDns = dns.version;
-  const cure = `write mesosDns: "${mesosDnsBuilt}" without an image, which works with every Mesos`;
+  const remedy = `write mesosDns: "${mesosDnsBuilt}" without an image, which works with every Mesos`;
   const release = mesosDnsRelease(mesosDns);
   if (release === undefined) {
-    return [found(rules.dnsUnknown, `Mesos-DNS ${mesosDns} is not a known release`, cure)];
+    return [found(rules.dnsUnknown, `Mesos-DNS ${mesosDns} is not a known release`, remedy)];
   }
   const path = release.statePath.slice("/master".length);
   if (servesEndpoint("master", mesos, path) || isPatchedMesosDns(dns, mesos)) return [];
   const why = `Mesos-DNS ${mesosDns} fetches ${release.statePath}, which masters of Mesos ${mesos} do not serve`;
-  return [found(rules.dns, why, cure)];
+  return [found(rules.dns, why, remedy)];
 }
 
 /** Checks a load balancer and its mode against a Marathon release. */
@@ -217,6 +217,6 @@ function info(
   return { id, title, verdict, fact, source };
 }
 
-function found(rule: RuleInfo, why: string, cure: string): PairFinding {
-  return { ...rule, why, cure };
+function found(rule: RuleInfo, why: string, remedy: string): PairFinding {
+  return { ...rule, why, remedy };
 }

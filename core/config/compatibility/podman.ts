@@ -16,7 +16,7 @@ export const podmanRules: readonly ClusterRule[] = [
               {
                 path: ["containers", name, "healthcheck"],
                 why: "this Podman does not use systemd, so it never runs a health check",
-                cure: "start Podman's socket with systemctl, remove the health check",
+                remedy: "start Podman's socket with systemctl, remove the health check",
               },
             ],
       ),

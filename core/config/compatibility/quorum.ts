@@ -26,5 +26,5 @@ export const quorumRules: readonly ClusterRule[] = [
 function even(count: number, part: "masters" | "zookeeper", many: string): Hit[] {
   if (count % 2 === 1) return [];
   const why = `${count} ${many} tolerate no more failures than ${count - 1}`;
-  return [{ path: [part, "count"], why, cure: `write ${count - 1} or ${count + 1}` }];
+  return [{ path: [part, "count"], why, remedy: `write ${count - 1} or ${count + 1}` }];
 }

@@ -15,7 +15,7 @@ export const readyTaskRules: readonly ClusterRule[] = [
             {
               path: ["readyTask"],
               why: `readyTask needs the HTTP scheduler API, which Mesos ${version} does not have`,
-              cure: "remove readyTask",
+              remedy: "remove readyTask",
             },
           ],
   },

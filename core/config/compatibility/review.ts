@@ -42,7 +42,7 @@ export function refusals(spec: ClusterSpec, view: View, rules = clusterRules): F
         path: view.toDocument(sourcePathOf(view.value, hit.path)),
         at: hit.at ?? "value",
         message,
-        cure,
+        remedy: cure,
         rule: rule.id,
       },
     ];
@@ -79,7 +79,7 @@ function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): Rule
     verdict,
     path: formatPath(hit.path),
     message: hit.why,
-    cure: `${hit.cure}${hit.cure.endsWith("?") ? " Or" : ", or"} allow: [${id}]`,
+    cure: `${hit.remedy}${hit.remedy.endsWith("?") ? " Or" : ", or"} allow: [${id}]`,
     allowed: spec.allow.includes(id),
   };
 }

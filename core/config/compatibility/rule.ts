@@ -29,7 +29,7 @@ export interface Hit {
   /** A one-sentence description of the problem, without a full stop. Put any background in the rule's `fact`. */
   readonly why: string;
   /** The suggested fix, which is the closest configuration that works. */
-  readonly cure: string;
+  readonly remedy: string;
 }
 
 /** A rule that checks a whole cluster. */

@@ -65,6 +65,6 @@ export function ruleIdRule(id: string): Finding | undefined {
   );
   return {
     message: `${show(id)} is not a rule`,
-    cure: near === undefined ? "write the id that a refusal names after allow:" : `did you mean ${near}?`,
+    remedy: near === undefined ? "write the id that a refusal names after allow:" : `did you mean ${near}?`,
   };
 }

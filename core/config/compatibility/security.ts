@@ -37,7 +37,7 @@ export const securityRules: readonly ClusterRule[] = [
               {
                 path: [key],
                 why: `${key}: true needs Mesos ${oldest}, but ${old.label} would run ${old.version}`,
-                cure: `use Mesos ${oldest} or newer, or remove ${key}`,
+                remedy: `use Mesos ${oldest} or newer, or remove ${key}`,
               },
             ],
       );
@@ -69,7 +69,7 @@ export const securityRules: readonly ClusterRule[] = [
         .map(({ label }) => ({
           path: ["tls"],
           why: `tls: true needs a real Mesos, but ${label} would run the simulator`,
-          cure: "write image: apache, or remove tls",
+          remedy: "write image: apache, or remove tls",
         })),
   },
   {
@@ -90,7 +90,7 @@ export const securityRules: readonly ClusterRule[] = [
             path: [...strict.path, "env", sslVariable(strict.env, "ENABLED") ?? ""],
             at: "key",
             why: `TLS is on for ${strict.label}, but not for ${plain.label}`,
-            cure: `set the LIBPROCESS_SSL_* variables for ${plain.label} too, or replace them with tls: true`,
+            remedy: `set the LIBPROCESS_SSL_* variables for ${plain.label} too, or replace them with tls: true`,
           },
         ];
       });
@@ -112,7 +112,7 @@ export const securityRules: readonly ClusterRule[] = [
           path,
           at: "key",
           why: "tasks cannot start over TLS unless these variables include the agent's LIBPROCESS_SSL_* settings",
-          cure: "write the JSON itself under flags, and the settings are added to it",
+          remedy: "write the JSON itself under flags, and the settings are added to it",
         })),
   },
   {
@@ -128,7 +128,7 @@ export const securityRules: readonly ClusterRule[] = [
           path: [...path, sslVariable(env, "VERIFY_SERVER_CERT") ?? ""],
           at: "key",
           why: "this has no effect, because tls: true sets LIBPROCESS_SSL_VERIFY_CERT",
-          cure: 'add LIBPROCESS_SSL_VERIFY_CERT: "false"',
+          remedy: 'add LIBPROCESS_SSL_VERIFY_CERT: "false"',
         })),
   },
   {
@@ -147,7 +147,7 @@ export const securityRules: readonly ClusterRule[] = [
     source: "apache/mesos docs/ssl.md",
     check: (spec) => {
       const { marathon } = spec;
-      const hit = (why: string, cure: string): Hit[] => [{ path: ["marathon"], at: "key", why, cure }];
+      const hit = (why: string, remedy: string): Hit[] => [{ path: ["marathon"], at: "key", why, remedy }];
       if (marathon === undefined) return [];
       if (marathon.image.kind === "simulator" && (hasOnlyTls(spec) || spec.authentication === true))
         return hit(
@@ -178,7 +178,7 @@ export const securityRules: readonly ClusterRule[] = [
     check: (spec) => {
       const { mesosDns: dns } = spec;
       if (dns === undefined || !(hasOnlyTls(spec) || spec.authentication === true)) return [];
-      const hit = (why: string, cure: string): Hit[] => [{ path: ["mesosDns"], at: "key", why, cure }];
+      const hit = (why: string, remedy: string): Hit[] => [{ path: ["mesosDns"], at: "key", why, remedy }];
       const lacks = (key: string): boolean =>
         mesosDnsRelease(dns.version) !== undefined && mesosDnsKeyType(dns.version, key) === undefined;
       const setting = (key: string): unknown =>
@@ -261,7 +261,7 @@ function ownCertificates({ env, path }: Node): Hit[] {
       path: [...path, "env", variable],
       at: "key",
       why: `tls: true sets ${variable} already`,
-      cure: "remove the variable, or remove tls to use your own certificates",
+      remedy: "remove the variable, or remove tls to use your own certificates",
     }));
 }
 
@@ -271,9 +271,10 @@ function ignoredSettings({ env, path, label, version }: Node): Hit[] {
     // A build that is not in the table may have settings of its own.
     if (setting === undefined || findVersion(version) === undefined || hasSslSetting(version, setting))
       return [];
-    const [since, earlier] = [sslSettingSince(setting), earlierSslNames[setting]];
-    const hit = (why: string, cure: string): Hit[] => [
-      { path: [...path, "env", variable], at: "key", why, cure },
+    const since = sslSettingSince(setting);
+    const earlier = earlierSslNames[setting];
+    const hit = (why: string, remedy: string): Hit[] => [
+      { path: [...path, "env", variable], at: "key", why, remedy },
     ];
     if (since === undefined) {
       const near = nearest(setting, sslSettings());
@@ -299,6 +300,6 @@ function ownCredentials(spec: ClusterSpec, node: Node): Hit[] {
       path,
       at: "key",
       why: `authentication: true sets --${name} already`,
-      cure: "remove the flag, or remove authentication to use your own credentials",
+      remedy: "remove the flag, or remove authentication to use your own credentials",
     }));
 }

@@ -17,7 +17,7 @@ export const serviceRules: readonly ClusterRule[] = [
     ...rule,
     check: (spec) =>
       pairsOf(spec).flatMap(({ path, findings }) =>
-        findings.flatMap(({ id, why, cure }): Hit[] => (id === rule.id ? [{ path, why, cure }] : [])),
+        findings.flatMap(({ id, why, remedy }): Hit[] => (id === rule.id ? [{ path, why, remedy }] : [])),
       ),
   })),
   {
@@ -33,7 +33,7 @@ export const serviceRules: readonly ClusterRule[] = [
             {
               path: ["marathon", "image"],
               why: `the real Marathon ${marathon.version} is untested with simulated masters`,
-              cure: "write marathon: { image: simulator }, or use real masters",
+              remedy: "write marathon: { image: simulator }, or use real masters",
             },
           ],
   },
@@ -50,7 +50,7 @@ export const serviceRules: readonly ClusterRule[] = [
             {
               path: ["marathon", "image"],
               why: `the simulated Marathon needs the HTTP scheduler API, which Mesos ${masters.version} does not have`,
-              cure: "use Mesos 0.24.2 or newer, or a real Marathon and real masters",
+              remedy: "use Mesos 0.24.2 or newer, or a real Marathon and real masters",
             },
           ],
   },
@@ -71,7 +71,7 @@ export const serviceRules: readonly ClusterRule[] = [
         {
           path: ["marathon"],
           why: `the masters have authenticate_frameworks, but Marathon has no ${name}`,
-          cure: `write marathon: { flags: { ${name}: NAME, mesos_authentication_secret_file: { secret: { file: PATH } } } }`,
+          remedy: `write marathon: { flags: { ${name}: NAME, mesos_authentication_secret_file: { secret: { file: PATH } } } }`,
         },
       ];
     },

@@ -99,9 +99,9 @@ function pairs(
 ): Hit[] {
   const master = spec.masters.version;
   return spec.agents.flatMap((group, i): Hit[] => {
-    const cure = judge(group.version, master, group);
+    const remedy = judge(group.version, master, group);
     const why = `agents of Mesos ${group.version} ${relation} masters of ${master}`;
-    return cure === undefined ? [] : [{ path: ["agents", i, "version"], why, cure }];
+    return remedy === undefined ? [] : [{ path: ["agents", i, "version"], why, remedy }];
   });
 }
 

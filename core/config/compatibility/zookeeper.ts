@@ -25,7 +25,7 @@ export const zookeeperRules: readonly ClusterRule[] = [
             {
               path: ["zookeeper", "version"],
               why: `ZooKeeper ${version} does not promise to support the ${bundledZookeeperClient(masters.version)} client in Mesos ${masters.version}`,
-              cure: "use 3.6 or older to be safe (no failure is known)",
+              remedy: "use 3.6 or older to be safe (no failure is known)",
             },
           ],
   },
@@ -42,7 +42,7 @@ export const zookeeperRules: readonly ClusterRule[] = [
             {
               path: ["zookeeper", "version"],
               why: `ZooKeeper ${version} is not in a known release line`,
-              cure: 'write "3.6", or omit the version to use one available on this machine',
+              remedy: 'write "3.6", or omit the version to use one available on this machine',
             },
           ],
   },
@@ -61,7 +61,7 @@ export const zookeeperRules: readonly ClusterRule[] = [
         {
           path: ["zookeeper", "version"],
           why: `image: apache has no ZooKeeper ${version}`,
-          cure: `write ${choice}, or remove the image to use Docker Hub's`,
+          remedy: `write ${choice}, or remove the image to use Docker Hub's`,
         },
       ];
     },

@@ -140,7 +140,8 @@ function correctedIp(ip: string, context: AddressContext): string | undefined {
 /** Returns undefined for an address that means the same in a cluster, or that has nothing to do with the file. */
 function targetOf(server: string, hint: string, context: AddressContext): Target | undefined {
   const { own, all, spec } = context;
-  const [host, port] = [hostOf(server), Number(server.split(":").at(-1))];
+  const host = hostOf(server);
+  const port = Number(server.split(":").at(-1));
   const to = (service: ServiceWithRole, at = port): Target => {
     if (service.role === "masters")
       return besideMaster(service, at, hint, all) ?? { service, role: "masters", port: at };

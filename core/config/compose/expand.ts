@@ -110,22 +110,22 @@ function withUnsetRemedy(
   const mayBeAgent =
     /agent|slave|mesos/i.test(service) || JSON.stringify(containerOf(service)).includes('"/sys');
   const ifAgent = mayBeAgent ? "if it is a Mesos agent, list it under agents; otherwise, " : "";
-  const cure = (how: string): Fault => ({
+  const remedy = (how: string): Fault => ({
     ...fault,
-    cure: `${isMesos ? "to leave the file's Mesos out" : `${ifAgent}to unset it`}, ${how}`,
+    remedy: `${isMesos ? "to leave the file's Mesos out" : `${ifAgent}to unset it`}, ${how}`,
   });
   if (typeof written === "string") {
     const unset = nonEmpty(
       Object.fromEntries(staying.map((one) => [one, unsettingRefused(containerOf(one))])),
     );
-    return cure(
+    return remedy(
       ["write:", ...yamlLines({ containers: { file: written, ...roles, ...unset } }, "  ")].join("\n"),
     );
   }
-  if (isMesos) return cure(["write under containers:", ...yamlLines({ ...roles }, "    ")].join("\n"));
+  if (isMesos) return remedy(["write under containers:", ...yamlLines({ ...roles }, "    ")].join("\n"));
   const name = entryKey(service, selection);
   const place = Object.hasOwn(selection.inline, name) ? `to containers.${name}` : `under containers: ${name}`;
-  return cure(`add ${place}: ${flowText(keys)}`);
+  return remedy(`add ${place}: ${flowText(keys)}`);
 }
 
 /** @param container the service with the user's changes */
@@ -134,7 +134,7 @@ function serviceFaults({ service, findings }: ConvertedService, container: unkno
   const socket = {
     path: ["services", service, "volumes"],
     message: `${show(stringsOf(sources).find(hasDockerSocket))} exposes Docker's socket, which grants root on the machine`,
-    cure: "remove it",
+    remedy: "remove it",
   };
   return [
     ...findings.filter(({ path }) => path[0] !== "volumes" || sources.includes(path[1])),

@@ -8,11 +8,11 @@ const maxMebibytes = 16;
 
 const tooDeep: Finding = {
   message: `lists and mappings are nested more than ${maxDepth} deep, or an alias contains itself`,
-  cure: "flatten them, or look for a bracket that is never closed",
+  remedy: "flatten them, or look for a bracket that is never closed",
 };
 const tooLarge: Finding = {
   message: `the file has more than ${maxValues} keys and values, or ${maxMebibytes} MiB of text, once its aliases (*name) are expanded`,
-  cure: "use fewer aliases of aliases, and check whether it is the right file",
+  remedy: "use fewer aliases of aliases, and check whether it is the right file",
 };
 
 /** Returns the limit that a Compose file exceeds, if any. */

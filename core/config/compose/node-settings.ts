@@ -86,7 +86,8 @@ export function nodeSettings(all: readonly ServiceWithRole[], context: SettingsC
 function agentGroups(flags: Flags, context: SettingsContext): Mapping[] {
   const groups: { count: number; keys: Mapping }[] = [];
   for (const one of [...flags.keys()].filter(({ role }) => role === "agents")) {
-    const [last, keys] = [groups.at(-1), nodeKeys(one, flags, context)];
+    const last = groups.at(-1);
+    const keys = nodeKeys(one, flags, context);
     if (last && JSON.stringify(last.keys) === JSON.stringify(keys)) last.count += one.replicas;
     else groups.push({ count: one.replicas, keys });
   }

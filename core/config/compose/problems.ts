@@ -19,9 +19,9 @@ export function composeProblems(
     text.replaceAll(/"((?:[^"\\]|\\.)+)"/g, (quote, inner: string) =>
       isPrivate(inner) ? "[secret]" : quote,
     );
-  const problems = faults.map(({ path: [, ...path], message, cure, at }): Problem => {
-    const place = placeOf({ path, at, message, cure }, files, texts);
-    return { place, path: formatPath(path), message: hide(message), cure };
+  const problems = faults.map(({ path: [, ...path], message, remedy, at }): Problem => {
+    const place = placeOf({ path, at, message, remedy }, files, texts);
+    return { place, path: formatPath(path), message: hide(message), cure: remedy };
   });
   const distinct = [...new Map(problems.map((one) => [`${one.path} ${one.message}`, one])).values()];
   const isRepeated = ({ cure }: Problem, i: number): boolean =>

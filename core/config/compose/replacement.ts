@@ -51,7 +51,8 @@ export function composeReview(
     !texts.some((text) => text.includes(`:-${part}}`));
   const parts = all.flatMap((own) => {
     const name = usableName(own.service);
-    const [service, container] = [services.get(name), spec.containers?.find((one) => one.name === name)];
+    const service = services.get(name);
+    const container = spec.containers?.find((one) => one.name === name);
     if (service === undefined || container === undefined) return [];
     const mounted = (container.mounts ?? [])
       .filter(({ isSecret }) => isSecret !== true)
@@ -101,7 +102,8 @@ function pathNotes(
   { all }: ServiceSelection,
   isWritten: (part: string) => boolean,
 ): string[] {
-  const [theirs, ours] = [mesosPath(all), zookeeperPathOf(spec)];
+  const theirs = mesosPath(all);
+  const ours = zookeeperPathOf(spec);
   if (theirs === undefined || theirs === ours) return [];
   const shown = isWritten(theirs) ? theirs : "PATH";
   return [

@@ -199,7 +199,7 @@ function readAll(paths: readonly string[], root: string): Pick<ComposeProject, "
 function composeText(path: string, root: string): string | undefined {
   const text = textOf(root + path);
   const excess = text === undefined ? undefined : exceededLimit(text);
-  if (excess !== undefined) throw new ConfigError([problem(path, excess.message, excess.cure)]);
+  if (excess !== undefined) throw new ConfigError([problem(path, excess.message, excess.remedy)]);
   if ((orUndefined(() => statSync(root + path).size) ?? 0) <= largestFile) return text;
   const message = `the file is larger than ${largestFile / 2 ** 20} MiB, the limit for a Compose file`;
   throw new ConfigError([problem(path, message, "check whether it is the right file")]);
@@ -228,10 +228,10 @@ export function findCompose(): string[] | undefined {
 function composeCommand(file: string): string[] {
   const found = findCompose();
   if (found !== undefined) return found;
-  const cure =
+  const remedy =
     "install it (https://docs.docker.com/compose/install/), or write the services under containers";
   throw new ConfigError([
-    problem(file, "reading it needs Docker Compose 2 or later, which is not installed", cure),
+    problem(file, "reading it needs Docker Compose 2 or later, which is not installed", remedy),
   ]);
 }
 
@@ -276,8 +276,8 @@ function missingFile(file: string): Problem {
   );
 }
 
-function problem(file: string, message: string, cure: string): Problem {
-  return { place: { file, line: 0, column: 0 }, path: "", message: printable(message), cure };
+function problem(file: string, message: string, remedy: string): Problem {
+  return { place: { file, line: 0, column: 0 }, path: "", message: printable(message), cure: remedy };
 }
 
 function unsetVariables(warnings: string): string[] {

@@ -100,14 +100,14 @@ export function selectionFaults(
       const path = Array.isArray(valueAt(cluster.value, ["containers", key])) ? [key, i] : [key];
       if (!available.includes(name)) {
         const near = nearest(name, available);
-        const cure = near === undefined ? `write ${oneOf(available)}` : `did you mean ${near}?`;
-        return fault(path, { message: `${show(name)} is not a service of ${file}`, cure });
+        const remedy = near === undefined ? `write ${oneOf(available)}` : `did you mean ${near}?`;
+        return fault(path, { message: `${show(name)} is not a service of ${file}`, remedy });
       }
       const [first = key] = lists.find(([, others]) => others?.includes(name)) ?? [];
       if (first === key) return [];
       return fault(path, {
         message: `${show(name)} is also listed under ${first}`,
-        cure: "keep one of the two",
+        remedy: "keep one of the two",
       });
     }),
   );
@@ -116,7 +116,7 @@ export function selectionFaults(
   return [
     fault([], {
       message: `${file} has nothing but Mesos (${selection.replaced.join(", ")}), which the cluster's nodes replace`,
-      cure: `remove containers; ${advise("init", "--compose", file)} carries that Mesos' settings over`,
+      remedy: `remove containers; ${advise("init", "--compose", file)} carries that Mesos' settings over`,
     }),
   ];
 }

@@ -95,7 +95,7 @@ function nameFindings(service: string, chosen: readonly string[]): ConvertedServ
   const twin = chosen.find((other) => other !== service && usableName(other) === name);
   if (twin === undefined) return [];
   const message = `${show(twin)} and ${show(service)} would both be the container ${name}`;
-  return [{ path: ["services", service], message, cure: "rename one, or list only one under services" }];
+  return [{ path: ["services", service], message, remedy: "rename one, or list only one under services" }];
 }
 
 function withAlias(resolved: Mapping, alias: string): Mapping {
@@ -190,12 +190,12 @@ function storageOf(service: string, resolved: Mapping, { model, texts, values }:
       else if (value !== "") files.push({ target, text: { secret: { value } } });
       else if (content !== undefined && content !== "") files.push({ target, text: content });
       else {
-        const cure =
+        const remedy =
           environment === undefined ? "give it a file" : `export ${environment}, or set it in .env`;
         findings.push({
           path: ["services", service, kind, i],
           message: `${show(source)} has no content`,
-          cure,
+          remedy,
         });
       }
     }
@@ -211,7 +211,7 @@ function sharedVolume(name: string, model: unknown): ConvertedService["findings"
     {
       path: ["volumes", name, key],
       message,
-      cure: `remove ${key}, or give its target another volume under containers`,
+      remedy: `remove ${key}, or give its target another volume under containers`,
     },
   ];
 }

@@ -46,13 +46,14 @@ const longestRange = 100;
 export function portIn(text: string): PortEntry | Finding {
   const [, address, published, first = "", last = first, protocol = "tcp"] =
     /^(?:(?:(\[[^\]]*\]|[^:]+):)?([\d-]*):)?(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ?? [];
-  const [from, to] = [Number(first), Number(last)];
+  const from = Number(first);
+  const to = Number(last);
   if (from < 1 || to < from || to > 65_535)
-    return { message: `${show(text)} is not a port from 1 to 65535`, cure: 'write each port like "5432"' };
+    return { message: `${show(text)} is not a port from 1 to 65535`, remedy: 'write each port like "5432"' };
   if (to - from >= longestRange)
     return {
       message: `${show(text)} has more than ${longestRange} ports`,
-      cure: "list only those that the test needs: the other containers reach every port",
+      remedy: "list only those that the test needs: the other containers reach every port",
     };
   const ports = Array.from({ length: to - from + 1 }, (_, i) => from + i);
   return { ports, protocol, isFixed: isFixedPort(address, published) };

@@ -39,11 +39,11 @@ export function namedTexts(
 
 export function wordRule(one: string): Finding | undefined {
   return one === ""
-    ? { message: "the text is empty", cure: "write a value, or remove it" }
+    ? { message: "the text is empty", remedy: "write a value, or remove it" }
     : processTextRule(one);
 }
 
 function durationRule(time: string): Finding | undefined {
   if (milliseconds(time) !== undefined) return undefined;
-  return { message: `${show(time)} is not a time with its unit`, cure: "write it like 500ms, 5s or 1m30s" };
+  return { message: `${show(time)} is not a time with its unit`, remedy: "write it like 500ms, 5s or 1m30s" };
 }

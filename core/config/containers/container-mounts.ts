@@ -88,7 +88,7 @@ export function missingMountPoints(
     if (point === undefined || exists(point)) return [];
     return {
       message: `${show(target)} cannot be mounted, because the folder around it is read-only and lacks it`,
-      cure: `add :rw to the folder's entry, or create ${show(point)}`,
+      remedy: `add :rw to the folder's entry, or create ${show(point)}`,
     };
   });
 }

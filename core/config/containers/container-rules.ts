@@ -72,18 +72,18 @@ function addressNames(containers: Containers): string[] {
 
 function sourceFindings(written: unknown): Found[] {
   if (!isMapping(written) || "image" in written || "build" in written) return [];
-  return [[[], { message: "the container has no image", cure: "add image: NAME, or build: FOLDER" }]];
+  return [[[], { message: "the container has no image", remedy: "add image: NAME, or build: FOLDER" }]];
 }
 
 function nameFindings(name: string, earlier: readonly string[]): Found[] {
   if (earlier.length === MAX_CONTAINERS)
     return [
-      [[], { message: `a cluster has at most ${MAX_CONTAINERS} containers of yours`, cure: "use fewer" }],
+      [[], { message: `a cluster has at most ${MAX_CONTAINERS} containers of yours`, remedy: "use fewer" }],
     ];
   const twin = earlier.find((other) => variablePrefix(other) === variablePrefix(name));
   if (twin === undefined) return [];
   return [
-    [[], { message: `${show(name)} and ${show(twin)} would have the same variables`, cure: "rename one" }],
+    [[], { message: `${show(name)} and ${show(twin)} would have the same variables`, remedy: "rename one" }],
   ];
 }
 
@@ -92,14 +92,14 @@ function dependencyFindings(name: string, one: ContainerInput, all: Containers):
     .filter((other) => !all.has(other) && valueAt(one, ["depends_on", other, "required"]) !== false)
     .map((other): Found => {
       const near = nearest(other, [...all.keys()]);
-      const cure = near ? `did you mean ${near}?` : "remove it: your containers start once Mesos is ready";
-      return [["depends_on"], { message: `${show(other)} is not one of the containers`, cure }];
+      const remedy = near ? `did you mean ${near}?` : "remove it: your containers start once Mesos is ready";
+      return [["depends_on"], { message: `${show(other)} is not one of the containers`, remedy }];
     });
   const cycle = cycleFrom([name], all, new Set());
   // Report a cycle once, at its first member.
   if (cycle === undefined || [...all.keys()].find((key) => cycle.includes(key)) !== name) return missing;
   const message = `the containers wait for each other: ${printable(cycle.join(" -> "))}`;
-  return [...missing, [["depends_on"], { message, cure: "remove one of these from its depends_on" }]];
+  return [...missing, [["depends_on"], { message, remedy: "remove one of these from its depends_on" }]];
 }
 
 /** Extends a chain of dependencies until it returns to its start. */
@@ -117,14 +117,14 @@ function volumeFindings(one: ContainerInput): Found[] {
   return targets.flatMap((target, i): Found[] => {
     if (targets.indexOf(target) === i) return [];
     const message = `${show(target.slice(0, -1))} is the target of two volumes`;
-    return [[["volumes", i], { message, cure: "give each a target of its own" }]];
+    return [[["volumes", i], { message, remedy: "give each a target of its own" }]];
   });
 }
 
 function commandFindings({ entrypoint, command }: ContainerInput): Found[] {
   if (argumentsOf(entrypoint)?.length !== 0 || (argumentsOf(command) ?? []).length > 0) return [];
   const message = "an empty entrypoint also clears the image's command, so there is nothing to run";
-  return [[["entrypoint"], { message, cure: "add command" }]];
+  return [[["entrypoint"], { message, remedy: "add command" }]];
 }
 
 function variableFindings(one: ContainerInput, known: readonly string[]): Found[] {
@@ -153,24 +153,24 @@ function variableFindings(one: ContainerInput, known: readonly string[]): Found[
 
 const strayDollar: Finding = {
   message: "the value has a $ that begins a variable, and none is taken from the shell",
-  cure: "write $$ for a dollar sign, or { secret: { env: NAME } } for a value from the shell",
+  remedy: "write $$ for a dollar sign, or { secret: { env: NAME } } for a value from the shell",
 };
 
 const passwordInArguments: Finding = {
   message: "${MESOS_MATRIX_SECRET} would put the password into the container's arguments",
-  cure: "let the program read that variable from its environment",
+  remedy: "let the program read that variable from its environment",
 };
 
 function unknownVariable(written: string, known: readonly string[]): Finding {
   const name = /^\w*/.exec(written)?.[0] ?? "";
   const shown = show(`\${${name}}`);
   if (known.includes(name))
-    return { message: `${shown} always has a value, and takes no default`, cure: `write \${${name}}` };
+    return { message: `${shown} always has a value, and takes no default`, remedy: `write \${${name}}` };
   if (name.startsWith("MESOS_MATRIX_"))
-    return { message: `${shown} is not a variable that containers get`, cure: remedyFor(name, known) };
+    return { message: `${shown} is not a variable that containers get`, remedy: remedyFor(name, known) };
   return {
     message: `${shown} is not a variable of the cluster, and none is taken from the shell`,
-    cure: `write its value, $$${name} for the container's own variable, or { secret: { env: ${name} } }`,
+    remedy: `write its value, $$${name} for the container's own variable, or { secret: { env: ${name} } }`,
   };
 }
 
@@ -184,7 +184,7 @@ function addressFindings(value: unknown, path: Path, known: readonly string[]): 
     .filter((name) => isAddressVariable(name) && !known.includes(name))
     .map((name) => [
       path,
-      { message: `${show(`\${${name}}`)} is not the address of a container`, cure: remedyFor(name, known) },
+      { message: `${show(`\${${name}}`)} is not the address of a container`, remedy: remedyFor(name, known) },
     ]);
 }
 

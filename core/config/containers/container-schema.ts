@@ -300,7 +300,7 @@ function noVariableRule(written: string): Finding | undefined {
   if (name === undefined) return undefined;
   return {
     message: `${show(`\${${name}}`)} is not filled in here`,
-    cure:
+    remedy:
       name === "MESOS_MATRIX_MESOS_VERSION"
         ? versionRemedy
         : "write its value, or $$ for a dollar sign; only a Compose file takes values from the shell",
@@ -319,7 +319,7 @@ function lineRule(line: string): Finding | undefined {
   if (splitCommand(line) !== undefined) return processTextRule(line);
   return {
     message: "the command has a quote that is not closed",
-    cure: "close it, or write a list of arguments",
+    remedy: "close it, or write a list of arguments",
   };
 }
 
@@ -327,13 +327,13 @@ function restartRule(policy: string): Finding | undefined {
   if (/^(?:no|always|unless-stopped|on-failure(?::\d{1,6})?)$/.test(policy)) return undefined;
   return {
     message: `${show(policy)} is not a restart policy`,
-    cure: "write no, always, on-failure or unless-stopped",
+    remedy: "write no, always, on-failure or unless-stopped",
   };
 }
 
 function labelRule(name: string): Finding | undefined {
   if (!name.startsWith("mesos-matrix.")) return wordRule(name);
-  return { message: `${show(name)} is a label of mesos-matrix`, cure: "use another name" };
+  return { message: `${show(name)} is a label of mesos-matrix`, remedy: "use another name" };
 }
 
 function linkRule(link: string): Finding | undefined {
@@ -357,7 +357,7 @@ function argumentRule(line: string): Finding | undefined {
   if (value !== null) return buildArgNameRule(name) ?? argumentValueRule(value);
   return {
     message: `${show(name)} has no value, and none is taken from the shell`,
-    cure: "write NAME=value",
+    remedy: "write NAME=value",
   };
 }
 
@@ -370,7 +370,7 @@ function healthTestRule([kind, ...rest]: readonly string[]): Finding | undefined
   if (kind === "NONE" || ((kind === "CMD" || kind === "CMD-SHELL") && rest.length > 0)) return undefined;
   return {
     message: "the list must be CMD or CMD-SHELL and a command, or NONE",
-    cure: "write it like [CMD, pg_isready]",
+    remedy: "write it like [CMD, pg_isready]",
   };
 }
 
@@ -381,7 +381,7 @@ function shortVolumeRule(written: string): Finding | undefined {
   return (
     noVariableRule(written) ?? {
       message: `${show(written)} is not SOURCE:/TARGET, with an optional :ro or :rw`,
-      cure: 'write it like "rows:/data" or "./config:/config:ro"',
+      remedy: 'write it like "rows:/data" or "./config:/config:ro"',
     }
   );
 }
@@ -391,11 +391,11 @@ function volumeRule({ type, source, target }: VolumeEntry): Finding | undefined 
   if (variable !== undefined) return variable;
   if (type === "bind")
     return source === undefined
-      ? { message: "the mount has no source", cure: "add source: PATH" }
+      ? { message: "the mount has no source", remedy: "add source: PATH" }
       : undefined;
   if (source === undefined || /^[A-Za-z0-9][\w.-]{0,62}$/.test(source)) return undefined;
   return {
     message: `${show(source)} is not a valid name for a volume`,
-    cure: "use letters, digits, _ . and -, or begin a folder's path with ./",
+    remedy: "use letters, digits, _ . and -, or begin a folder's path with ./",
   };
 }

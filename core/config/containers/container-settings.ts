@@ -127,11 +127,11 @@ const withoutEffect = [
   ...["pids_limit", "post_start", "pre_stop", "pull_policy", "scale", "storage_opt", "uts", "volumes_from"],
 ] as const;
 
-const namespace = (what: string, cure: string): z.ZodOptional<z.ZodString> =>
+const namespace = (what: string, remedy: string): z.ZodOptional<z.ZodString> =>
   textField(
     (mode) =>
       /^(?:host$|container:)/.test(mode)
-        ? { message: `with ${show(mode)}, all cells would share ${what}`, cure }
+        ? { message: `with ${show(mode)}, all cells would share ${what}`, remedy }
         : undefined,
     "a mode, which is ignored",
     "bridge",
@@ -154,7 +154,7 @@ export const ignoredShape = {
     isPrivileged
       ? {
           message: "a privileged container controls the machine, and so the other cells",
-          cure: "name what it needs under cap_add and devices",
+          remedy: "name what it needs under cap_add and devices",
         }
       : undefined,
   ).optional(),
@@ -221,5 +221,5 @@ export function withDeploy<T extends Deployed>(container: T): T {
 
 function sizeRule(written: string): Finding | undefined {
   if (bytes(written) !== undefined) return undefined;
-  return { message: `${show(written)} is not a size`, cure: "write it like 512m or 1.5g" };
+  return { message: `${show(written)} is not a size`, remedy: "write it like 512m or 1.5g" };
 }

@@ -112,7 +112,8 @@ function programOf(
   one: ContainerInput,
   empty: readonly string[],
 ): Pick<ContainerSpec, "entrypoint" | "command" | "extendsEntrypoint"> {
-  const [entrypoint, command] = [argumentsOf(one.entrypoint), argumentsOf(one.command)];
+  const entrypoint = argumentsOf(one.entrypoint);
+  const command = argumentsOf(one.command);
   if (entrypoint?.length === 0) return { entrypoint: command ?? [], command: [] };
   const values = Object.fromEntries(empty.map((name) => [name, ""]));
   const isUnusual =

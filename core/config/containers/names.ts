@@ -10,23 +10,23 @@ export function containerNameRule(name: string): Finding | undefined {
   if (!/^[a-z](?:[a-z0-9_-]{0,38}[a-z0-9])?$/.test(name))
     return {
       message: `${show(name)} is not a valid name for a container`,
-      cure: "use at most 40 of a-z, 0-9, - and _, beginning with a letter",
+      remedy: "use at most 40 of a-z, 0-9, - and _, beginning with a letter",
     };
   if (!ours.test(name)) return undefined;
   return {
     message: `${show(name)} is a name that mesos-matrix uses for its own containers`,
-    cure: `rename it, as in my-${name}, or leave it out if it is part of Mesos (for a Compose file, list it under masters, agents or zookeeper, or list the others under services)`,
+    remedy: `rename it, as in my-${name}, or leave it out if it is part of Mesos (for a Compose file, list it under masters, agents or zookeeper, or list the others under services)`,
   };
 }
 
 /** Checks another name by which the containers reach one of them. */
 export function aliasRule(alias: string): Finding | undefined {
   if (!/^\w[\w.-]{0,252}$/.test(alias))
-    return { message: `${show(alias)} is not a valid host name`, cure: "use letters, digits, _ . and -" };
+    return { message: `${show(alias)} is not a valid host name`, remedy: "use letters, digits, _ . and -" };
   if (!ourHosts.test(alias)) return undefined;
   return {
     message: `${show(alias)} is the host name of one of our nodes`,
-    cure: "use another name, or leave the container out if it is part of Mesos",
+    remedy: "use another name, or leave the container out if it is part of Mesos",
   };
 }
 

@@ -51,20 +51,20 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
   ]);
   const faults = [...names].flatMap((name) => faultAt(name, drillNameRule(name, [noDrill])));
   if (test?.drill !== undefined && axis === undefined && drillInput(test.drill).name === undefined) {
-    const cure = "add name: leader-dies, or list the names on an axis called drill";
-    faults.push({ path: key, at: "key", message: "the drill has no name", cure });
+    const remedy = "add name: leader-dies, or list the names on an axis called drill";
+    faults.push({ path: key, at: "key", message: "the drill has no name", remedy });
   }
   const kills = names.has("scheduler-dies") || drillInput(test?.drill).name === "scheduler-dies";
   if (drillInput(test?.drill).container !== undefined && !kills) {
     const path = document.toDocument(["test", "drill", "container"]);
-    faults.push({ path, at: "key", message: "only scheduler-dies kills a container", cure: "remove it" });
+    faults.push({ path, at: "key", message: "only scheduler-dies kills a container", remedy: "remove it" });
   }
   if (test?.upgrade !== undefined && cells.some(({ drill }) => drill !== undefined)) {
     faults.push({
       path: document.toDocument(["test", "upgrade"]),
       at: "key",
       message: "a cell cannot have both an upgrade and a drill, because each needs an intact cluster",
-      cure: "move one of them to a matrix file of its own",
+      remedy: "move one of them to a matrix file of its own",
     });
   }
   const obstacles = cells.flatMap(({ drill, cluster, refused, coordinates }) => {
@@ -138,12 +138,15 @@ function appObstacles({ app, container }: DrillSpec, cluster: ClusterSpec): Find
   if (app === undefined) return [];
   if (container !== undefined)
     return [
-      { message: "the drill names both an app and a container as its scheduler", cure: "remove one of them" },
+      {
+        message: "the drill names both an app and a container as its scheduler",
+        remedy: "remove one of them",
+      },
     ];
   const ids = appsOf(cluster).map(({ id }) => id);
   if (ids.includes(app) || cluster.apps.some((one) => !("definition" in one))) return [];
-  const cure = ids.length === 0 ? "add the scheduler under apps:" : `write app: with ${oneOf(ids)}`;
-  return [{ message: `the cluster has no app ${show(app)}`, cure }];
+  const remedy = ids.length === 0 ? "add the scheduler under apps:" : `write app: with ${oneOf(ids)}`;
+  return [{ message: `the cluster has no app ${show(app)}`, remedy }];
 }
 
 function holdObstacles(
@@ -151,7 +154,7 @@ function holdObstacles(
   { target }: ClusterSpec,
   { records }: TestFacts,
 ): Finding[] {
-  const rows: readonly (readonly [applies: boolean, why: string, cure: string])[] = [
+  const rows: readonly (readonly [applies: boolean, why: string, remedy: string])[] = [
     [
       target.kind !== "local",
       "it would have to change a host's firewall",
@@ -161,8 +164,8 @@ function holdObstacles(
     [app !== undefined, "Marathon starts the scheduler before its messages can be held", outsideMarathon],
     [after > 0, "its moment is exact", "remove after:, or name a later message"],
   ];
-  return rows.flatMap(([applies, why, cure]) =>
-    applies ? { message: `a drill at a message is not possible here, because ${why}`, cure } : [],
+  return rows.flatMap(([applies, why, remedy]) =>
+    applies ? { message: `a drill at a message is not possible here, because ${why}`, remedy } : [],
   );
 }
 
@@ -171,12 +174,13 @@ function lossObstacles({ when, for: lasts }: DrillSpec, holds: boolean): Finding
     return [
       {
         message: "message-lost has no message to lose",
-        cure: "write drill: { name: message-lost, when: every }, or when: { call: ACCEPT } in it for one message",
+        remedy:
+          "write drill: { name: message-lost, when: every }, or when: { call: ACCEPT } in it for one message",
       },
     ];
   if (isAtMessage(when) && when.kind === "event" && when.delivery === "after")
-    return [{ message: "an event cannot be lost after its delivery", cure: "write delivery: before" }];
-  return lasts === undefined ? [] : [{ message: "message-lost has no duration", cure: "remove for:" }];
+    return [{ message: "an event cannot be lost after its delivery", remedy: "write delivery: before" }];
+  return lasts === undefined ? [] : [{ message: "message-lost has no duration", remedy: "remove for:" }];
 }
 
 function killObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts): Finding[] {
@@ -192,18 +196,21 @@ function killObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts):
       : [
           {
             message: `Marathon restarts the app ${show(app)} at once, so it cannot be kept down`,
-            cure: "remove for:",
+            remedy: "remove for:",
           },
         ];
-  const cure =
+  const remedy =
     names.length === 0 ? "add the scheduler under containers:" : `write container: with ${oneOf(names)}`;
   const missing = `the cluster has no container ${show(wanted)}`;
-  if (drill.container !== undefined) return [{ message: missing, cure }];
+  if (drill.container !== undefined) return [{ message: missing, remedy }];
   if (test.hasImage)
-    return [{ message: `${missing}, and scheduler-dies cannot kill a process inside test.image`, cure }];
+    return [{ message: `${missing}, and scheduler-dies cannot kill a process inside test.image`, remedy }];
   if (drill.for !== undefined)
     return [
-      { message: `${missing}, and only the test can keep a process down`, cure: `remove for:, or ${cure}` },
+      {
+        message: `${missing}, and only the test can keep a process down`,
+        remedy: `remove for:, or ${remedy}`,
+      },
     ];
   return [];
 }

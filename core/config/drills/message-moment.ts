@@ -19,13 +19,13 @@ const states = valuesOf("TaskState");
 function nameSchema(
   names: readonly string[],
   { wanted, example }: { readonly wanted: string; readonly example: string },
-  cureFor: (text: string) => string | undefined = () => undefined,
+  remedyFor: (text: string) => string | undefined = () => undefined,
 ): z.ZodString {
   const rule = (text: string): Finding | undefined => {
     if (names.includes(text)) return undefined;
     const near = nearest(text, names) ?? names.find((name) => name.endsWith(`_${text.toUpperCase()}`));
     const guess = near === undefined ? `write one such as ${example}` : `did you mean ${near}?`;
-    return { message: `${show(text)} is not ${wanted}`, cure: cureFor(text) ?? guess };
+    return { message: `${show(text)} is not ${wanted}`, remedy: remedyFor(text) ?? guess };
   };
   return field(withRule(z.string(), rule), { wanted, example, editor: { enum: names } });
 }
@@ -65,11 +65,11 @@ type MessageInput = z.output<typeof messageKeys>;
 /** The schema of a `when` that names a message. */
 export const messageSchema = withRule(messageKeys, ({ call, event, state }) => {
   if ((call === undefined) === (event === undefined))
-    return { message: "when must name one call or one event", cure: "write call: ACCEPT or event: UPDATE" };
+    return { message: "when must name one call or one event", remedy: "write call: ACCEPT or event: UPDATE" };
   if (state === undefined || call === "ACKNOWLEDGE" || event === "UPDATE") return undefined;
   return {
     message: `${call ?? event ?? ""} has no task state`,
-    cure: "remove state:, which only UPDATE and ACKNOWLEDGE take",
+    remedy: "remove state:, which only UPDATE and ACKNOWLEDGE take",
   };
 });
 

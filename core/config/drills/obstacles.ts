@@ -36,20 +36,20 @@ export function drillObstacle(
   if ((name === "leader-dies" || name === "leader-freezes") && facts.masters < 3) {
     return {
       message: `${name} needs masters that can take over, but the cluster has only ${facts.masters}`,
-      cure: mastersRemedy,
+      remedy: mastersRemedy,
     };
   }
   if (name !== "agent-restarts") return undefined;
   if (!facts.agentsRestartInPlace) {
     return {
       message: `${name} cannot keep tasks alive, because this image's agent takes its container down with it`,
-      cure: "write image: apache for the agents, without install:",
+      remedy: "write image: apache for the agents, without install:",
     };
   }
   if (drill.for !== undefined && drill.for >= facts.agentTimeout) {
     return {
       message: `${name} for ${drill.for} s would lose the tasks, because the master gives up an agent after ${facts.agentTimeout} s`,
-      cure: "shorten for:, raise the master flag agent_ping_timeout, or use agent-partitioned",
+      remedy: "shorten for:, raise the master flag agent_ping_timeout, or use agent-partitioned",
     };
   }
   return undefined;
@@ -60,13 +60,13 @@ export function timeObstacle(drill: DrillSpec, facts: DrillFacts, timeout: numbe
   if (drill.work !== undefined && drill.work >= timeout)
     return {
       message: `the work takes ${drill.work} s, but the test is stopped after ${timeout} s`,
-      cure: "raise test.timeout, or shorten work:",
+      remedy: "raise test.timeout, or shorten work:",
     };
   const waitsForMaster = drill.for === undefined && ["agent-lost", "agent-partitioned"].includes(drill.name);
   const minimum = drill.after + (waitsForMaster ? facts.agentTimeout : (drill.for ?? 0));
   if (minimum < timeout) return undefined;
   return {
     message: `${drill.name} takes at least ${minimum} s, but the test is stopped after ${timeout} s`,
-    cure: `raise test.timeout, or ${waitsForMaster ? "lower the master flag agent_ping_timeout" : "shorten after: and for:"}`,
+    remedy: `raise test.timeout, or ${waitsForMaster ? "lower the master flag agent_ping_timeout" : "shorten after: and for:"}`,
   };
 }

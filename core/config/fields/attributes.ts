@@ -6,7 +6,7 @@ export const attributeNameRule: Rule<string> = (name) =>
     ? undefined
     : {
         message: `${show(name)} is not a valid attribute name (letters, digits, _ . and -, starting with a letter)`,
-        cure: "write it like rack or os.release",
+        remedy: "write it like rack or os.release",
       };
 
 /** Checks an attribute value in `--attributes` syntax, which may be text, a number, a list of ranges or a set. */
@@ -19,7 +19,7 @@ export const attributeValueRule: Rule<string> = (value) => {
       value === ""
         ? "the attribute has no value"
         : `${show(value)} cannot be the value of an attribute: Mesos drops spaces and splits at semicolons`,
-    cure: guess === "" || guess === "-" ? "write it like rack: a" : `write ${show(guess)}`,
+    remedy: guess === "" || guess === "-" ? "write it like rack: a" : `write ${show(guess)}`,
   };
 };
 
@@ -34,7 +34,7 @@ export const attributesRule: Rule<string> = (text) => {
   if (names.size > 0) return undefined;
   return {
     message: `${show(text)} names no attribute`,
-    cure: 'write it like "rack:a", or leave attributes out',
+    remedy: 'write it like "rack:a", or leave attributes out',
   };
 };
 
@@ -60,15 +60,15 @@ function pairFault(
   before: ReadonlySet<string>,
 ): Finding | undefined {
   if (value === undefined) {
-    const cure = name.includes("=")
+    const remedy = name.includes("=")
       ? `write ${show(name.replaceAll("=", ":").replaceAll(",", ";"))}`
       : 'write it like "rack:a;zone:b", or as a mapping: { rack: a, zone: b }';
-    return { message: `${show(name)} has no colon between name and value`, cure };
+    return { message: `${show(name)} has no colon between name and value`, remedy };
   }
   if (before.has(name))
     return {
       message: `the attribute ${show(name)} appears twice`,
-      cure: "write it once, such as rack:{a,b} for a set",
+      remedy: "write it once, such as rack:{a,b} for a set",
     };
   return attributeNameRule(name) ?? attributeValueRule(value);
 }

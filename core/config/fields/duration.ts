@@ -19,20 +19,23 @@ export function parseDuration(text: string): number | undefined {
 export const durationRule: Rule<string> = (text) => {
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;
-  if (seconds === 0) return { message: `${show(text)} is too short`, cure: "write at least 1s" };
-  if (seconds > DAY) return { message: `${show(text)} is longer than a day`, cure: "write 24h or less" };
+  if (seconds === 0) return { message: `${show(text)} is too short`, remedy: "write at least 1s" };
+  if (seconds > DAY) return { message: `${show(text)} is longer than a day`, remedy: "write 24h or less" };
   return undefined;
 };
 
 /** Checks that a cluster's lifetime has a unit and is between one minute and thirty days. */
 export const ttlRule: Rule<string> = (text) => {
   if (/^[1-9]\d?$/.test(text))
-    return { message: `${show(text)} has no unit`, cure: `write ${text}h for hours or ${text}m for minutes` };
+    return {
+      message: `${show(text)} has no unit`,
+      remedy: `write ${text}h for hours or ${text}m for minutes`,
+    };
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;
-  if (seconds < 60) return { message: `${show(text)} is shorter than a minute`, cure: "write at least 1m" };
+  if (seconds < 60) return { message: `${show(text)} is shorter than a minute`, remedy: "write at least 1m" };
   if (seconds > MONTH)
-    return { message: `${show(text)} is longer than thirty days`, cure: "write 720h or less" };
+    return { message: `${show(text)} is longer than thirty days`, remedy: "write 720h or less" };
   return undefined;
 };
 
@@ -42,14 +45,14 @@ function read(text: string): { readonly fault: ReturnType<Rule<string>>; readonl
   if (/^\d{1,6}$/.test(text)) {
     const fault = {
       message: `${show(text)} has no unit`,
-      cure: `write ${text}s for seconds or ${text}m for minutes`,
+      remedy: `write ${text}s for seconds or ${text}m for minutes`,
     };
     return { fault, seconds: 0 };
   }
   const guess = guessed(text);
-  const cure = guess === undefined ? HOW : `write ${guess}`;
+  const remedy = guess === undefined ? HOW : `write ${guess}`;
   const message = `${show(text)} is not a duration in whole hours, minutes and seconds`;
-  return { fault: { message, cure }, seconds: 0 };
+  return { fault: { message, remedy }, seconds: 0 };
 }
 
 /** Guesses the intended duration: `2 minutes` -> `2m`, `90 Sec` -> `90s`, `1.5h` -> `1h30m`. */

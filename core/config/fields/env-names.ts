@@ -5,7 +5,7 @@ export const envNameRule: Rule<string> = (name) => {
   const guess = name.replace(/[^A-Za-z0-9_]+/g, "_").replace(/^(?=\d)/, "_");
   return {
     message: `${show(name)} is not a valid variable name (letters, digits and _, not starting with a digit)`,
-    cure:
+    remedy:
       guess.length > 60 || guess === "_" || guess === ""
         ? "write it like MESOS_LOGGING_LEVEL"
         : `write ${guess}`,
@@ -25,7 +25,7 @@ export const marathonEnvNameRule: Rule<string> = (name) => {
   if (flag !== undefined) {
     return {
       message: `${show(name)} is read by only some versions of Marathon, and not consistently`,
-      cure: `write flags: { ${flag}: ... } instead`,
+      remedy: `write flags: { ${flag}: ... } instead`,
     };
   }
   return envNameRule(name) ?? fatalForMesos(name, "the libmesos in Marathon");
@@ -36,7 +36,7 @@ export const testEnvNameRule: Rule<string> = (name) => {
   if (name.startsWith("MESOS_MATRIX_")) {
     return {
       message: `${show(name)} is reserved for the variables that mesos-matrix passes to the test`,
-      cure: "use a name that does not begin with MESOS_MATRIX_",
+      remedy: "use a name that does not begin with MESOS_MATRIX_",
     };
   }
   return envNameRule(name) ?? fatalForMesos(name, "a framework that uses libmesos");
@@ -52,7 +52,7 @@ function fatalForMesos(name: string, who: string): Finding | undefined {
   if (flag === undefined) return undefined;
   return {
     message: `${show(name)} is fatal: Mesos reads it as the flag --${flag}, and ${who} exits at once`,
-    cure:
+    remedy:
       flag === "version"
         ? "remove it (masters and agents get their version from `version:`), or use a name such as MY_MESOS_VERSION"
         : "remove it, or use another name",

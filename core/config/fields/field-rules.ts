@@ -25,7 +25,7 @@ export const mesosVersionRule: Rule<string> = (version) => {
   if (findVersion(full) !== undefined) {
     return {
       message: `${show(version)} is not a Mesos version (three numbers, plus -rc1, -rc2, ... for a candidate)`,
-      cure: `write "${full}"`,
+      remedy: `write "${full}"`,
     };
   }
   // A new candidate is near no known version, so correct its spelling: 1.12-RC1, 1.12.0.rc1.
@@ -33,7 +33,7 @@ export const mesosVersionRule: Rule<string> = (version) => {
   const meant = `${line ?? ""}${patch}-rc${Number(candidate)}`;
   return {
     message: `${show(version)} was never a release or a release candidate of Mesos`,
-    cure: isVersion(meant) ? `write "${meant}"` : `the nearest are ${oneOf(nearestVersions(full))}`,
+    remedy: isVersion(meant) ? `write "${meant}"` : `the nearest are ${oneOf(nearestVersions(full))}`,
   };
 };
 
@@ -42,7 +42,7 @@ export const zookeeperVersionRule: Rule<string> = (version) => {
   if (/^3\.\d{1,2}(?:\.\d{1,2})?$/.test(version)) return undefined;
   return {
     message: `${show(version)} is not a release of ZooKeeper: they look like 3.6 or 3.6.4`,
-    cure: 'write "3.6", or omit the version to use one available on this machine',
+    remedy: 'write "3.6", or omit the version to use one available on this machine',
   };
 };
 
@@ -57,7 +57,7 @@ export const agentsCountRule: Rule<number> = (count) => {
       count < 1
         ? `a group of ${count} agents offers no resources`
         : `${count} agents exceed the limit of ${MAX_AGENTS} addresses per group`,
-    cure:
+    remedy:
       count < 1
         ? "write 1 or more, or remove the group"
         : `write ${MAX_AGENTS} or less, and put the rest in another group`,
@@ -68,13 +68,13 @@ export const agentGroupsRule: Rule<readonly unknown[]> = (groups) => {
   if (groups.length === 0) {
     return {
       message: "the list of agents is empty, and without an agent no framework gets an offer",
-      cure: "write agents: [{ count: 1 }], or leave agents out for one agent",
+      remedy: "write agents: [{ count: 1 }], or leave agents out for one agent",
     };
   }
   if (groups.length <= MAX_GROUPS) return undefined;
   return {
     message: `${groups.length} groups of agents exceed the network's limit of ${MAX_GROUPS}`,
-    cure: `write ${MAX_GROUPS} groups or less, by merging identical agents into one group with a count`,
+    remedy: `write ${MAX_GROUPS} groups or less, by merging identical agents into one group with a count`,
   };
 };
 
@@ -93,11 +93,11 @@ export function imageSourceFinding(
   if (/[/:]/.test(name) || nearest(name, [...names, "custom"]) === "custom") {
     return {
       message: `${show(name)} is not an image source: an image of your own needs its repository`,
-      cure: `write ${custom}`,
+      remedy: `write ${custom}`,
     };
   }
-  const { message, cure } = notOneOf(name, names, "an image source");
-  return { message, cure: cure.startsWith("write") ? `${cure}, or ${custom}` : cure };
+  const { message, remedy } = notOneOf(name, names, "an image source");
+  return { message, remedy: remedy.startsWith("write") ? `${remedy}, or ${custom}` : remedy };
 }
 
 export const timingsRule: Rule<string> = (timings) =>
@@ -110,7 +110,7 @@ export const apiVersionRule: Rule<string> = (version) =>
     ? undefined
     : {
         message: `${show(version)} is not a version of the file format that this mesos-matrix reads`,
-        cure: "write apiVersion: mesos-matrix/v1",
+        remedy: "write apiVersion: mesos-matrix/v1",
       };
 
 /** Rejects text that contains NUL, which cannot appear in an argument, an environment value or a path. */
@@ -118,16 +118,18 @@ export const processTextRule: Rule<string> = (text) =>
   text.includes("\0")
     ? {
         message: `${show(text)} contains a NUL character, which cannot be passed to a process`,
-        cure: "remove the NUL character",
+        remedy: "remove the NUL character",
       }
     : undefined;
 
 export const filePathRule: Rule<string> = (path) =>
-  path === "" ? { message: "the file has no name", cure: "write the path of a file" } : processTextRule(path);
+  path === ""
+    ? { message: "the file has no name", remedy: "write the path of a file" }
+    : processTextRule(path);
 
 export const installRule: Rule<string> = (lines) =>
   lines.trim() === ""
-    ? { message: "install is empty", cure: "write the lines that install something, or remove it" }
+    ? { message: "install is empty", remedy: "write the lines that install something, or remove it" }
     : processTextRule(lines);
 
 /**
@@ -136,10 +138,10 @@ export const installRule: Rule<string> = (lines) =>
  */
 function majority(count: number, many: string): Finding | undefined {
   if (count >= 1 && count <= 5) return undefined;
-  if (count < 1) return { message: `${count} ${many} cannot run a cluster`, cure: "write 1, 3 or 5" };
+  if (count < 1) return { message: `${count} ${many} cannot run a cluster`, remedy: "write 1, 3 or 5" };
   return {
     message: `${count} ${many} are too many: more than 5 only slow the cluster down`,
-    cure: "write 5 (1, 3 or 5 make sense)",
+    remedy: "write 5 (1, 3 or 5 make sense)",
   };
 }
 
@@ -148,7 +150,7 @@ export function notOneOf(word: string, words: readonly string[], what: string): 
   const [near] = [...meantBy(word, words), ...sharingWords(word, words)];
   return {
     message: `${show(word)} is not ${what}`,
-    cure: near === undefined ? `write ${oneOf(words)}` : `did you mean ${near}? Known: ${words.join(", ")}`,
+    remedy: near === undefined ? `write ${oneOf(words)}` : `did you mean ${near}? Known: ${words.join(", ")}`,
   };
 }
 
@@ -159,7 +161,7 @@ export function dangerIdRule(id: string): Finding | undefined {
   const near = nearest(id, ids);
   return {
     message: `${show(id)} is not a danger`,
-    cure: near === undefined ? `write one of ${ids.join(", ")}` : `did you mean ${near}?`,
+    remedy: near === undefined ? `write one of ${ids.join(", ")}` : `did you mean ${near}?`,
   };
 }
 
@@ -172,5 +174,5 @@ export const containerizersRule: Rule<string> = (text) =>
     ? undefined
     : {
         message: `${show(text)} is not a list of supported containerizers`,
-        cure: 'write "docker,mesos" to run Docker tasks as well',
+        remedy: 'write "docker,mesos" to run Docker tasks as well',
       };

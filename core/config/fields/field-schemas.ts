@@ -32,7 +32,7 @@ const secretSchema = field(
       const given = Object.values(value).filter((part) => part !== undefined).length;
       if (given === 1 || context.issues.length > 0) return;
       const message = given === 0 ? "the secret does not say where to read it" : "the secret is given twice";
-      context.addIssue(customIssue({ message, cure: "write either env: NAME or file: PATH" }));
+      context.addIssue(customIssue({ message, remedy: "write either env: NAME or file: PATH" }));
     }),
   { wanted: "a place to read the secret from", example: "{ env: MY_PASSWORD }" },
 );
@@ -65,7 +65,7 @@ const flagValue = field(
         const given = Object.values(value).filter((part) => part !== undefined).length;
         if (given === 1 || context.issues.length > 0) return;
         const message = given === 0 ? "the flag has no value" : "the flag has two values";
-        context.addIssue(customIssue({ message, cure: "write either file: PATH or secret: { ... }" }));
+        context.addIssue(customIssue({ message, remedy: "write either file: PATH or secret: { ... }" }));
       }),
   ]),
   {

@@ -11,7 +11,7 @@ const versionRule: Rule<number> = (version) =>
     ? undefined
     : {
         message: `${version} is not a Java version that agents can get`,
-        cure: `write ${meantVersion(version) ?? `${versions}, or add another Java with install:`}`,
+        remedy: `write ${meantVersion(version) ?? `${versions}, or add another Java with install:`}`,
       };
 
 /** The schema for an agent group's `java` key. */

@@ -7,7 +7,7 @@ export const commitRule: Rule<string> = (commit) => {
   const lower = commit.toLowerCase();
   return {
     message: `${show(commit)} is not a commit: 7 to 40 of the digits 0-9 and a-f`,
-    cure: /^[0-9a-f]{7,40}$/.test(lower)
+    remedy: /^[0-9a-f]{7,40}$/.test(lower)
       ? `write "${lower}"`
       : "write what git rev-parse HEAD prints where it was built",
   };
@@ -27,7 +27,9 @@ interface MesosKeys {
  */
 export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string[] }[] {
   const { version, image, commit, base } = mesos;
-  const fault = (key: string, message: string, cure: string) => [{ path: [key], finding: { message, cure } }];
+  const fault = (key: string, message: string, remedy: string) => [
+    { path: [key], finding: { message, remedy } },
+  ];
   if (commit === undefined) {
     if (base === undefined) return [];
     const message = "a base is given, but no commit";
@@ -39,13 +41,13 @@ export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string
   }
   if (base === undefined) {
     const message = `the flags and endpoints of commit ${commit} are unknown`;
-    const cure = 'add the version that it is based on, such as base: "1.11.0" or base: master';
-    return fault("commit", message, cure);
+    const remedy = 'add the version that it is based on, such as base: "1.11.0" or base: master';
+    return fault("commit", message, remedy);
   }
   if (isMapping(image) && image.clusterd === undefined) return [];
   const what = image === undefined ? "the default image" : show(image);
-  const cure = 'write image: { installTree: "builds/{version}" }, or deb:, custom:, archive: or build:';
-  return fault(image === undefined ? "commit" : "image", `${what} does not contain commit ${commit}`, cure);
+  const remedy = 'write image: { installTree: "builds/{version}" }, or deb:, custom:, archive: or build:';
+  return fault(image === undefined ? "commit" : "image", `${what} does not contain commit ${commit}`, remedy);
 }
 
 /**

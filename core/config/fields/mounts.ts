@@ -44,7 +44,7 @@ export const mountsSchema = field(
         if (targets.indexOf(target) === i) continue;
         const message = `${show(mounts[i]?.target)} is the target of two folders`;
         context.addIssue(
-          customIssue({ message, cure: "give each a target of its own" }, [i, "target"], "value"),
+          customIssue({ message, remedy: "give each a target of its own" }, [i, "target"], "value"),
         );
       }
     }),
@@ -64,13 +64,13 @@ export function mountTargetRule(target: string): ReturnType<Rule<string>> {
   if (!place.startsWith("/") || place === "/" || target.includes("\0"))
     return {
       message: `${show(target)} is not a valid path in a container`,
-      cure: "write a path such as /shared",
+      remedy: "write a path such as /shared",
     };
   const hidden = reservedPaths.find((path) => place.startsWith(`${path}/`) || `${path}/`.startsWith(place));
   if (hidden === undefined) return undefined;
   return {
     message: `${show(target)} would hide ${hidden}, which mesos-matrix needs`,
-    cure: "write another path",
+    remedy: "write another path",
   };
 }
 

@@ -12,7 +12,7 @@ export const nameRule: Rule<string> = (name) => {
     name.length > MAX_LENGTH
       ? `has ${name.length} characters, but a container's name has room for only ${MAX_LENGTH}`
       : "is not a valid name for Docker and DNS (at most 40 characters: a-z, 0-9 and inner hyphens)";
-  return { message: `${show(name)} ${why}`, cure: `write ${nearestName(name)}` };
+  return { message: `${show(name)} ${why}`, remedy: `write ${nearestName(name)}` };
 };
 
 /** Derives a valid name from any text, falling back to `cluster`. */

@@ -1,5 +1,5 @@
 import { resourceRoleFinding } from "../flags/role-names";
-import { ConfigError } from "../problems/problem";
+import { ConfigError, withCure } from "../problems/problem";
 import type { ClusterSpec } from "../spec";
 import { isResourceFile, resourcesRule } from "./resources";
 
@@ -13,12 +13,12 @@ export function withResourceFiles(spec: ClusterSpec, read: (file: string) => str
     const finding = isResourceFile(text)
       ? {
           message: "the file names another file",
-          cure: 'write the resources in it, such as "cpus:1;mem:512"',
+          remedy: 'write the resources in it, such as "cpus:1;mem:512"',
         }
       : (resourcesRule(text) ?? resourceRoleFinding(text, group.version));
     if (finding === undefined) return { ...group, resources: text };
     throw new ConfigError([
-      { place: { file, line: 1, column: 1 }, path: `agents[${i}].resources`, ...finding },
+      { place: { file, line: 1, column: 1 }, path: `agents[${i}].resources`, ...withCure(finding) },
     ]);
   });
   return { ...spec, agents };

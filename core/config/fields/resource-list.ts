@@ -26,7 +26,7 @@ const EXAMPLE = "{ name: cpus, type: SCALAR, scalar: { value: 2 } }";
  */
 export const resourceListRule: Rule<readonly unknown[]> = (list) => {
   if (list.length === 0)
-    return { message: "the list names no resource", cure: `write [${EXAMPLE}], or leave resources out` };
+    return { message: "the list names no resource", remedy: `write [${EXAMPLE}], or leave resources out` };
   for (const resource of list) {
     const finding = memberFault(resource);
     if (finding !== undefined) return finding;
@@ -36,7 +36,7 @@ export const resourceListRule: Rule<readonly unknown[]> = (list) => {
 
 function memberFault(resource: unknown): Finding | undefined {
   if (!isMapping(resource) || typeof resource.name !== "string")
-    return { message: `${show(resource)} is not a resource with a name`, cure: `write it like ${EXAMPLE}` };
+    return { message: `${show(resource)} is not a resource with a name`, remedy: `write it like ${EXAMPLE}` };
   const { name, type } = resource;
   const known = Object.keys(MEMBERS);
   const member = typeof type === "string" ? MEMBERS[type] : undefined;
@@ -44,13 +44,13 @@ function memberFault(resource: unknown): Finding | undefined {
     const near = typeof type === "string" ? nearest(type.toUpperCase(), known) : undefined;
     return {
       message: `${show(name)} has the type ${show(type ?? "")}, which Mesos does not know`,
-      cure: near === undefined ? `write type: ${oneOf(known)}` : `write type: ${near}`,
+      remedy: near === undefined ? `write type: ${oneOf(known)}` : `write type: ${near}`,
     };
   }
   if (valueOf(resource[member]) !== undefined) return undefined;
   return {
     message: `${show(name)} is of the type ${String(type)}, and has no amount in ${member}:`,
-    cure: {
+    remedy: {
       scalar: "write scalar: { value: 2 }",
       ranges: "write ranges: { range: [{ begin: 31000, end: 31099 }] }",
       set: "write set: { item: [a, b] }",

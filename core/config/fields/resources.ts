@@ -36,7 +36,7 @@ export const resourcesRule: Rule<string> = (text) => {
   if (parts.length === 0) {
     return {
       message: `${show(text)} names no resource`,
-      cure: 'write it like "cpus:1;mem:512", or leave resources out to offer the whole machine',
+      remedy: 'write it like "cpus:1;mem:512", or leave resources out to offer the whole machine',
     };
   }
   for (const part of parts) {
@@ -45,8 +45,8 @@ export const resourcesRule: Rule<string> = (text) => {
     // With several mistakes, the remedy for the first would only lead to the next.
     const whole = correctedResources(text);
     const isOnlyPart = whole?.split(";").filter((one) => !parts.includes(one)).length === 1;
-    const isEnough = isOnlyPart && !/ like |31000-31099/.test(finding.cure);
-    return whole === undefined || isEnough ? finding : { ...finding, cure: `write ${show(whole)}` };
+    const isEnough = isOnlyPart && !/ like |31000-31099/.test(finding.remedy);
+    return whole === undefined || isEnough ? finding : { ...finding, remedy: `write ${show(whole)}` };
   }
   return undefined;
 };
@@ -83,15 +83,18 @@ export function isResourceFile(text: string): boolean {
 }
 
 function jsonFault(text: string): Finding | undefined {
-  const cure = 'write it as a list in YAML, as JSON, or like "cpus:1;mem:512"';
+  const remedy = 'write it as a list in YAML, as JSON, or like "cpus:1;mem:512"';
   try {
     const list: unknown = JSON.parse(text);
     return Array.isArray(list)
       ? resourceListRule(list)
-      : { message: `${show(text)} is not a list of resources`, cure };
+      : { message: `${show(text)} is not a list of resources`, remedy };
   } catch (error) {
     const why = error instanceof SyntaxError ? error.message : String(error);
-    return { message: `${show(text)} looks like JSON but is invalid: ${printable(why.slice(0, 200))}`, cure };
+    return {
+      message: `${show(text)} looks like JSON but is invalid: ${printable(why.slice(0, 200))}`,
+      remedy,
+    };
   }
 }
 
@@ -100,7 +103,7 @@ function resourceFault(part: string): Finding | undefined {
   if (colon < 0) {
     return {
       message: `${show(part)} has no colon between name and amount`,
-      cure: part.includes("=")
+      remedy: part.includes("=")
         ? `write ${printable(part.replaceAll("=", ":").replaceAll(",", ";"))}`
         : 'write it like "cpus:1;mem:512"',
     };
@@ -111,7 +114,7 @@ function resourceFault(part: string): Finding | undefined {
     const cause = value.includes(":") || part.includes(",") ? "; resources are separated by semicolons" : "";
     return {
       message: `${show(name)} cannot name a resource${cause}`,
-      cure: 'write it like "cpus:1;mem:512"',
+      remedy: 'write it like "cpus:1;mem:512"',
     };
   }
   return misspellingFinding(name) ?? amountFault(name, value);
@@ -122,7 +125,7 @@ function misspellingFinding(name: string): Finding | undefined {
   if (meant === name) return undefined;
   return {
     message: `${show(name)} is not Mesos' name for this resource, so no task would use it`,
-    cure: `write ${meant}`,
+    remedy: `write ${meant}`,
   };
 }
 
@@ -133,21 +136,21 @@ function amountFault(name: string, value: string): Finding | undefined {
     const port = /^\[?(\d+)\]?$/.exec(value)?.[1];
     return {
       message: `${show(value)} is not a list of port ranges`,
-      cure: `write ports:[${port === undefined ? "31000-31099" : `${port}-${port}`}]`,
+      remedy: `write ports:[${port === undefined ? "31000-31099" : `${port}-${port}`}]`,
     };
   }
   if (SCALAR.test(value)) return undefined;
   if (["cpus", "mem", "disk", "gpus"].includes(plain)) {
     return {
       message: `${show(value)} is not an amount of ${plain}${unitHint(plain)}`,
-      cure: amountRemedy(plain, value),
+      remedy: amountRemedy(plain, value),
     };
   }
   if (RANGES.test(value)) return backwards(value);
   if (SET.test(value)) return undefined;
   return {
     message: `${show(value)} is not an amount: a number, ranges [1-5] or a set {a,b}`,
-    cure: `write it like ${nearest(plain, ["cpus"]) ?? printable(plain)}:1`,
+    remedy: `write it like ${nearest(plain, ["cpus"]) ?? printable(plain)}:1`,
   };
 }
 
@@ -155,7 +158,7 @@ function backwards(ranges: string): Finding | undefined {
   const wrong = [...ranges.matchAll(/(\d+)-(\d+)/g)].find(([, low, high]) => Number(low) > Number(high));
   if (wrong === undefined) return undefined;
   const [text, low, high] = wrong;
-  return { message: `the range ${text} runs backwards`, cure: `write ${high ?? ""}-${low ?? ""}` };
+  return { message: `the range ${text} runs backwards`, remedy: `write ${high ?? ""}-${low ?? ""}` };
 }
 
 function unitHint(name: string): string {

@@ -11,7 +11,7 @@ export function testValueRule(value: string): Finding | undefined {
   if (bare !== undefined && testVariables.includes(bare))
     return {
       message: `${show(`$${bare}`)} reaches the test unchanged, because no shell reads it`,
-      cure: `write \${${bare}}`,
+      remedy: `write \${${bare}}`,
     };
   // Also catch other MESOS_ names: a user may easily write MESOS_MASTER instead of MESOS_MATRIX_MASTER.
   const own = /\$\{(MESOS_(?!MATRIX_)\w+)\}/.exec(value)?.[1];
@@ -20,7 +20,7 @@ export function testValueRule(value: string): Finding | undefined {
   const prefixed = wrong.replace(/^MESOS_(?!MATRIX_)/, "MESOS_MATRIX_");
   return {
     message: `${show(`\${${wrong}}`)} is not a variable that tests get`,
-    cure: testVariables.includes(prefixed)
+    remedy: testVariables.includes(prefixed)
       ? `write \${${prefixed}}`
       : tokenRemedy(wrong, testVariables, "names"),
   };

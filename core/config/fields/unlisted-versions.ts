@@ -67,7 +67,7 @@ export function unlistedVersionFaults(view: View): Fault[] {
         path: view.toDocument(versionPath),
         at: "value",
         message: `${show(version)} is not a known Mesos version, and ${source}`,
-        cure: `the nearest are ${oneOf(nearest)}. To bring a build of it, write ${remedy} (docs/candidates.md)`,
+        remedy: `the nearest are ${oneOf(nearest)}. To bring a build of it, write ${remedy} (docs/candidates.md)`,
       },
     ];
   });

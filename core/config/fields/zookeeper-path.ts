@@ -25,7 +25,7 @@ export const zookeeperPathRule: Rule<string> = (path) => {
   if (owner !== undefined)
     return {
       message: `/${first} is where ${owner} keeps its own data`,
-      cure: "write another path, such as /mesos",
+      remedy: "write another path, such as /mesos",
     };
   const isValid = names.length > 0 && names.every((name) => /^(?!\.\.?$)[\w.-]+$/.test(name));
   const meant = `/${names.join("/")}`;
@@ -33,7 +33,7 @@ export const zookeeperPathRule: Rule<string> = (path) => {
   return {
     // A whole URL may have a password in it.
     message: `${show(path.replace(/(?<=zk:\/\/).*@/s, ""))} is not a path of names with letters, digits, _, - and ., each after a slash`,
-    cure: isValid ? `write ${meant}` : "write it like /mesos or /staging/mesos",
+    remedy: isValid ? `write ${meant}` : "write it like /mesos or /staging/mesos",
   };
 };
 

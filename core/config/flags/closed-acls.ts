@@ -32,7 +32,7 @@ export function aclFinding(role: MesosRole, version: string, text: string): Find
   } catch (error) {
     // Strip the quoted input from Node's error message, because the input may be a secret.
     const why = error instanceof Error ? printable(error.message.replace(/, (?:\.{3})?".*$/s, "")) : "";
-    return { message: `the ACLs are not valid JSON (${why})`, cure: "fix the JSON" };
+    return { message: `the ACLs are not valid JSON (${why})`, remedy: "fix the JSON" };
   }
   if (!isMapping(acls) || acls.permissive !== false) return undefined;
   const missing = NEEDED.filter(
@@ -42,6 +42,6 @@ export function aclFinding(role: MesosRole, version: string, text: string): Find
   if (missing.length === 0) return undefined;
   return {
     message: `with "permissive": false and without ${missing.map(({ acl }) => acl).join(" and ")}, ${missing.map(({ why }) => why).join(", and ")}`,
-    cure: `add ${missing.map(({ rule }) => rule).join(", ")}`,
+    remedy: `add ${missing.map(({ rule }) => rule).join(", ")}`,
   };
 }

@@ -86,7 +86,7 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
   const count = Object.keys(flags).length;
   if (count > MAX_FLAGS) {
     const message = `${count} flags are more than any Mesos has`;
-    return [{ path, at: "value", message, cure: "write flags of Mesos only" }];
+    return [{ path, at: "value", message, remedy: "write flags of Mesos only" }];
   }
   return Object.entries(flags).flatMap(([name, value]): Fault[] => {
     const place = [...path, name];
@@ -105,7 +105,7 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
           path: place,
           at: "value",
           ...wrong,
-          cure: isItem ? wrong.cure.replace(`write ${name}: `, "write ") : wrong.cure,
+          remedy: isItem ? wrong.remedy.replace(`write ${name}: `, "write ") : wrong.remedy,
         },
       ];
     }
@@ -116,7 +116,7 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
 
 function twoValues(name: string, partner: string): Finding {
   const message = `${show(name)} and ${show(partner)} are two names of one flag, with two values`;
-  return { message, cure: "give both the same value, or keep one of them" };
+  return { message, remedy: "give both the same value, or keep one of them" };
 }
 
 function flagRecipientsOf(holders: readonly Holder[]): FlagRecipient[] {
@@ -167,7 +167,8 @@ export function buildFinding(
     if (image === "clusterd" && option === "--enable-ssl") continue;
     return {
       message: `--${name} needs a Mesos configured with ${option}, and ${image}'s image may lack it`,
-      cure: "use an image that was built with it (image: { custom: { repository: ..., tag: ... } }), or remove it",
+      remedy:
+        "use an image that was built with it (image: { custom: { repository: ..., tag: ... } }), or remove it",
     };
   }
   return undefined;
@@ -251,7 +252,7 @@ function combinationFaults(holder: Holder, levels: readonly Level[], view: View)
         path,
         at: "key",
         message: `--${name} ${kind === "needs" ? "needs" : "cannot be used with"} --${names.join()}: ${why}`,
-        cure: kind === "needs" ? `add ${add}, or remove ${String(path.at(-1))}` : "keep one of the two",
+        remedy: kind === "needs" ? `add ${add}, or remove ${String(path.at(-1))}` : "keep one of the two",
       },
     ];
   });
@@ -277,7 +278,7 @@ function secretFaults({ role, path, unlisted }: Holder, version: string, cluster
         path: [...path, "env", variable],
         at: "value",
         message: `${show(variable)} would hold the name of a file, not the secret: ${recipientName({ role, version })} do not read it from one`,
-        cure: "write the text itself, which docker inspect shows, or put the secret into the image",
+        remedy: "write the text itself, which docker inspect shows, or put the secret into the image",
       },
     ];
   });
@@ -305,7 +306,7 @@ function variableFaults(
         {
           ...place,
           message: `${show(variable)} is the flag --${flag}, which mesos-matrix itself sets`,
-          cure: reserved,
+          remedy: reserved,
         },
       ];
     }
@@ -316,7 +317,7 @@ function variableFaults(
     if (other === undefined) return [];
     const key = other.at(-2) === "flags" ? "flags" : String(other.at(-1));
     const message = `${show(variable)} is the flag --${flag}, which ${recipientName({ role, version })} are given by ${key}: too`;
-    return [{ ...place, message, cure: `keep the one under ${key}:` }];
+    return [{ ...place, message, remedy: `keep the one under ${key}:` }];
   });
 }
 
@@ -345,7 +346,7 @@ function credentialFaults(
   if (path === undefined) return [];
   const without = lacking.map(({ path: [, i] }) => `agents[${i ?? 0}]`);
   const message = `--${demand} requires agents to have --credential, but ${oneOf(without.slice(0, 4))} has none`;
-  return [{ path, at: "key", message, cure: "add credential: to the flags of the agents" }];
+  return [{ path, at: "key", message, remedy: "add credential: to the flags of the agents" }];
 }
 
 function variablesOf(path: Path, cluster: unknown): [string, unknown][] {

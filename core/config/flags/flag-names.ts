@@ -45,13 +45,13 @@ export function flagNameFault(
   roles: readonly MesosRole[],
   besideUnlisted = false,
 ): Finding | undefined {
-  const reserved = roles.map((role) => own(RESERVED[role], name)).find((cure) => cure !== undefined);
-  if (reserved !== undefined) return { message: `--${name} is set by mesos-matrix itself`, cure: reserved };
+  const reserved = roles.map((role) => own(RESERVED[role], name)).find((remedy) => remedy !== undefined);
+  if (reserved !== undefined) return { message: `--${name} is set by mesos-matrix itself`, remedy: reserved };
   if (name === "version" || name === "help") {
     const message = `--${name} makes a master or an agent print something and exit`;
     return {
       message,
-      cure: name === "version" ? "remove it; a version goes under mesos:" : "remove it",
+      remedy: name === "version" ? "remove it; a version goes under mesos:" : "remove it",
     };
   }
   const standings = takers.map((taker) => ({
@@ -88,7 +88,7 @@ function renamedFinding(name: string, taker: FlagRecipient, to: string, isOld: b
   const relation = isOld ? `the old name of ${to}` : `the later name of ${to}`;
   return {
     message: `${show(name)} is ${relation}, and ${recipientName(taker)} want ${to}`,
-    cure: `write ${to}, or give both names the same value so that each version gets the one it needs`,
+    remedy: `write ${to}, or give both names the same value so that each version gets the one it needs`,
   };
 }
 
@@ -117,7 +117,7 @@ function absentFinding(
   ];
   return {
     message: `--${name} is not a flag here: ${details.slice(0, 4).join(", ")}`,
-    cure: `remove it, or use a version that has it, such as ${oneOf(versions.slice(0, 4))}`,
+    remedy: `remove it, or use a version that has it, such as ${oneOf(versions.slice(0, 4))}`,
   };
 }
 
@@ -133,7 +133,7 @@ function unknownFinding(
     const place = other === "master" ? "flags: below masters:" : "flags: in a group below agents:";
     return {
       message: `${show(name)} is a flag of ${other}s, not of ${roles.join()}s`,
-      cure: `write it under ${place}`,
+      remedy: `write it under ${place}`,
     };
   }
   const variable = [
@@ -148,12 +148,12 @@ function unknownFinding(
     const wanted = bare.toUpperCase().replace(/^SSL_/, old ? "SSL_" : "LIBPROCESS_SSL_");
     return {
       message: `${show(name)} is not a flag of Mesos: libprocess reads it from the environment only`,
-      cure: `write it under env:, as ${wanted}`,
+      remedy: `write it under env:, as ${wanted}`,
     };
   }
   const who = [...new Set(takers.map(recipientName))].slice(0, 3);
   const message = `${show(name)} is not a flag of ${who.length === 0 ? oneOf(roles.map((role) => `${role}s`)) : oneOf(who)}`;
-  return { message: `${message}, nor of any other version`, cure: unknownFlagRemedy(bare, takers, roles) };
+  return { message: `${message}, nor of any other version`, remedy: unknownFlagRemedy(bare, takers, roles) };
 }
 
 function unknownFlagRemedy(

@@ -35,7 +35,7 @@ export function flagValueFinding(
   if (typeof value === "number" && typed !== undefined && typed !== text) {
     return {
       message: `${printable(typed.slice(0, 60))} is a number, which YAML reads as ${text}`,
-      cure: `put it in quotes: ${name}: ${printable(JSON.stringify(typed.slice(0, 60)))}`,
+      remedy: `put it in quotes: ${name}: ${printable(JSON.stringify(typed.slice(0, 60)))}`,
     };
   }
   for (const taker of supporting) {
@@ -70,7 +70,7 @@ export function textFinding(
   // user to change `yes` to `true`, and then reject `true` as well.
   const validText = fault === undefined ? text : (fault.meant ?? fault.example);
   if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
-    return { message: `${key}: true makes ${recipientName(taker)} exit`, cure: "remove it" };
+    return { message: `${key}: true makes ${recipientName(taker)} exit`, remedy: "remove it" };
   }
   if (fault === undefined) return inlineAclFinding(name, text, taker);
   // Keep the value out of the logs, because the user may have written a password instead of a file name.
@@ -81,10 +81,10 @@ export function textFinding(
     const file = `{ file: ${isName ? text.slice(0, 60) : "PATH"} }`;
     // A variable can have a file only as a secret.
     const value = variable === undefined ? file : `{ secret: ${file} }`;
-    return { message, cure: `write ${key}: ${value} for a file on this machine` };
+    return { message, remedy: `write ${key}: ${value} for a file on this machine` };
   }
-  if (variable === undefined) return { message, cure: `write ${name}: ${validText}` };
-  return { message, cure: `write ${fault.meant === undefined ? "it like " : ""}${validText}` };
+  if (variable === undefined) return { message, remedy: `write ${name}: ${validText}` };
+  return { message, remedy: `write ${fault.meant === undefined ? "it like " : ""}${validText}` };
 }
 
 function inlineAclFinding(name: string, text: string, { role, version }: FlagRecipient): Finding | undefined {
@@ -100,6 +100,6 @@ function fileFinding(name: string, supporting: readonly FlagRecipient[]): Findin
   const example = flagValueFault(type, "")?.example ?? "some text";
   return {
     message: `--${name} takes a value, not a file`,
-    cure: `write the value, such as ${name}: ${example}`,
+    remedy: `write the value, such as ${name}: ${example}`,
   };
 }

@@ -22,7 +22,7 @@ export function roleFinding(flag: string, text: string, version: string, key = f
   const works = trimmed !== text && roleFinding(flag, trimmed, version) === undefined;
   return {
     message,
-    cure: works
+    remedy: works
       ? `write ${key}: ${show(trimmed)}`
       : `write it like ${key}: ${flag === "weights" ? "web=2" : "web"}`,
   };
@@ -37,9 +37,9 @@ export function resourceRoleFinding(resources: unknown, version: string): Findin
   const list = listOf(resources);
   const stacks = list.map(({ reservations }) => (Array.isArray(reservations) ? rolesIn(reservations) : []));
   const message = refusalOf([...rolesIn(list), ...stacks.flat()], version);
-  if (message !== undefined) return { message, cure: "name the role like web or team-a" };
+  if (message !== undefined) return { message, remedy: "name the role like web or team-a" };
   if (stacks.flat().includes("*")) {
-    return { message: 'resources cannot be reserved for the role "*"', cure: "remove this reservation" };
+    return { message: 'resources cannot be reserved for the role "*"', remedy: "remove this reservation" };
   }
   const [unrelated] = stacks.flatMap((roles) =>
     roles
@@ -49,7 +49,7 @@ export function resourceRoleFinding(resources: unknown, version: string): Findin
   if (unrelated === undefined) return undefined;
   return {
     message: `the reservation for ${show(unrelated.role)} does not refine the one before it, for ${show(unrelated.parent)}`,
-    cure: `name a role below that one, such as ${show(`${unrelated.parent}/web`)}`,
+    remedy: `name a role below that one, such as ${show(`${unrelated.parent}/web`)}`,
   };
 }
 

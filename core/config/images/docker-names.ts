@@ -19,20 +19,20 @@ export const repositoryRule: Rule<string> = (repository) => {
   if (scheme !== undefined) {
     return {
       message: `${show(repository)} begins with ${scheme}, which no image name does`,
-      cure: `write ${printable(repository.slice(scheme.length))}`,
+      remedy: `write ${printable(repository.slice(scheme.length))}`,
     };
   }
   const colon = repository.lastIndexOf(":");
   if (colon > repository.lastIndexOf("/") && isRepository(repository.slice(0, colon))) {
     return {
       message: `${show(repository)} contains a tag`,
-      cure: `write repository: ${repository.slice(0, colon)} and tag: ${show(repository.slice(colon + 1))}`,
+      remedy: `write repository: ${repository.slice(0, colon)} and tag: ${show(repository.slice(colon + 1))}`,
     };
   }
   const lower = repository.toLowerCase();
   return {
     message: `${show(repository)} is not a valid repository name (an optional registry host, then lower-case words joined by / . _ or -)`,
-    cure: isRepository(lower)
+    remedy: isRepository(lower)
       ? `write ${lower}`
       : "write it like my/mesos or registry.example.com:5000/my/mesos",
   };
@@ -44,13 +44,13 @@ export const tagRule: Rule<string> = (tag) => {
   if (unknown !== undefined) {
     return {
       message: `${show(tag)} contains ${show(unknown)}, and only {version} is filled in`,
-      cure: 'write "{version}" where the Mesos version belongs',
+      remedy: 'write "{version}" where the Mesos version belongs',
     };
   }
   if (TAG.test(filled(tag, "1.0.0"))) return undefined;
   return {
     message: `${show(tag)} is not a valid tag (at most 128 letters, digits, _ . and -, not starting with . or -)`,
-    cure: 'write it like "{version}" or "{version}-ubuntu"',
+    remedy: 'write it like "{version}" or "{version}-ubuntu"',
   };
 };
 
@@ -66,7 +66,7 @@ export const referenceRule: Rule<string> = (reference) => {
   const isValid = named === "" ? digest.test(reference) : isRepository(repository) && TAG.test(tag);
   return isValid
     ? undefined
-    : { message: `${show(reference)} is not a valid image name`, cure: 'write it like "node:24"' };
+    : { message: `${show(reference)} is not a valid image name`, remedy: 'write it like "node:24"' };
 };
 
 /** Whether the text is a valid Docker repository name, with or without a registry host. */

@@ -13,7 +13,7 @@ export const placeholderRule: Rule<string> = (text) => {
   if (unknown === undefined) return processTextRule(text);
   return {
     message: `${show(text)} contains ${show(unknown)}, and only {version} is filled in`,
-    cure: "write {version} where the version belongs",
+    remedy: "write {version} where the version belongs",
   };
 };
 
@@ -28,14 +28,14 @@ export const packagesRule: Rule<string> = (text) => {
   if (address !== undefined && (address.username !== "" || address.password !== "")) {
     return {
       message: "the address of the packages contains a login, visible to anyone who can read this file",
-      cure: "name a mirror that needs none",
+      remedy: "name a mirror that needs none",
     };
   }
   const named = address !== undefined && /^https?:$/.test(address.protocol) && /^[!-~]+$/.test(url);
   if (named && words.every((word) => /^[\w./+-]+$/.test(word))) return undefined;
   return {
     message: `${show(text)} does not say where packages are: an http address, a suite and its components`,
-    cure: 'write it like "http://mirror.example.com/Ubuntu/noble noble main"',
+    remedy: 'write it like "http://mirror.example.com/Ubuntu/noble noble main"',
   };
 };
 
@@ -47,7 +47,7 @@ export const keyRule: Rule<string> = (key) => {
     return undefined;
   return {
     message: `${show(key)} is not an https address, and the key could be changed in transit`,
-    cure: "write its https address, or the path of a file that holds it",
+    remedy: "write its https address, or the path of a file that holds it",
   };
 };
 
@@ -61,6 +61,6 @@ export const buildArgNameRule: Rule<string> = (name) => {
   if (/^[A-Za-z_]\w*$/.test(name)) return undefined;
   return {
     message: `${show(name)} is not a valid ARG name: letters, digits and _, no digit first`,
-    cure: `write it like ${printable(name.replace(/\W/g, "_").replace(/^(?=\d|$)/, "_"))}`,
+    remedy: `write it like ${printable(name.replace(/\W/g, "_").replace(/^(?=\d|$)/, "_"))}`,
   };
 };

@@ -161,7 +161,7 @@ function onlyOne<S extends z.ZodObject>(schema: S): S {
     const given = Object.entries(value).flatMap(([name, part]) => (part === undefined ? [] : [name]));
     if (given.length === 1 || context.issues.length > 0) return;
     const message = given.length === 0 ? "the image has no source" : `the image has ${given.length} sources`;
-    context.addIssue(customIssue({ message, cure: `give it exactly one of the keys ${oneOf(names)}` }));
+    context.addIssue(customIssue({ message, remedy: `give it exactly one of the keys ${oneOf(names)}` }));
   });
 }
 

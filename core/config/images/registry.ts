@@ -22,7 +22,7 @@ export const registryRule: Rule<string> = (address) => {
     message: better
       ? `${show(address)} is a URL, but a registry address has no scheme`
       : `${show(address)} is not a registry address (localhost or a host with a dot or a port, then an optional path)`,
-    cure: `write ${better ? printable(bare) : "it like registry.example.com:5000 or registry.example.com/mirror"}`,
+    remedy: `write ${better ? printable(bare) : "it like registry.example.com:5000 or registry.example.com/mirror"}`,
   };
 };
 
@@ -52,8 +52,8 @@ const login = z
     if ((value.username === undefined) === (value.password === undefined)) return;
     const finding =
       value.username === undefined
-        ? { message: "the login has no username", cure: "add username:" }
-        : { message: "the login has no password", cure: "add password: { secret: { env: NAME } }" };
+        ? { message: "the login has no username", remedy: "add username:" }
+        : { message: "the login has no password", remedy: "add password: { secret: { env: NAME } }" };
     context.addIssue(customIssue(finding));
   });
 
@@ -79,13 +79,14 @@ export function buildRegistry(
 /** Checks a user name. It must not contain a colon, which is the separator in Basic authentication (RFC 7617). */
 function usernameRule(name: string): ReturnType<Rule<string>> {
   if (name !== "" && !name.includes(":")) return processTextRule(name);
-  return { message: `${show(name)} is not a valid login name`, cure: "write a name without a colon" };
+  return { message: `${show(name)} is not a valid login name`, remedy: "write a name without a colon" };
 }
 
 /** Builds the error for a registry password that is written in clear text. The message must not quote the password. */
 function clearTextRule(): Finding {
   return {
     message: "the password is in clear text, visible to anyone who can read this file",
-    cure: "write password: { secret: { env: NAME } } or { secret: { file: PATH } }, and change the password",
+    remedy:
+      "write password: { secret: { env: NAME } } or { secret: { file: PATH } }, and change the password",
   };
 }

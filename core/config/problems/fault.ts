@@ -7,7 +7,7 @@ export type Path = readonly (string | number)[];
 /** A rule violation and its remedy. */
 export interface Finding {
   readonly message: string;
-  readonly cure: string;
+  readonly remedy: string;
 }
 
 /** A validation error and its remedy, together with its location in the document. */

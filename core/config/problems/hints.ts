@@ -107,12 +107,12 @@ export function customIssue(
   code: "custom";
   message: string;
   path: (string | number)[];
-  params: { cure: string; at: "key" | "value" };
+  params: { remedy: string; at: "key" | "value" };
 } {
   return {
     code: "custom",
     message: finding.message,
     path,
-    params: { cure: finding.cure, at },
+    params: { remedy: finding.remedy, at },
   };
 }

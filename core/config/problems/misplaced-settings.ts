@@ -12,6 +12,6 @@ export function wrappedSettings(view: View): Fault | undefined {
     path: view.toDocument(["cluster"]),
     at: "key",
     message: "the settings are nested one level too deep",
-    cure: `move the keys of this cluster up one level, and remove ${list([...header, "cluster"])}`,
+    remedy: `move the keys of this cluster up one level, and remove ${list([...header, "cluster"])}`,
   };
 }

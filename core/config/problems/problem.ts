@@ -36,14 +36,29 @@ export class ConfigError extends Error {
   }
 }
 
+/** Renames `remedy` to `cure`, its released name in a `Problem`. */
+export function withCure<T extends { readonly remedy: string }>({
+  remedy,
+  ...rest
+}: T): Omit<T, "remedy"> & Pick<Problem, "cure"> {
+  return { ...rest, cure: remedy };
+}
+
 /** Builds the error for a file or folder that cannot be used at all. */
-export function fileError(file: string, message: string, cure: string, options?: ErrorOptions): ConfigError {
-  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure }], options);
+export function fileError(
+  file: string,
+  message: string,
+  remedy: string,
+  options?: ErrorOptions,
+): ConfigError {
+  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure: remedy }], options);
 }
 
 /** Builds the error for an invalid command-line argument or API option. */
-export function optionError(path: string, message: string, cure: string): ConfigError {
-  return new ConfigError([{ place: { file: "command line", line: 0, column: 0 }, path, message, cure }]);
+export function optionError(path: string, message: string, remedy: string): ConfigError {
+  return new ConfigError([
+    { place: { file: "command line", line: 0, column: 0 }, path, message, cure: remedy },
+  ]);
 }
 
 /**

@@ -74,8 +74,8 @@ function shapesOf(value: unknown, schema: z.ZodType, isOutermost: boolean): unkn
 /** Returns the value that a broken rule suggests, if it suggests exactly one. */
 function ruleCorrections(text: string, schema: z.ZodType): string[] {
   const issues = schema.safeParse(text).error?.issues ?? [];
-  const cures = issues.map((issue) => (issue.code === "custom" ? String(issue.params?.cure) : ""));
-  return cures.flatMap((cure) => /^write "?([\w.-]+)"?$/.exec(cure)?.[1] ?? []);
+  const remedies = issues.map((issue) => (issue.code === "custom" ? String(issue.params?.remedy) : ""));
+  return remedies.flatMap((remedy) => /^write "?([\w.-]+)"?$/.exec(remedy)?.[1] ?? []);
 }
 
 function asDuration(time: number): string {

@@ -41,8 +41,8 @@ function translated(issue: Issue, schema: z.ZodType, view: View, home: z.ZodType
   const path = issue.path as Path;
   if (isMisspelt(issue, schema, view)) return [];
   if (issue.code === "custom") {
-    const { cure, at } = issue.params as { cure: string; at: Fault["at"] };
-    return [{ path, at, message: issue.message, cure: asImage(path, schema, view) ?? cure }];
+    const { remedy, at } = issue.params as { remedy: string; at: Fault["at"] };
+    return [{ path, at, message: issue.message, remedy: asImage(path, schema, view) ?? remedy }];
   }
   if (issue.code === "unrecognized_keys") {
     return issue.keys.map((key) => unknownKey([...path, key], schema, view, home));

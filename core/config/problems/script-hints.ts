@@ -10,22 +10,22 @@ export function inJavaScript(problem: Problem): Problem {
     ...problem,
     message: problem.message.replace(/^a (?:list|mapping) was given| must be .*/g, inScriptWords),
     cure:
-      durationCure(problem) ??
+      durationRemedy(problem) ??
       droppedZeroRemedy(problem) ??
-      runOptionCure(problem) ??
+      runOptionRemedy(problem) ??
       withLiterals(problem.cure.replace("the top of the file", "the top level")),
   };
 }
 
 /** What the command line takes as an option, `runMatrix` takes in its second argument. */
-function runOptionCure({ cure }: Problem): string | undefined {
+function runOptionRemedy({ cure }: Problem): string | undefined {
   const [, option, value = "true"] = /^remove it, and pass --([\w-]+)(?: (\S+))? to run$/.exec(cure) ?? [];
   const name = option?.replace(/-(\w)/, (_, letter: string) => letter.toUpperCase());
   return name && withLiterals(`move it to the second argument, as { ${name}: ${value} }`);
 }
 
 /** Times in JavaScript are usually milliseconds. */
-function durationCure({ message }: Problem): string | undefined {
+function durationRemedy({ message }: Problem): string | undefined {
   const given = Number(/^(\d+) is a number, but .* with its unit/.exec(message)?.[1] ?? 0);
   if (given === 0) return undefined;
   return given >= 1000 && given % 500 === 0

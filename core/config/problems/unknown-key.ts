@@ -22,7 +22,7 @@ interface Stray {
 }
 
 interface Remedy {
-  readonly cure: string;
+  readonly remedy: string;
   /** The paths at which the remedy puts a value. */
   readonly fills?: readonly Path[];
 }
@@ -37,7 +37,7 @@ export function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.Zo
   const known = [...new Set(schemas.flatMap(keysOf))];
   const stray = { key, value: siblings[key], siblings, parent, known, home };
   const [own] = schemas.flatMap((one) => hintOf(one)?.otherKeyRemedy?.(key, siblings) ?? []);
-  const { cure, fills = [] } = own === undefined ? remedyFor(stray, schemas) : { cure: own };
+  const { remedy, fills = [] } = own === undefined ? remedyFor(stray, schemas) : { remedy: own };
   const parentName = formatPath(view.toDocument(inView).slice(-1));
   return {
     path,
@@ -49,7 +49,7 @@ export function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.Zo
       parentName === "" || parentName.startsWith("[")
         ? `there is no key ${show(key)} here`
         : `${parentName} has no key ${show(key)}`,
-    cure,
+    remedy,
   };
 }
 
@@ -57,19 +57,20 @@ function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
   const { key, value, known, siblings } = stray;
   if (key === "secure" && typeof value === "string") {
     return {
-      cure: "`secure:` works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }",
+      remedy:
+        "`secure:` works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }",
     };
   }
   if (value === null && /^\w+:./.test(key)) {
     const isResource = typeof siblings.resources === "string" && !known.includes(key.split(":")[0] ?? "");
     return {
-      cure: isResource
+      remedy: isResource
         ? `remove it, and write resources: ${show(`${String(siblings.resources)};${key}`)}`
         : `put a space after the colon: ${printable(key.slice(0, 60)).replace(":", ": ")}`,
     };
   }
   if (known.includes("apiVersion") && ["axes", "test"].includes(key))
-    return { cure: "only a matrix has it, so write kind: Matrix, with both axes and test" };
+    return { remedy: "only a matrix has it, so write kind: Matrix, with both axes and test" };
   const free = known.filter((one) => siblings[one] === undefined);
   const near = nearest(key, known);
   const renamed = (names: readonly string[]): Remedy | undefined =>
@@ -99,7 +100,7 @@ function withOtherValue({ value, parent }: Stray, name: string, schemas: readonl
     .flatMap((one) => hintOf(one)?.example ?? []);
   const isSwitch = value === true && example !== undefined;
   return {
-    cure: isSwitch ? `write ${name}: ${example} instead` : `did you mean ${name}?`,
+    remedy: isSwitch ? `write ${name}: ${example} instead` : `did you mean ${name}?`,
     fills: [[...parent, name]],
   };
 }
@@ -109,7 +110,7 @@ function unwrapped({ key, value, known, parent }: Stray): Remedy | undefined {
   const inner = Object.keys(isMapping(value) ? value : {});
   if (inner.length === 0 || !inner.every((one) => known.includes(one))) return undefined;
   if (parent.at(-1) === "services")
-    return { cure: `move ${yamlText(key)} directly below containers, and remove services` };
+    return { remedy: `move ${yamlText(key)} directly below containers, and remove services` };
   const tag = new Map([
     ["target", "kind"],
     ["runOn", "kind"],
@@ -117,7 +118,7 @@ function unwrapped({ key, value, known, parent }: Stray): Remedy | undefined {
   ]).get(String(parent.at(-1)));
   const rest = tag === undefined ? "remove it" : `write ${tag}: ${yamlText(key)} instead`;
   return {
-    cure: `move ${list(inner)} up one level, next to ${yamlText(key)}, and ${rest}`,
+    remedy: `move ${list(inner)} up one level, next to ${yamlText(key)}, and ${rest}`,
     fills: [...inner, tag ?? []].flat().map((one) => [...parent, one]),
   };
 }
@@ -128,7 +129,7 @@ function wrapped({ key, value, known, parent }: Stray, schemas: readonly z.ZodTy
     const below = schemas.flatMap((schema) => schemasAt(schema, [name]));
     const fitting = name === "image" ? undefined : reshaped({ [key]: value }, below);
     if (!isMapping(fitting) || below.flatMap(keysOf).length === 0) return [];
-    return { cure: `write ${name}: ${inlineYaml(fitting, [name])} instead`, fills: [[...parent, name]] };
+    return { remedy: `write ${name}: ${inlineYaml(fitting, [name])} instead`, fills: [[...parent, name]] };
   });
   return known.length <= 2 ? remedy : undefined;
 }
@@ -140,9 +141,9 @@ function withName({ value, parent }: Stray, name: string, schemas: readonly z.Zo
   );
   if (fitting === undefined) return undefined;
   const path = [...parent, name];
-  const cure =
+  const remedy =
     fitting === value ? `did you mean ${name}?` : `write ${name}: ${inlineYaml(fitting, path)} instead`;
-  return { cure, fills: [path] };
+  return { remedy, fills: [path] };
 }
 
 /** Recognises a matrix's list of versions or drills outside `axes`. */
@@ -150,8 +151,8 @@ function asAxis({ key, value, known, siblings }: Stray): Remedy | undefined {
   const axis = /^(?:mesos|(?:mesos.?)?versions?)$/i.test(key) ? "mesos" : /^drill(?=s?$)/.exec(key)?.[0];
   if (axis === undefined || !Array.isArray(value) || !known.includes("axes")) return undefined;
   const entry = `${axis}: ${inlineYaml(value, [])}`;
-  const cure = "axes" in siblings ? `move it below axes, as ${entry}` : `write axes: { ${entry} } instead`;
-  return { cure, fills: [["axes"]] };
+  const remedy = "axes" in siblings ? `move it below axes, as ${entry}` : `write axes: { ${entry} } instead`;
+  return { remedy, fills: [["axes"]] };
 }
 
 /**
@@ -201,12 +202,12 @@ function moved(stray: Stray, names: readonly string[], how: "up" | "fitting" | "
     const short = typeof present === "string" && section !== "target" ? { version: present } : {};
     const whole = reshaped({ ...short, [name]: fitting }, schemasAt(home, [...parent, section]));
     if (whole !== undefined && (present !== undefined || "kind" in (whole as Mapping)))
-      return { cure: `remove it, and write ${section}: ${inlineYaml(whole, [section])}`, fills };
+      return { remedy: `remove it, and write ${section}: ${inlineYaml(whole, [section])}`, fills };
   }
   const homes = new Set(fills.map((one) => formatPath(one.slice(0, -1)) || "the top of the file"));
   const isSame = name === key && fitting === value;
   const form = isSame ? "" : `, as ${name}: ${inlineYaml(fitting, path)}`;
-  return { cure: `it belongs to ${oneOf([...homes].slice(0, isSame ? 4 : 1))}${form}`, fills };
+  return { remedy: `it belongs to ${oneOf([...homes].slice(0, isSame ? 4 : 1))}${form}`, fills };
 }
 
 function asFlag({ key, value, known }: Stray): Remedy | undefined {
@@ -214,7 +215,7 @@ function asFlag({ key, value, known }: Stray): Remedy | undefined {
   const isOurs = /^(?:port|ip|hostname|zk|quorum|master|work_dir|resources|attributes|version)$/.test(key);
   const isFlag = everyFlagName("master").includes(key) || everyFlagName("agent").includes(key);
   if (!isFlag || isOurs || !known.includes("flags")) return undefined;
-  return { cure: `it is a flag of Mesos: write flags: ${inlineYaml({ [key]: value }, [])} instead` };
+  return { remedy: `it is a flag of Mesos: write flags: ${inlineYaml({ [key]: value }, [])} instead` };
 }
 
 /** Recognises what other tools have in their files, and we have in the test's command or on the command line. */
@@ -222,17 +223,17 @@ function asRunOption({ key, value, known, siblings }: Stray): Remedy | undefined
   if (!known.includes("axes") && !known.includes("junit")) return undefined;
   const { command } = siblings;
   if (key.startsWith("arg") && Array.isArray(command))
-    return { cure: `remove it, and write command: ${inlineYaml([command, value].flat(), [])}` };
+    return { remedy: `remove it, and write command: ${inlineYaml([command, value].flat(), [])}` };
   if (/^(?:cwd|dir|work(?:ing)?.?dir(?:ectory)?)$/i.test(key) && Array.isArray(command)) {
     const inFolder = ["env", "-C", value, ...(command as unknown[])];
-    return { cure: `remove it, and write command: ${inlineYaml(inFolder, [])}` };
+    return { remedy: `remove it, and write command: ${inlineYaml(inFolder, [])}` };
   }
   const [option] = meantBy(key, runOptions);
   if (option === undefined) return undefined;
-  if (value === false) return { cure: "remove it: that is the default" };
+  if (value === false) return { remedy: "remove it: that is the default" };
   const given = option === "keep" && value === true ? "always" : value;
   const text = given === true ? "" : ` ${inlineYaml(given, [])}`;
-  return { cure: `remove it, and pass --${option}${text} to run` };
+  return { remedy: `remove it, and pass --${option}${text} to run` };
 }
 
 const runOptions = ["retry", "concurrency", "keep", "fail-fast", "reuse", "strict", "out"];
@@ -245,7 +246,7 @@ function removed({ key, known, home, parent }: Stray): Remedy {
   );
   const move = other === undefined ? "" : `, or move it to ${formatPath(other.slice(0, -1))}`;
   return {
-    cure: known.length === 0 ? "remove it" : `remove it${move}. The keys here are ${shown.join(", ")}`,
+    remedy: known.length === 0 ? "remove it" : `remove it${move}. The keys here are ${shown.join(", ")}`,
   };
 }
 

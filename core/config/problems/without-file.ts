@@ -13,16 +13,16 @@ const options: readonly (readonly [key: RegExp, option: string])[] = [
 /** Rewords a problem of a cluster that was described by options alone, so that the user has no keys to edit. */
 export function withoutFile(problem: Problem): Problem {
   const path = options.find(([key]) => key.test(problem.path))?.[1] ?? problem.path;
-  const cure = problem.cure
+  const remedy = problem.cure
     .replace(/, or allow: \[[\w-]+\]$/, "")
     .replaceAll(/\bimage: (?=\w+\b)/g, "--image ");
-  const needsFile = /\b[a-z]\w*: \S/.test(cure);
+  const needsFile = /\b[a-z]\w*: \S/.test(remedy);
   return {
     ...problem,
     place: { file: "command line", line: 0, column: 0 },
     path,
     cure: needsFile
-      ? `${cure}\n  keys need a cluster file; to write one: ${advise("init", "cluster.yaml")}`
-      : cure,
+      ? `${remedy}\n  keys need a cluster file; to write one: ${advise("init", "cluster.yaml")}`
+      : remedy,
   };
 }

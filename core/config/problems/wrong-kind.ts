@@ -13,7 +13,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["kind"],
       at: "value",
       message: "this file describes one cluster, and a matrix is needed here",
-      cure: `use \`${advise("up", file)}\` for one cluster, or write kind: Matrix and add axes: and test:`,
+      remedy: `use \`${advise("up", file)}\` for one cluster, or write kind: Matrix and add axes: and test:`,
     };
   }
   if (wanted === "Cluster" && documentKind(value) === "Matrix") {
@@ -21,7 +21,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["kind"],
       at: "value",
       message: "this file describes a matrix, and one cluster is needed here",
-      cure: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
+      remedy: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
     };
   }
   if (isMapping(value.services) && !("kind" in value) && !("cluster" in value)) {
@@ -29,7 +29,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["services"],
       at: "key",
       message: "this looks like a Compose file",
-      cure: `create a file that names it, and use that one: ${advise("init", `${wanted.toLowerCase()}.yaml`, "--compose", file)}`,
+      remedy: `create a file that names it, and use that one: ${advise("init", `${wanted.toLowerCase()}.yaml`, "--compose", file)}`,
     };
   }
   if ("config" in value && !("kind" in value)) {
@@ -37,7 +37,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["config"],
       at: "key",
       message: "this looks like a stack's config (Pulumi.<stack>.yaml)",
-      cure: `write a file with apiVersion: mesos-matrix/v1 and kind: ${wanted}, or use \`${advise("pulumi", "up")}\` with the stack`,
+      remedy: `write a file with apiVersion: mesos-matrix/v1 and kind: ${wanted}, or use \`${advise("pulumi", "up")}\` with the stack`,
     };
   }
   return undefined;

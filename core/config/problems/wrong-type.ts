@@ -20,27 +20,28 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
   const at = "value";
 
   if (value === undefined) {
-    const cure = hint === undefined ? "add it" : `add ${keyed(hint.example)}`;
-    return { path, at, message: `${label} is missing: it must be ${hint?.wanted ?? "given"}`, cure };
+    const remedy = hint === undefined ? "add it" : `add ${keyed(hint.example)}`;
+    return { path, at, message: `${label} is missing: it must be ${hint?.wanted ?? "given"}`, remedy };
   }
   if (value === null)
     return {
       path,
       at,
       message: `${label} is empty, but it must be ${hint?.wanted ?? "given"}`,
-      cure: example,
+      remedy: example,
     };
   const special = hint?.remedyFor?.(value);
   const fitting = reshaped(value, schemas);
   const other = special ?? (fitting === undefined ? undefined : inlineYaml(fitting, path));
-  const cure = other === undefined ? undefined : `write ${keyed(other)}`;
+  const remedy = other === undefined ? undefined : `write ${keyed(other)}`;
   if (typeof value === "object")
-    return { path, at, message: `${show(value)} was given, but ${wanted}`, cure: cure ?? example };
+    return { path, at, message: `${show(value)} was given, but ${wanted}`, remedy: remedy ?? example };
   const typed = view.textAt(path) ?? show(value);
   const message = `${describeValue(value, typed)}, but ${wanted}`;
-  if (value === false && cure === undefined) return { path, at, message, cure: `remove it, or ${example}` };
+  if (value === false && remedy === undefined)
+    return { path, at, message, remedy: `remove it, or ${example}` };
   const quoted = special === undefined ? quotingRemedy(value, typed, schemas, keyed) : undefined;
-  return { path, at, message, cure: quoted ?? cure ?? example };
+  return { path, at, message, remedy: quoted ?? remedy ?? example };
 }
 
 /** Formats the last key of a path, with any indexes that follow it: `agents[1]`. */
@@ -67,13 +68,13 @@ function quotingRemedy(
   for (const schema of schemas) {
     const result = schema.safeParse(typed);
     if (result.success) return `put it in quotes: ${keyed(printable(JSON.stringify(typed.slice(0, 60))))}`;
-    const cure = typeof value === "boolean" ? undefined : ruleRemedy(result.error);
-    if (cure !== undefined) return cure;
+    const remedy = typeof value === "boolean" ? undefined : ruleRemedy(result.error);
+    if (remedy !== undefined) return remedy;
   }
   return undefined;
 }
 
 function ruleRemedy(error: z.ZodError): string | undefined {
   const issue = error.issues.find(({ code }) => code === "custom");
-  return issue?.code === "custom" ? (issue.params as Pick<Finding, "cure">).cure : undefined;
+  return issue?.code === "custom" ? (issue.params as Pick<Finding, "remedy">).remedy : undefined;
 }

@@ -66,6 +66,6 @@ function appsIn(file: string, text: string): { readonly definition: JsonObject }
   return appSpecs(value);
 }
 
-function problem(file: string, message: string, cure: string): ConfigError {
-  return new ConfigError([{ place: { file, line: 1, column: 1 }, path: "apps", message, cure }]);
+function problem(file: string, message: string, remedy: string): ConfigError {
+  return new ConfigError([{ place: { file, line: 1, column: 1 }, path: "apps", message, cure: remedy }]);
 }

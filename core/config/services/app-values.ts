@@ -31,7 +31,12 @@ export function inexactTexts(view: View): Fault[] {
     const typed = printable((view.textAt(path) ?? String(value)).slice(0, 60));
     if (typed === String(value)) return;
     const message = `YAML reads ${typed} as ${value}, but Marathon wants text here`;
-    faults.push({ path: view.toDocument(path), at: "value", message, cure: `put it in quotes: "${typed}"` });
+    faults.push({
+      path: view.toDocument(path),
+      at: "value",
+      message,
+      remedy: `put it in quotes: "${typed}"`,
+    });
   });
   return faults;
 }

@@ -30,8 +30,8 @@ export function appFindings(app: Readonly<Record<string, unknown>>): AppFinding[
     const beside = Object.keys(app).filter((key) => key !== "file");
     if (beside.length === 0) return [];
     const message = `${show(beside[0])} is used with file:, which holds the whole app`;
-    const cure = "write it in the file, or the app here without file:";
-    return [{ path: [beside[0] ?? ""], at: "key", finding: { message, cure } }];
+    const remedy = "write it in the file, or the app here without file:";
+    return [{ path: [beside[0] ?? ""], at: "key", finding: { message, remedy } }];
   }
   return writtenApps(app).flatMap(({ path, app: written }) => [
     ...idFindings(written, path),
@@ -85,8 +85,8 @@ function idFindings(app: Readonly<Record<string, unknown>>, path: Path): AppFind
 /** Finds other tools' ways to say what an app runs and needs. Marathon would refuse such an app. */
 function commandFindings(app: Readonly<Record<string, unknown>>, path: Path): AppFinding[] {
   const { cmd, args, container, command, image } = app;
-  const at = (key: string, message: string, cure: string): AppFinding =>
-    valueAt([...path, key], message, cure);
+  const at = (key: string, message: string, remedy: string): AppFinding =>
+    valueAt([...path, key], message, remedy);
   const found = ["mem", "disk"].flatMap((key) => {
     const megabytes = typeof app[key] === "string" ? megabytesOf(app[key]) : undefined;
     if (megabytes === undefined) return [];
@@ -108,20 +108,20 @@ function commandFindings(app: Readonly<Record<string, unknown>>, path: Path): Ap
   }
   if ((cmd ?? args ?? container) !== undefined) return found;
   if (command !== undefined) {
-    const cure = `rename command to ${Array.isArray(command) ? "args" : "cmd"}`;
-    found.push(at("command", 'Marathon has no field "command"', cure));
+    const remedy = `rename command to ${Array.isArray(command) ? "args" : "cmd"}`;
+    found.push(at("command", 'Marathon has no field "command"', remedy));
   }
   if (typeof image === "string") {
     const docker = `container: { type: DOCKER, docker: { image: ${yamlText(image)} } }`;
-    const cure = `write ${docker} instead, and give the agents containerizers: "docker,mesos"`;
-    found.push(at("image", 'Marathon has no field "image"', cure));
+    const remedy = `write ${docker} instead, and give the agents containerizers: "docker,mesos"`;
+    found.push(at("image", 'Marathon has no field "image"', remedy));
   }
   return found;
 }
 
 function idFinding({ id, name }: Readonly<Record<string, unknown>>, path: Path): AppFinding | undefined {
   const asId = (text: string): string => `/${text.split("/").filter(Boolean).map(nearestName).join("/")}`;
-  const cure =
+  const remedy =
     typeof id === "string" && id.length <= 60 && /\w/.test(id)
       ? `write ${path.length > 2 && !id.startsWith("/") ? asId(id).slice(1) : asId(id)}: an id has words of a-z, 0-9 and hyphens`
       : "write it like /web or /shop/web: words of a-z, 0-9 and hyphens";
@@ -132,11 +132,11 @@ function idFinding({ id, name }: Readonly<Record<string, unknown>>, path: Path):
       typeof name === "string" ? `write id: ${asId(name)} instead of name` : "add id: /web",
     );
   if (typeof id !== "string")
-    return valueAt(path, `${show(id)} was given, but an app's id must be text`, cure);
+    return valueAt(path, `${show(id)} was given, but an app's id must be text`, remedy);
   const parts = id.replace(/^\//, "").replace(/\/$/, "").split("/");
   return parts.every((part) => ID_PART.test(part)) && id.length <= 256
     ? undefined
-    : valueAt(path, `${show(id)} is not an id that Marathon accepts`, cure);
+    : valueAt(path, `${show(id)} is not an id that Marathon accepts`, remedy);
 }
 
 /** Finds unknown `${MESOS_MATRIX_...}` tokens, which would otherwise be sent to Marathon unreplaced. */
@@ -157,8 +157,8 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
       const message = `${show(`\${${name}}`)} is the leading master, which may change before the app runs`;
       return valueAt(path, message, "write ${MESOS_MATRIX_ZK}, or ${MESOS_MATRIX_MASTERS}");
     }
-    const cure = tokenRemedy(name, known, "tokens");
-    return valueAt(path, `${show(`\${${name}}`)} is not a token of an app`, cure);
+    const remedy = tokenRemedy(name, known, "tokens");
+    return valueAt(path, `${show(`\${${name}}`)} is not a token of an app`, remedy);
   });
 }
 
@@ -179,7 +179,7 @@ function secretFindings(app: Readonly<Record<string, unknown>>): AppFinding[] {
           at: "key",
           finding: {
             message: "the secret does not name exactly one place to read it from",
-            cure: "write { secret: { env: NAME } } or { secret: { file: PATH } }",
+            remedy: "write { secret: { env: NAME } } or { secret: { file: PATH } }",
           },
         },
       ];
@@ -188,6 +188,6 @@ function secretFindings(app: Readonly<Record<string, unknown>>): AppFinding[] {
   });
 }
 
-function valueAt(path: Path, message: string, cure: string): AppFinding {
-  return { path: [...path], at: "value", finding: { message, cure } };
+function valueAt(path: Path, message: string, remedy: string): AppFinding {
+  return { path: [...path], at: "value", finding: { message, remedy } };
 }

@@ -46,7 +46,8 @@ export function checkMarathonFlags(view: View): Fault[] {
       path: view.toDocument(["marathon", "env", name]),
       at: "value",
       message: `${show(name)} would be visible in docker inspect, because Marathon cannot read a variable from a file`,
-      cure: "write a flag that names a file, such as flags: { mesos_authentication_secret_file: { secret: ... } }",
+      remedy:
+        "write a flag that names a file, such as flags: { mesos_authentication_secret_file: { secret: ... } }",
     });
   }
   return faults;
@@ -54,11 +55,11 @@ export function checkMarathonFlags(view: View): Fault[] {
 
 function nameFinding(name: string, version: string | undefined): Finding | undefined {
   const reserved = Object.hasOwn(MARATHON_RESERVED, name) ? MARATHON_RESERVED[name] : undefined;
-  if (reserved !== undefined) return { message: `--${name} is set by mesos-matrix itself`, cure: reserved };
+  if (reserved !== undefined) return { message: `--${name} is set by mesos-matrix itself`, remedy: reserved };
   if (marathonFlagIsSecret(name)) {
     return {
       message: `--${name} holds a secret, and anyone who can list processes or containers can read arguments`,
-      cure:
+      remedy:
         name === "mesos_authentication_secret"
           ? "write mesos_authentication_secret_file: { secret: { file: PATH } }"
           : "remove it",
@@ -72,7 +73,7 @@ function nameFinding(name: string, version: string | undefined): Finding | undef
   if (marathonFlagType(version, name) !== undefined) return undefined;
   const off = /^disable_(.+)$/.exec(name)?.[1] ?? "";
   if (marathonFlagType(version, off) === "toggle") {
-    return { message: `${show(name)} is how ${off} is turned off`, cure: `write ${off}: false` };
+    return { message: `${show(name)} is how ${off} is turned off`, remedy: `write ${off}: false` };
   }
   const { before, after } = marathonFlagNeighbours(version, name);
   if (before === undefined && after === undefined) {
@@ -80,7 +81,7 @@ function nameFinding(name: string, version: string | undefined): Finding | undef
   }
   return {
     message: `Marathon ${version} has no flag ${show(name)}: ${absenceOf({ kind: "absent", before, after })}`,
-    cure: `remove it, or use a Marathon that has it`,
+    remedy: `remove it, or use a Marathon that has it`,
   };
 }
 
@@ -88,7 +89,7 @@ function unknown(name: string, names: readonly string[], who: string): Finding {
   const near = nearest(name, names);
   return {
     message: `${show(name)} is not a flag of ${who}`,
-    cure: near === undefined ? "remove it, or see marathon --help" : `did you mean ${near}?`,
+    remedy: near === undefined ? "remove it, or see marathon --help" : `did you mean ${near}?`,
   };
 }
 
@@ -104,7 +105,7 @@ function valueFinding(
     if (!isMapping(value) || type === "string") return undefined;
     return {
       message: `--${name} names no file`,
-      cure: type === "int" ? "write a number" : "write true or false",
+      remedy: type === "int" ? "write a number" : "write true or false",
     };
   }
   const shown = show(written ?? text);
@@ -112,16 +113,16 @@ function valueFinding(
     const ms = /^(\d{1,9})\s*(?:s|secs?|seconds?)$/.exec(text)?.[1];
     return {
       message: `${shown} for --${name} is not a whole number; times are in milliseconds, except for failover_timeout`,
-      cure: ms === undefined ? `write ${name}: 1000` : `write ${name}: ${ms}000`,
+      remedy: ms === undefined ? `write ${name}: 1000` : `write ${name}: ${ms}000`,
     };
   }
   if (type !== "bool" && type !== "toggle") return undefined;
   if (text !== "true" && text !== "false")
-    return { message: `${shown} for --${name} is neither true nor false`, cure: `write ${name}: true` };
+    return { message: `${shown} for --${name} is neither true nor false`, remedy: `write ${name}: true` };
   if (type === "bool" && text === "false") {
     return {
       message: `--${name} of Marathon ${version} can only be turned on`,
-      cure: "remove it to leave it as it is by default",
+      remedy: "remove it to leave it as it is by default",
     };
   }
   return undefined;

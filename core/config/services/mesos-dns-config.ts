@@ -71,7 +71,7 @@ export function missingImageFinding(
   const has = source === "go" ? "can be built from its Go module" : "has a published image";
   return {
     message: `there is no image of Mesos-DNS ${version}: only ${oneOf(versions)} ${has}`,
-    cure: `write "${mesosDnsBuilt}", which works with every Mesos, or add ${customImageExample}`,
+    remedy: `write "${mesosDnsBuilt}", which works with every Mesos, or add ${customImageExample}`,
   };
 }
 
@@ -95,18 +95,18 @@ function nameFinding(version: string, key: string): Finding | undefined {
     const near = nearest(key, known) ?? known.find((name) => name.toLowerCase() === key.toLowerCase());
     return {
       message: `Mesos-DNS ${version} reads no key ${show(key)}, and would ignore it silently`,
-      cure:
+      remedy:
         near === undefined
           ? `to list its keys, run ${advise("explain", `mesos-dns:${version}`)}`
           : `did you mean ${near}?`,
     };
   }
   const owner = RESERVED[key];
-  if (owner !== undefined) return { message: `${key} is set from ${owner}`, cure: "remove it" };
+  if (owner !== undefined) return { message: `${key} is set from ${owner}`, remedy: "remove it" };
   if (key !== "mesosCredentials") return undefined;
   return {
     message: "mesosCredentials holds a secret, and the config of Mesos-DNS is not a secret file",
-    cure: "leave the masters' state readable, or use an image of your own that has them",
+    remedy: "leave the masters' state readable, or use an image of your own that has them",
   };
 }
 
@@ -114,10 +114,10 @@ function valueFinding(version: string, key: string, value: unknown): Finding | u
   const type = mesosDnsKeyType(version, key) ?? "text";
   const example = AT_LEAST_ONE.includes(key) ? "1" : "what its documentation says";
   if (!isOfType(value, type)) {
-    return { message: `${show(value)} was given, but ${key} is ${WANTED[type]}`, cure: `write ${example}` };
+    return { message: `${show(value)} was given, but ${key} is ${WANTED[type]}`, remedy: `write ${example}` };
   }
   if (AT_LEAST_ONE.includes(key) && value === 0) {
-    return { message: `${key} must be at least 1 second`, cure: "write 1" };
+    return { message: `${key} must be at least 1 second`, remedy: "write 1" };
   }
   if (key === "IPSources") return ipSourcesFinding(value as string[]);
   return key === "resolvers" ? resolversFinding(value as string[]) : undefined;
@@ -146,7 +146,7 @@ function ipSourcesFinding(sources: readonly string[]): Finding | undefined {
       wrong === undefined
         ? "IPSources must name each source once"
         : `${show(wrong)} is not a source of addresses`,
-    cure: `write some of ${oneOf(mesosDnsIpSources)}`,
+    remedy: `write some of ${oneOf(mesosDnsIpSources)}`,
   };
 }
 
@@ -157,7 +157,7 @@ function resolversFinding(resolvers: readonly string[]): Finding | undefined {
   return {
     message:
       wrong === undefined ? "a resolver appears twice" : `${show(wrong)} is not an IP address or IP:port`,
-    cure: "write [10.0.0.2], the addresses of your own DNS servers",
+    remedy: "write [10.0.0.2], the addresses of your own DNS servers",
   };
 }
 
@@ -176,7 +176,8 @@ function resolverFaults(
       path: view.toDocument(["mesosDns"]),
       at: "value",
       message: `Mesos-DNS ${version} forwards all other names, to 8.8.8.8 unless resolvers are set`,
-      cure: "write mesosDns: { config: { resolvers: [...] } } with your own DNS servers, or use 0.1.2 or newer",
+      remedy:
+        "write mesosDns: { config: { resolvers: [...] } } with your own DNS servers, or use 0.1.2 or newer",
     },
   ];
 }

@@ -19,7 +19,7 @@ export const marathonVersionRule: Rule<string> = (version) => {
   const meant = version.replace(/^v/, "").replace(/-rc/i, "-RC");
   return {
     message: `${show(version)} is not a Marathon version (three numbers, plus -RC1, -RC2, ... for a candidate)`,
-    cure:
+    remedy:
       meant !== version && marathonVersionRule(meant) === undefined
         ? `write "${meant}"`
         : 'write it like "1.8.244"',
@@ -30,10 +30,10 @@ export const marathonVersionRule: Rule<string> = (version) => {
 export const marathonCountRule: Rule<number> = (count) => {
   if (count >= 1 && count <= MAX_MARATHONS) return undefined;
   return count < 1
-    ? { message: `${count} Marathons cannot run any app`, cure: "write 1 or more, or remove marathon" }
+    ? { message: `${count} Marathons cannot run any app`, remedy: "write 1 or more, or remove marathon" }
     : {
         message: `${count} Marathons exceed the limit of ${MAX_MARATHONS}: all but the leader only stand by`,
-        cure: `write ${MAX_MARATHONS} or less`,
+        remedy: `write ${MAX_MARATHONS} or less`,
       };
 };
 
@@ -50,7 +50,7 @@ export const mesosDnsVersionRule: Rule<string> = (version) => {
   const isRelease = mesosDnsReleases.some((release) => release.version === meant);
   return {
     message: `${show(version)} is not a version of Mesos-DNS`,
-    cure: isRelease ? `did you mean ${meant}?` : `write it like "${mesosDnsBuilt}"`,
+    remedy: isRelease ? `did you mean ${meant}?` : `write it like "${mesosDnsBuilt}"`,
   };
 };
 
@@ -63,7 +63,7 @@ export const domainRule: Rule<string> = (domain) => {
   if (domain.length <= 100 && new RegExp(`^${label}(?:\\.${label})*$`).test(domain)) return undefined;
   return {
     message: `${show(domain)} is not a domain: words of a-z, 0-9 and hyphens, joined by dots`,
-    cure: "write it like mesos",
+    remedy: "write it like mesos",
   };
 };
 
@@ -72,7 +72,7 @@ export const loadBalancerVersionRule: Rule<string> = (version) =>
     ? undefined
     : {
         message: `${show(version)} is not a version of HAProxy or of marathon-lb`,
-        cure: 'write it like "2.6" for haproxy or "1.14.1" for marathon-lb',
+        remedy: 'write it like "2.6" for haproxy or "1.14.1" for marathon-lb',
       };
 
 export const loadBalancerImageRule: Rule<string> = (name) =>
@@ -89,5 +89,5 @@ export const groupNameRule: Rule<string> = (group) =>
     ? undefined
     : {
         message: `${show(group)} is not a value of the label HAPROXY_GROUP: letters, digits, _ . and -`,
-        cure: "write external, or the group that your apps name",
+        remedy: "write external, or the group that your apps name",
       };

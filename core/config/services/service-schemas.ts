@@ -195,12 +195,12 @@ function balancerRules<S extends z.ZodObject<Record<"image" | "groups" | "mode" 
     if (command === undefined || context.issues.length > 0) return;
     if (typeof image !== "object") {
       const message = "command: is for an image of your own, and this one is ours or mesosphere's";
-      context.addIssue(customIssue({ message, cure: "remove command:, or name your image" }, ["command"]));
+      context.addIssue(customIssue({ message, remedy: "remove command:, or name your image" }, ["command"]));
     }
     for (const key of ["groups", "mode"] as const) {
       if (rest[key] === undefined) continue;
       const message = `command: overrides ${key}:`;
-      context.addIssue(customIssue({ message, cure: "pass it in the arguments of command:" }, [key]));
+      context.addIssue(customIssue({ message, remedy: "pass it in the arguments of command:" }, [key]));
     }
   });
 }

@@ -56,7 +56,7 @@ export function encryptedValueFaults(path: Path, key: string, decrypted: unknown
     {
       ...place,
       message,
-      cure: `set it again: ${setSecret(`${key}.${formatPath(variable)}`)}`,
+      remedy: `set it again: ${setSecret(`${key}.${formatPath(variable)}`)}`,
     },
   ];
 }
@@ -67,27 +67,27 @@ export function encryptedInProject(path: Path, key: string): Fault {
     path,
     at: "value",
     message: "this value is encrypted, but Pulumi decrypts only the values in a stack's own config",
-    cure: `write { secret: { env: NAME } } instead, or move ${key} to the stack's config`,
+    remedy: `write { secret: { env: NAME } } instead, or move ${key} to the stack's config`,
   };
 }
 
-function refusal(path: Path, key: string): Pick<Fault, "message" | "cure"> {
+function refusal(path: Path, key: string): Pick<Fault, "message" | "remedy"> {
   if (path.length === 0) {
     return {
       message: "the whole cluster is encrypted, so it cannot be read or reviewed",
-      cure: `write the cluster in clear text, and encrypt single values: ${setSecret(`${key}.masters.flags.credentials`)}`,
+      remedy: `write the cluster in clear text, and encrypt single values: ${setSecret(`${key}.masters.flags.credentials`)}`,
     };
   }
   if (path[0] === "marathon" && path[1] === "env") {
     return {
       message: `${show(path.at(-1))} would be visible in docker inspect, because Marathon cannot read a variable from a file`,
-      cure: `encrypt a flag that names a file: ${setSecret(`${key}.marathon.flags.mesos_authentication_secret_file`)}`,
+      remedy: `encrypt a flag that names a file: ${setSecret(`${key}.marathon.flags.mesos_authentication_secret_file`)}`,
     };
   }
   return {
     message:
       "only a registry's password and the values of env and flags may be encrypted, because the plan shows everything else",
-    cure: "write the value in clear text",
+    remedy: "write the value in clear text",
   };
 }
 

@@ -25,18 +25,18 @@ export function decrypt(
   if (salt === undefined || check === undefined || provider !== "passphrase")
     return {
       message: "this value is not encrypted with a passphrase, so only its stack can decrypt it",
-      cure: otherSource,
+      remedy: otherSource,
     };
   const key = passphrase === undefined ? undefined : keyOf(passphrase, salt);
   if (key === undefined || opened(check, key) === undefined)
     return {
       message: `this value is encrypted, and the stack's passphrase is ${key === undefined ? "missing" : "not the one that was found"}`,
-      cure: "set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to the stack's passphrase",
+      remedy: "set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to the stack's passphrase",
     };
   return (
     opened(ciphertext, key) ?? {
       message: "this value is damaged, or was encrypted for another stack",
-      cure: `set it again with ${advise("pulumi", "config", "set", "--secret", "--path")}`,
+      remedy: `set it again with ${advise("pulumi", "config", "set", "--secret", "--path")}`,
     }
   );
 }

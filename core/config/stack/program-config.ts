@@ -52,8 +52,8 @@ export function parseGivenConfig(
 ): ClusterSpec {
   if (hasSecrets) {
     const message = `it has secrets and does not come from Pulumi.${name}.yaml, so we cannot tell which values to hide`;
-    const cure = `set ${configFileVariable} to the path that you gave to --config-file`;
-    throw new ConfigError([{ place, path: key, message, cure }]);
+    const remedy = `set ${configFileVariable} to the path that you gave to --config-file`;
+    throw new ConfigError([{ place, path: key, message, cure: remedy }]);
   }
   try {
     return parseStackConfig(JSON.stringify({ config: values }), place.file, { key, name, otherStacks });

@@ -69,7 +69,7 @@ export function noProjectCluster(path: Path, written: unknown): Fault {
       written === undefined
         ? "it is missing, and the stack has no cluster of its own"
         : `${show(written)} was given, but the cluster must be a mapping`,
-    cure: `in a project's config, the cluster goes below value:, as in value: { mesos: "1.11.0" }`,
+    remedy: `in a project's config, the cluster goes below value:, as in value: { mesos: "1.11.0" }`,
   };
 }
 
@@ -88,7 +88,7 @@ export function noCluster(
   const example = `config: { "${key}": { mesos: "1.11.0" } }`;
   if (!isMapping(document)) {
     const message = `${show(document)} was given, but a stack's config must be a mapping`;
-    return { path: [], at: "value", message, cure: `write ${example}` };
+    return { path: [], at: "value", message, remedy: `write ${example}` };
   }
   const config = document.config;
   if (config === undefined) {
@@ -98,35 +98,42 @@ export function noCluster(
       at: "value",
       message: "it is missing, so this stack has no cluster",
     } as const;
-    if (key in document) return { ...place, cure: `put config: above ${key}:, and indent that below it` };
+    if (key in document) return { ...place, remedy: `put config: above ${key}:, and indent that below it` };
     if ("cluster" in document)
-      return { ...place, cure: `put config: above cluster:, indent that below it, and rename it to ${key}` };
-    const cure =
+      return {
+        ...place,
+        remedy: `put config: above cluster:, indent that below it, and rename it to ${key}`,
+      };
+    const remedy =
       found === undefined ? `${copy}add ${example}` : `write config: instead of ${printable(found)}:`;
-    return { ...place, cure };
+    return { ...place, remedy };
   }
   if (!isMapping(config)) {
     const message = `${show(config)} was given, but config must be a mapping`;
-    return { path: ["config"], at: "value", message, cure: `write ${example}` };
+    return { path: ["config"], at: "value", message, remedy: `write ${example}` };
   }
   const place = { path: ["config", key], at: "value" } as const;
   if (written === undefined) {
     const message = "it is missing, so there is no cluster";
     if (valueAt(config, key.split(":")) !== undefined)
-      return { ...place, message, cure: `join the two keys ${key.replace(":", " and ")} into one, ${key}:` };
-    return { ...place, message, cure: `${copy}add "${key}": { mesos: "1.11.0" } below config:` };
+      return {
+        ...place,
+        message,
+        remedy: `join the two keys ${key.replace(":", " and ")} into one, ${key}:`,
+      };
+    return { ...place, message, remedy: `${copy}add "${key}": { mesos: "1.11.0" } below config:` };
   }
   if (typeof written === "string" && written.trimStart().startsWith("{")) {
     return {
       ...place,
       message: "the cluster is text, but not valid JSON",
-      cure: `put its keys and texts in double quotes, as in {"mesos": "1.11.0"}, or write it as a mapping`,
+      remedy: `put its keys and texts in double quotes, as in {"mesos": "1.11.0"}, or write it as a mapping`,
     };
   }
   return {
     ...place,
     message: `${show(written)} was given, but the cluster must be a mapping`,
-    cure: `write its keys below ${key}:, such as mesos: "1.11.0"`,
+    remedy: `write its keys below ${key}:, such as mesos: "1.11.0"`,
   };
 }
 
@@ -137,6 +144,6 @@ function unread(name: string, meant: string | undefined, key: string): Fault {
     at: "key",
     belongsAt: [["config", key]],
     message: `${show(name)} is not a config key of this project`,
-    cure: right === undefined ? `the cluster's settings go under ${key}:` : `did you mean ${right}?`,
+    remedy: right === undefined ? `the cluster's settings go under ${key}:` : `did you mean ${right}?`,
   };
 }

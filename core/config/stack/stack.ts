@@ -103,7 +103,7 @@ function parseClusterAt(
     if (sealed.every(mayBeEncrypted)) faults.push(...refusalsDespiteFaults(view));
     const advised = faults.map((one) => ({
       ...one,
-      cure: droppedZeroRemedy(one, "Pulumi saves") ?? one.cure,
+      remedy: droppedZeroRemedy(one, "Pulumi saves") ?? one.remedy,
     }));
     throw new ConfigError(source.problems(advised, 1));
   }

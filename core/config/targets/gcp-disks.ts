@@ -26,7 +26,7 @@ export function diskFinding(machineType: string, disk: string): Finding | undefi
   if (disks.includes(disk)) return undefined;
   return {
     message: `${machineType} machines cannot use a ${disk} disk`,
-    cure: `write ${oneOf(disks)}, or leave the type out`,
+    remedy: `write ${oneOf(disks)}, or leave the type out`,
   };
 }
 

@@ -21,7 +21,8 @@ export const projectRule: Rule<string> = (id) =>
     ? undefined
     : {
         message: `${show(id)} is not a project id: 6 to 30 of a-z, 0-9 and hyphens, beginning with a letter`,
-        cure: "write what `gcloud projects list` shows as PROJECT_ID, or leave it out if GOOGLE_PROJECT names it",
+        remedy:
+          "write what `gcloud projects list` shows as PROJECT_ID, or leave it out if GOOGLE_PROJECT names it",
       };
 
 export const regionRule: Rule<string> = (region) => {
@@ -29,7 +30,7 @@ export const regionRule: Rule<string> = (region) => {
   const zone = /^([a-z]+-[a-z]+\d{1,2})-[a-z]$/.exec(region);
   return {
     message: `${show(region)} is ${zone === null ? "not a Google Cloud region" : "a zone, not a region"}`,
-    cure:
+    remedy:
       zone === null
         ? "write one such as europe-west1"
         : `write region: ${zone[1] ?? ""} and zones: [${region}]`,
@@ -39,12 +40,12 @@ export const regionRule: Rule<string> = (region) => {
 export const zoneRule: Rule<string> = (zone) =>
   /^[a-z]+-[a-z]+\d{1,2}-[a-z]$/.test(zone)
     ? undefined
-    : { message: `${show(zone)} is not a Google Cloud zone`, cure: "write one such as europe-west1-b" };
+    : { message: `${show(zone)} is not a Google Cloud zone`, remedy: "write one such as europe-west1-b" };
 
 export const machineCountRule: Rule<number> = (count) =>
   count >= 1 && count <= MAX_MACHINES
     ? undefined
-    : { message: `${count} machines cannot be created`, cure: `write a number from 1 to ${MAX_MACHINES}` };
+    : { message: `${count} machines cannot be created`, remedy: `write a number from 1 to ${MAX_MACHINES}` };
 
 /** Arm machine families. Source: https://cloud.google.com/compute/docs/instances/arm-on-compute */
 const arm = ["t2a", "c4a", "n4a"];
@@ -53,15 +54,15 @@ const small = ["e2-micro", "e2-small", "f1-micro", "g1-small"];
 
 /** Rejects machine types that are known not to work. Checking that the type exists is left to Google Cloud. */
 export const machineTypeRule: Rule<string> = (type) => {
-  const cure = "write e2-standard-2, or leave it out";
+  const remedy = "write e2-standard-2, or leave it out";
   if (!/^[a-z][a-z0-9]*(?:-[a-z0-9]+)+$/.test(type))
-    return { message: `${show(type)} is not a Google Cloud machine type`, cure };
+    return { message: `${show(type)} is not a Google Cloud machine type`, remedy };
   if (arm.includes(type.split("-")[0] ?? ""))
-    return { message: `${show(type)} has an Arm processor, and images of Mesos are for amd64`, cure };
+    return { message: `${show(type)} has an Arm processor, and images of Mesos are for amd64`, remedy };
   if (small.includes(type))
     return {
       message: `${show(type)} has no more than 2 GB of memory, too little for a node of a cluster`,
-      cure,
+      remedy,
     };
   return undefined;
 };
@@ -72,14 +73,14 @@ export const machineImageRule: Rule<string> = (image) =>
     ? undefined
     : {
         message: `${show(image)} is not a Google Cloud image: a project, a slash, a family or an image`,
-        cure: "write debian-cloud/debian-12, or leave it out",
+        remedy: "write debian-cloud/debian-12, or leave it out",
       };
 
 export const diskTypeRule: Rule<string> = (type) => {
   if (diskTypes.includes(type)) return undefined;
   const near = nearest(type, diskTypes);
-  const cure = near === undefined ? `write ${oneOf(diskTypes)}` : `did you mean ${near}?`;
-  return { message: `${show(type)} is not a disk type`, cure };
+  const remedy = near === undefined ? `write ${oneOf(diskTypes)}` : `did you mean ${near}?`;
+  return { message: `${show(type)} is not a disk type`, remedy };
 };
 
 export const diskSizeRule: Rule<number> = (size) =>
@@ -87,7 +88,7 @@ export const diskSizeRule: Rule<number> = (size) =>
     ? undefined
     : {
         message: `${size} GB is ${size < 10 ? "less than the system image needs" : "more than a node needs"}`,
-        cure: "write a number of gigabytes from 10 to 2000, such as 30",
+        remedy: "write a number of gigabytes from 10 to 2000, such as 30",
       };
 
 /**
@@ -98,12 +99,12 @@ export const labelNameRule: Rule<string> = (name) => {
   if (name.startsWith("mesos-matrix"))
     return {
       message: `labels that begin with mesos-matrix are set by mesos-matrix`,
-      cure: "use another name",
+      remedy: "use another name",
     };
   if (/^[a-z][a-z0-9_-]{0,62}$/.test(name)) return undefined;
   return {
     message: `${show(name)} is not a label name that Google accepts: up to 63 of a-z, 0-9, _ and -, beginning with a letter`,
-    cure: "write one such as team",
+    remedy: "write one such as team",
   };
 };
 
@@ -112,7 +113,7 @@ export const labelTextRule: Rule<string> = (text) =>
     ? undefined
     : {
         message: `${show(text)} is not a label value that Google accepts: up to 63 of a-z, 0-9, _ and -`,
-        cure: "write one such as schedulers",
+        remedy: "write one such as schedulers",
       };
 
 /** Checks that the value is an IPv4 range and does not cover the whole internet. */
@@ -124,20 +125,20 @@ export const sourceRangeRule: Rule<string> = (range) => {
     const why = range.includes(":")
       ? "an IPv6 range, and the machines have IPv4 addresses"
       : "not an IPv4 range";
-    return { message: `${show(range)} is ${why}`, cure: "write one such as 203.0.113.7/32" };
+    return { message: `${show(range)} is ${why}`, remedy: "write one such as 203.0.113.7/32" };
   }
   if (bits === undefined)
-    return { message: `${show(range)} has no prefix length`, cure: `write ${range}/32` };
+    return { message: `${show(range)} has no prefix length`, remedy: `write ${range}/32` };
   if (bits === 0)
     return {
       message: `${show(range)} opens ssh to the whole internet`,
-      cure: "write the ranges from which you work",
+      remedy: "write the ranges from which you work",
     };
   const value = parts.reduce((sum, part) => sum * 256 + part, 0);
   const first = value - (value % 2 ** (32 - bits));
   if (first === value) return undefined;
   const start = [24, 16, 8, 0].map((shift) => Math.floor(first / 2 ** shift) % 256).join(".");
-  return { message: `${show(range)} has bits set after its /${bits}`, cure: `write ${start}/${bits}` };
+  return { message: `${show(range)} has bits set after its /${bits}`, remedy: `write ${start}/${bits}` };
 };
 
 /** Checks `ttl`, the time after which Google Cloud deletes the machines. */
@@ -146,17 +147,17 @@ export const machineTtlRule: Rule<string> = (text) => {
   if (seconds === undefined)
     return {
       message: `${show(text)} is not a duration in whole hours, minutes and seconds`,
-      cure: "write it like 8h",
+      remedy: "write it like 8h",
     };
   if (seconds < MIN_TTL)
     return {
       message: `after ${show(text)} the machines would be gone before a cluster is ready`,
-      cure: "write 10m or more",
+      remedy: "write 10m or more",
     };
   if (seconds > MAX_TTL)
     return {
       message: `${show(text)} is longer than Google's limit for automatic deletion of a machine`,
-      cure: "write 2880h (120 days) or less",
+      remedy: "write 2880h (120 days) or less",
     };
   return undefined;
 };
@@ -171,16 +172,16 @@ export function placesFinding({ region, zones = [] }: Places): Finding | undefin
   if (region === undefined) {
     return {
       message: "target gcp names no region",
-      cure: "write it like target: { kind: gcp, region: europe-west1 }",
+      remedy: "write it like target: { kind: gcp, region: europe-west1 }",
     };
   }
   const outside = zones.find((zone) => !zone.startsWith(`${region}-`));
   if (outside !== undefined)
     return {
       message: `zone ${show(outside)} is not in region ${region}`,
-      cure: `write zones of ${region}, or leave them out`,
+      remedy: `write zones of ${region}, or leave them out`,
     };
   const twice = zones.find((zone, i) => zones.indexOf(zone) !== i);
-  if (twice !== undefined) return { message: `zone ${show(twice)} is given twice`, cure: "name it once" };
+  if (twice !== undefined) return { message: `zone ${show(twice)} is given twice`, remedy: "name it once" };
   return undefined;
 }

@@ -3,7 +3,7 @@ import { isMapping } from "../../base/json";
 import { writableMounts } from "../containers/shared-folders";
 import { withCoercedValues } from "../one-meaning";
 import { type Fault, type View } from "../problems/fault";
-import { ConfigError, type Problem } from "../problems/problem";
+import { ConfigError, type Problem, withCure } from "../problems/problem";
 import { checkSchema } from "../problems/schema-check";
 import { readSource } from "../yaml/source";
 import type { MatrixSpec, RunOnSpec, TargetSpec } from "../spec";
@@ -21,7 +21,7 @@ export function runOnFaults(view: View): Fault[] {
     path: view.toDocument(["subnet"]),
     at: "key" as const,
     message: "runOn takes no subnet",
-    cure: "write it under cluster.target, which applies on every machine",
+    remedy: "write it under cluster.target, which applies on every machine",
   };
   return [...(isMapping(view.value) && "subnet" in view.value ? [subnet] : []), ...hostConflicts(view)];
 }
@@ -96,7 +96,7 @@ function obstacles({ cells, test }: MatrixSpec): Omit<Problem, "place">[] {
       applies: clusters.some(({ target }) => target.kind !== "local"),
       path: "cluster.target",
       message: "runOn puts each cell on one machine, but target spreads it over several",
-      cure: "remove one of the two, or pass --on local to use target",
+      remedy: "remove one of the two, or pass --on local to use target",
     },
     {
       // The library may be meant for the user's containers.
@@ -106,22 +106,22 @@ function obstacles({ cells, test }: MatrixSpec): Omit<Problem, "place">[] {
         clusters.some(({ libmesos, containers }) => libmesos !== undefined && containers === undefined),
       path: "cluster.libmesos",
       message: "masters on another machine cannot connect back to a libmesos scheduler on this one",
-      cure: "set test.image, such as maven:3-eclipse-temurin-17, so that the test runs beside its cluster",
+      remedy: "set test.image, such as maven:3-eclipse-temurin-17, so that the test runs beside its cluster",
     },
     {
       applies: runsHere && mentionsHostIp([test.command, test.env]),
       path: "test",
       message: "a cluster on another machine cannot reach this one at MESOS_MATRIX_HOST_IP",
-      cure: "set test.image, so that the test runs beside its cluster",
+      remedy: "set test.image, so that the test runs beside its cluster",
     },
     {
       applies: clusters.some(({ apps }) => mentionsHostIp(apps)),
       path: "cluster.apps",
       message: "an app on another machine cannot reach this one at MESOS_MATRIX_HOST_IP",
-      cure: "run what the app needs as one of the cluster's containers",
+      remedy: "run what the app needs as one of the cluster's containers",
     },
   ];
-  return rules.flatMap(({ applies, ...problem }) => (applies ? problem : []));
+  return rules.flatMap(({ applies, ...problem }) => (applies ? withCure(problem) : []));
 }
 
 function refusal(file: string, problems: readonly Omit<Problem, "place">[]): ConfigError {

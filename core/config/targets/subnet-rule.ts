@@ -14,11 +14,11 @@ export const subnetRule: Rule<string> = (subnet) => {
   const bits = Number(length ?? longestPrefix);
   if (address === "" || bytes.some((byte) => byte > 255) || bits > 32) {
     const what = subnet.includes(":") ? "is IPv6, but clusters have IPv4 addresses" : "is not an IPv4 range";
-    return { message: `${show(subnet)} ${what}`, cure: example };
+    return { message: `${show(subnet)} ${what}`, remedy: example };
   }
   const [first = 0, second] = bytes;
   if (first === 0 || first === 127 || first >= 224 || (first === 169 && second === 254))
-    return { message: `${show(subnet)} is reserved, and containers cannot use it`, cure: example };
+    return { message: `${show(subnet)} is reserved, and containers cannot use it`, remedy: example };
   const usable = Math.min(longestPrefix, Math.max(shortestPrefix, bits));
   const nearest = networkOf(bytes, usable);
   if (subnet === nearest) return undefined;
@@ -30,7 +30,7 @@ export const subnetRule: Rule<string> = (subnet) => {
         : bits < usable
           ? `is larger than a /${shortestPrefix}`
           : "does not start at the first address of its range";
-  return { message: `${show(subnet)} ${problem}`, cure: `write ${nearest}` };
+  return { message: `${show(subnet)} ${problem}`, remedy: `write ${nearest}` };
 };
 
 function networkOf(bytes: readonly number[], bits: number): string {

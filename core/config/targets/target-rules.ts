@@ -18,20 +18,20 @@ const kinds = Object.keys(targetKeys);
 export const targetRule: Rule<string> = (kind) => {
   if (kinds.includes(kind)) return undefined;
   const near = nearest(kind, kinds);
-  const cure =
+  const remedy =
     near === undefined ? `write ${oneOf(kinds)}` : `did you mean ${near}? Known: ${kinds.join(", ")}`;
-  return { message: `${show(kind)} is not a target`, cure };
+  return { message: `${show(kind)} is not a target`, remedy };
 };
 
 /** Checks the short form of `target`, which is just the kind: `target: local`. */
 export const bareTargetRule: Rule<string> = (kind) => {
   const finding = targetRule(kind);
   const hosts = kind.split(/, */);
-  if (finding?.cure.startsWith("write") !== true || hosts.some((host) => addressRule(host) !== undefined))
+  if (finding?.remedy.startsWith("write") !== true || hosts.some((host) => addressRule(host) !== undefined))
     return finding ?? locationFinding({ kind });
   const overSsh = `{ kind: ssh, hosts: [${hosts.map(yamlText).join(", ")}] }`;
   const isHere = /^(?:docker|local.+)$/.test(kind);
-  return { ...finding, cure: isHere ? "write local" : `write ${overSsh}, or local for this machine` };
+  return { ...finding, remedy: isHere ? "write local" : `write ${overSsh}, or local for this machine` };
 };
 
 /** Checks the `firewall` setting, which says whether mesos-matrix or the user manages the hosts' firewall. */
@@ -40,7 +40,8 @@ export const firewallRule: Rule<string> = (word) =>
     ? undefined
     : {
         message: `${show(word)} is not a firewall mode`,
-        cure: "write managed (the cluster's own rules), strict (which also closes the apps' service ports) or unmanaged (yours)",
+        remedy:
+          "write managed (the cluster's own rules), strict (which also closes the apps' service ports) or unmanaged (yours)",
       };
 
 /** Checks a host's address. It is passed to ssh, so it must not look like an option or contain shell syntax. */
@@ -49,7 +50,7 @@ export const addressRule: Rule<string> = (text) => {
   if (text.includes("://") || !/^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?$/.test(address)) {
     return {
       message: `${show(text)} is neither a host's name nor an IPv4 address`,
-      cure: "write what ssh connects to, such as 192.0.2.10, an alias or admin@node1.example.org:2222",
+      remedy: "write what ssh connects to, such as 192.0.2.10, an alias or admin@node1.example.org:2222",
     };
   }
   return (
@@ -61,20 +62,20 @@ export const addressRule: Rule<string> = (text) => {
 export const ipRule: Rule<string> = (address) =>
   /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?!$)|$)){4}$/.test(address)
     ? undefined
-    : { message: `${show(address)} is not an IPv4 address`, cure: "write four numbers such as 10.0.0.11" };
+    : { message: `${show(address)} is not an IPv4 address`, remedy: "write four numbers such as 10.0.0.11" };
 
 export const loginUserRule: Rule<string> = (user) =>
   /^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/.test(user)
     ? undefined
     : {
         message: `${show(user)} is not a valid user name`,
-        cure: "write the user's name on the host, such as root",
+        remedy: "write the user's name on the host, such as root",
       };
 
 export const portRule: Rule<number> = (port) =>
   port >= 1 && port <= 65_535
     ? undefined
-    : { message: `${port} is not a port`, cure: "write a number from 1 to 65535; ssh's own is 22" };
+    : { message: `${port} is not a port`, remedy: "write a number from 1 to 65535; ssh's own is 22" };
 
 /** Checks an SSH host key, which is written as in known_hosts but without the host name and the comment. */
 export const hostKeyRule: Rule<string> = (key) =>
@@ -82,7 +83,7 @@ export const hostKeyRule: Rule<string> = (key) =>
     ? undefined
     : {
         message: `${show(key)} is not a public key of a host`,
-        cure: "write the first two fields of the host's /etc/ssh/ssh_host_ed25519_key.pub",
+        remedy: "write the first two fields of the host's /etc/ssh/ssh_host_ed25519_key.pub",
       };
 
 export const placementRule: Rule<string> = (role) => {
@@ -91,7 +92,7 @@ export const placementRule: Rule<string> = (role) => {
   const known = `known: ${placements.join(", ")}`;
   return {
     message: `${show(role)} is not a host role`,
-    cure: near === undefined ? known : `did you mean ${near}?`,
+    remedy: near === undefined ? known : `did you mean ${near}?`,
   };
 };
 
@@ -111,11 +112,12 @@ export function locationFinding(target: Target): Finding | undefined {
   const { kind, hosts, hostsFrom } = target;
   if (kind !== "ssh") return undefined;
   if (hosts !== undefined && hostsFrom !== undefined) {
-    return { message: "the hosts are given twice, as hosts and by hostsFrom", cure: "keep one of the two" };
+    return { message: "the hosts are given twice, as hosts and by hostsFrom", remedy: "keep one of the two" };
   }
   if (hostsFrom !== undefined || (hosts !== undefined && hosts.length > 0)) return undefined;
   return {
     message: "target ssh names no hosts",
-    cure: "write target: { kind: ssh, hosts: [192.0.2.10] }, or hostsFrom: and the name of the stack that created them",
+    remedy:
+      "write target: { kind: ssh, hosts: [192.0.2.10] }, or hostsFrom: and the name of the stack that created them",
   };
 }

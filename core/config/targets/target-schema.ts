@@ -165,7 +165,7 @@ export const targetSchema = field(
         for (const key of Object.keys(target)) {
           if (key === "kind" || known.includes(key)) continue;
           const message = `target ${target.kind} takes no ${key}`;
-          context.addIssue(customIssue({ message, cure: "remove this key" }, [key]));
+          context.addIssue(customIssue({ message, remedy: "remove this key" }, [key]));
         }
         const finding = locationFinding(target);
         if (finding !== undefined) context.addIssue(customIssue(finding));

@@ -78,8 +78,8 @@ export function targetFaults(view: View): Fault[] {
   const unplaced = NODES.filter(({ key }) => key === undefined || valueAt(view.value, [key]) !== undefined)
     .filter(({ role }) => hosts.length > 0 && hosts.every(({ spec }) => !spec.roles.includes(role)))
     .map(({ role, name }): Fault => {
-      const cure = `add ${role} to the roles of a host, or give a host without roles`;
-      return { path: written.toDocument(["hosts"]), at: "value", message: `no host may run ${name}`, cure };
+      const remedy = `add ${role} to the roles of a host, or give a host without roles`;
+      return { path: written.toDocument(["hosts"]), at: "value", message: `no host may run ${name}`, remedy };
     });
   return [...hostConflicts(written), ...unplaced];
 }
@@ -93,7 +93,7 @@ export function hostConflicts(target: View): Fault[] {
       const first = hosts.findIndex((other) => of(other.spec) === of(spec));
       if (first === i) return [];
       const message = `hosts[${first}] and hosts[${i}] have the same ${what}, ${show(of(spec))}`;
-      return [{ path: pathOf(i), at: "value" as const, message, cure: `give every host its own ${what}` }];
+      return [{ path: pathOf(i), at: "value" as const, message, remedy: `give every host its own ${what}` }];
     });
   return [
     ...hosts.flatMap(({ input }, i) => contradictions(input, pathOf(i))),
@@ -118,6 +118,6 @@ function contradictions(host: HostInput, path: Fault["path"]): Fault[] {
       path: [...path, key],
       at: "value",
       message: `${show(host.address)} already has another ${key}`,
-      cure: `remove the ${key} here or from the address`,
+      remedy: `remove the ${key} here or from the address`,
     }));
 }

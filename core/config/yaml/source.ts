@@ -1,7 +1,7 @@
 import { LineCounter, parseDocument } from "yaml";
 import type { YAMLError } from "yaml";
 import { type Fault, formatPath, type View, withoutConsequences } from "../problems/fault";
-import { ConfigError, type Place, type Problem } from "../problems/problem";
+import { ConfigError, type Place, type Problem, withCure } from "../problems/problem";
 import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
 import { movedLine, type MovedLine } from "./indentation";
@@ -66,15 +66,15 @@ export function readSource(text: string, file: string, read?: (text: string) => 
     if (moved !== undefined) throw new ConfigError([indented(moved, file)]);
     const bare = bareBraces(plain.split("\n")[line - 1] ?? "");
     if (bare !== undefined)
-      throw new ConfigError([{ place: { file, line, column: bare.column }, path: "", ...bare }]);
+      throw new ConfigError([{ place: { file, line, column: bare.column }, path: "", ...withCure(bare) }]);
     throw new ConfigError(
-      errors.map((error) => ({ place: placeOf(error.pos[0]), path: "", ...explained(error) })),
+      errors.map((error) => ({ place: placeOf(error.pos[0]), path: "", ...withCure(explained(error)) })),
     );
   }
   const values = readNodes(document.contents);
   if (values.refused !== undefined) {
     const { offset, ...finding } = values.refused;
-    throw new ConfigError([{ place: placeOf(offset), path: "", ...finding }]);
+    throw new ConfigError([{ place: placeOf(offset), path: "", ...withCure(finding) }]);
   }
   const nodes = new NodeFinder(document.contents, values.anchors);
   const place = ({ path, at }: Fault): Place => placeOf(nodes.offset(path, at));
@@ -119,14 +119,14 @@ function faultsIn(text: string, read: (text: string) => unknown = () => undefine
 }
 
 /** Detects an unquoted `${VAR}`, whose brace YAML reads as the start of a mapping. */
-function bareBraces(line: string): { column: number; message: string; cure: string } | undefined {
+function bareBraces(line: string): { column: number; message: string; remedy: string } | undefined {
   const found = /(?<=[:,[{]\s*)(?!["'{[])[^\s"',]*\$\{\w+\}[^\s"',}\]]*/.exec(line);
   return found === null
     ? undefined
     : {
         column: found.index + 1,
         message: "this is not YAML: ${...} is not in quotes",
-        cure: `write "${printable(found[0])}"`,
+        remedy: `write "${printable(found[0])}"`,
       };
 }
 
@@ -155,8 +155,8 @@ function rejectExtremeNesting(text: string, file: string): void {
   throw new ConfigError([{ place, path: "", message: tooDeep[0], cure: tooDeep[1] }]);
 }
 
-function problemOf({ path, message, cure, rule }: Fault, place: Place): Problem {
-  return { place, path: formatPath(path), message, cure, ...(rule === undefined ? {} : { rule }) };
+function problemOf({ path, message, remedy, rule }: Fault, place: Place): Problem {
+  return { place, path: formatPath(path), message, cure: remedy, ...(rule === undefined ? {} : { rule }) };
 }
 
 function sorted(problems: readonly Problem[]): Problem[] {
@@ -182,7 +182,7 @@ function primaryErrors(errors: readonly YAMLError[]): readonly YAMLError[] {
   return (tabs.length > 0 ? tabs : errors).slice(0, MAX_SYNTAX_ERRORS);
 }
 
-function explained({ code, message }: YAMLError): { message: string; cure: string } {
+function explained({ code, message }: YAMLError): { message: string; remedy: string } {
   const known: Partial<Record<YAMLError["code"], [string, string]>> = {
     MULTIPLE_DOCS: [
       "a second YAML document begins here",
@@ -199,13 +199,13 @@ function explained({ code, message }: YAMLError): { message: string; cure: strin
       "put the value in quotes if it holds a colon and a space, or begin a new line",
     ],
   };
-  const [what, cure] = known[code] ?? [
+  const [what, remedy] = known[code] ?? [
     `this is not YAML: ${printable(message.slice(0, 200))}`,
     message.startsWith("Missing , ")
       ? "put a comma before this item, or close the bracket that is open above"
       : "check the brackets, quotes and indentation here and just above",
   ];
-  return { message: what, cure };
+  return { message: what, remedy };
 }
 
 /** Unicode spaces that web pages and word processors substitute for plain ones. */

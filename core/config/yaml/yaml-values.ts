@@ -39,7 +39,7 @@ class Reader {
       this.refused = {
         offset,
         message: `lists and mappings are nested more than ${MAX_DEPTH} deep here, or an alias contains itself`,
-        cure: "flatten it; no valid key is 10 levels deep",
+        remedy: "flatten it; no valid key is 10 levels deep",
       };
       return undefined;
     }
@@ -48,7 +48,7 @@ class Reader {
       this.refused = {
         offset,
         message: `the file has more than ${MAX_VALUES} values once its aliases (*name) are expanded`,
-        cure: "use fewer aliases of aliases",
+        remedy: "use fewer aliases of aliases",
       };
       return undefined;
     }
@@ -59,7 +59,7 @@ class Reader {
       this.refused = {
         offset,
         message: `the alias *${name} has no anchor before it`,
-        cure: `write &${name} before the value that it repeats, or put it in quotes`,
+        remedy: `write &${name} before the value that it repeats, or put it in quotes`,
       };
       return undefined;
     }
@@ -85,7 +85,7 @@ class Reader {
       if (entries.has(name)) {
         this.#fault([...path, name], "key", {
           message: `${show(name)} is written twice`,
-          cure: "keep one of the two",
+          remedy: "keep one of the two",
         });
       }
       entries.set(name, this.read(value, [...path, name], depth + 1));
@@ -93,7 +93,7 @@ class Reader {
     if (!merged.every(isMapping))
       this.#fault([...path, "<<"], "key", {
         message: "<< can merge only mappings",
-        cure: "write <<: *name, or <<: [*one, *other]",
+        remedy: "write <<: *name, or <<: [*one, *other]",
       });
     // The mapping's own keys win, and then those of the earlier mappings.
     for (const [name, value] of merged.filter(isMapping).flatMap((one) => Object.entries(one)))
@@ -107,14 +107,14 @@ class Reader {
     if (text === undefined) {
       this.#fault(path, "value", {
         message: "a key here is not plain text",
-        cure: "write every key as a word",
+        remedy: "write every key as a word",
       });
       return undefined;
     }
     if (text === "__proto__") {
       this.#fault([...path, text], "key", {
         message: '"__proto__" is not allowed as a key',
-        cure: "remove it",
+        remedy: "remove it",
       });
       return undefined;
     }

@@ -18,7 +18,7 @@ export interface ScriptOrder extends Reachable {
 /** How many seconds to wait for a host that does not answer, for one that reboots, and for a script. */
 const seconds = { outage: 30, boot: 600, script: 3600 };
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
+const onProgress = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function main(command: string): Promise<number> {
   const order = JSON.parse(await text(process.stdin)) as ScriptOrder;
@@ -26,13 +26,13 @@ async function main(command: string): Promise<number> {
     const link = await patiently(order);
     try {
       const line = `${withStdin(order.script, command)} 2>&1`;
-      return (await link.shell(line, { timeout: seconds.script, onLine: say })).code;
+      return (await link.shell(line, { timeout: seconds.script, onLine: onProgress })).code;
     } finally {
       await link.close();
     }
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    say(error.message);
+    onProgress(error.message);
     return 3;
   }
 }
@@ -47,7 +47,7 @@ async function patiently(order: ScriptOrder): Promise<SshLink> {
       // A host that is booting may also deny logins for a while (pam_nologin).
       const mayPass = error instanceof LoginError && (order.booting || error.kind === "away");
       if (!mayPass || performance.now() > deadline) throw error;
-      if (tries === 1) say(`waiting for ${key} to accept a login`);
+      if (tries === 1) onProgress(`waiting for ${key} to accept a login`);
       await pause(Math.min(tries, 5) * 1000);
     }
   }

@@ -61,9 +61,9 @@ export async function reconnect({ name, login, pool }: RemoteMachine): Promise<M
   return MachineConnection.over(link, { name, pool });
 }
 
-async function installDocker(link: SshLink, { say, signal }: WorkOptions): Promise<void> {
+async function installDocker(link: SshLink, { onProgress, signal }: WorkOptions): Promise<void> {
   const { key, login } = link.host;
-  say(`${key}: installing Docker`);
+  onProgress(`${key}: installing Docker`);
   const host = {
     name: where(link.host),
     user: login.user,

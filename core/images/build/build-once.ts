@@ -46,7 +46,7 @@ export async function buildOnce(context: BuildContext, options: WorkOptions): Pr
   const reference = buildReference(context);
   const { name, files, args, network } = context;
   return findOrBuild(reference, options, () => {
-    options.say(`building ${name}`);
+    options.onProgress(`building ${name}`);
     return withContextFolder(async (folder) => {
       await copyIntoContext(folder, files);
       await context.generate?.(folder);

@@ -103,7 +103,9 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     await attempt(env);
   } catch (error) {
     if (!lacksBuildx(error)) throw error;
-    options.say(`building ${build.name}: the docker client has no buildx, so the legacy builder is used`);
+    options.onProgress(
+      `building ${build.name}: the docker client has no buildx, so the legacy builder is used`,
+    );
     await attempt({ ...env, DOCKER_BUILDKIT: "0" });
   }
 }
@@ -112,19 +114,19 @@ async function run(
   { args, env }: Command,
   build: DockerBuild,
   proxy: ProxySettings,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<void> {
   const log = new BuildLog();
   const start = Date.now();
   let step: BuildStep | undefined;
   const reminder = setInterval(() => {
     const seconds = Math.round((Date.now() - start) / 1000);
-    say(
+    onProgress(
       `building ${build.name}: ${step ? `still at step ${step.position}` : "not started"} after ${seconds} s`,
     );
   }, quietLimit * 1000);
   const progress = (text: string): void => {
-    say(`building ${build.name}: ${withEllipsis(text, 60)}`);
+    onProgress(`building ${build.name}: ${withEllipsis(text, 60)}`);
     reminder.refresh();
   };
   const onLine = (line: string, stream: "stdout" | "stderr"): void => {

@@ -43,7 +43,7 @@ export interface DownloadJob extends DownloadSettings {
  */
 export async function runDownloadJob(
   job: DownloadJob,
-  { say, signal }: WorkOptions,
+  { onProgress, signal }: WorkOptions,
 ): Promise<Map<string, Buffer>> {
   const { name, image, env, loopback, redact } = job;
   const container = `mesos-matrix-build-${randomUUID()}`;
@@ -66,7 +66,8 @@ export async function runDownloadJob(
     if (stream === "stdout") {
       const [file = "", content = ""] = line.split(" ");
       results.set(file, Buffer.from(content, "base64"));
-    } else if (line.startsWith(progressMark)) say(`building ${name}: ${line.slice(progressMark.length)}`);
+    } else if (line.startsWith(progressMark))
+      onProgress(`building ${name}: ${line.slice(progressMark.length)}`);
     else log.push(line);
   };
   try {

@@ -84,7 +84,8 @@ async function copied(
     isNeeded(name) || !(isSkipped(name) || isRunOutput(path.join(source, name), isFolder));
   // A folder gets its mode after its files, because it may be read-only.
   for (const name of ["", ...(await filesBelow(source, counts, true))].reverse()) {
-    const [from, to] = [path.join(source, name), path.join(context, name)];
+    const from = path.join(source, name);
+    const to = path.join(context, name);
     const stat = await lstat(from);
     if (stat.isDirectory()) {
       await mkdir(to, { recursive: true });

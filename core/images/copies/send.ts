@@ -97,14 +97,14 @@ async function send(
   volumes: { readonly from?: string | undefined; readonly to: string },
   options: PullOptions,
 ): Promise<void> {
-  const { say, signal } = options;
+  const { onProgress, signal } = options;
   const { from } = volumes;
   const before =
     from === undefined
       ? "{}"
       : await docker(await scriptOnVolumes("cat /from/manifest", { from }, options), { timeout, signal });
   const { toDelete, toSend } = manifestChanges(JSON.parse(before) as Manifest, manifest);
-  say(`sending ${megabytes(sum(toSend.map((name) => sizes.get(name) ?? 0)))} MB of ${top}`);
+  onProgress(`sending ${megabytes(sum(toSend.map((name) => sizes.get(name) ?? 0)))} MB of ${top}`);
   const deletions = Buffer.from(toDelete.map((name) => `${path.posix.join(nameInVolume, name)}\0`).join(""));
   const listing = Buffer.from(JSON.stringify(manifest));
   const script = [

@@ -143,6 +143,6 @@ export async function publishedOrBuilt(
   if (!isFailed(answer)) return answer;
   if (present !== undefined) return present;
   if (fallback === undefined) return answer;
-  options.say(`no registry serves ${references.join(" or ")}, so it is built here`);
+  options.onProgress(`no registry serves ${references.join(" or ")}, so it is built here`);
   return fallback.make();
 }

@@ -74,7 +74,7 @@ export async function pull(
   options: Omit<PullOptions, "registry">,
   engine?: string,
 ): Promise<PullFailure | undefined> {
-  options.say(`pulling ${reference}`);
+  options.onProgress(`pulling ${reference}`);
   const platform = options.platform === undefined ? [] : ["--platform", options.platform];
   const own = registry !== undefined && splitRepository(reference).host === registryHost(registry.address);
   try {
@@ -86,7 +86,7 @@ export async function pull(
         // Pass the engine's address explicitly when using a temporary config folder, because that folder
         // lacks the user's Docker context.
         engine: engine ?? (config === undefined ? undefined : await engineAddress()),
-        onLine: layerProgress(reference, options.say),
+        onLine: layerProgress(reference, options.onProgress),
       }),
     );
     return undefined;
@@ -100,7 +100,7 @@ export async function pull(
 }
 
 /** Reports a pull's progress by parsing the client's line for each layer, such as `f8243ef75d69: Pull complete`. */
-function layerProgress(reference: string, say: (line: string) => void): (line: string) => void {
+function layerProgress(reference: string, onProgress: (line: string) => void): (line: string) => void {
   const layers = new Set<string>();
   const done = new Set<string>();
   return (line) => {
@@ -110,6 +110,6 @@ function layerProgress(reference: string, say: (line: string) => void): (line: s
     if (!/^(?:Pull complete|Already exists)/.test(state) || done.has(layer)) return;
     done.add(layer);
     // Report each downloaded layer, but not those that already existed.
-    if (state.startsWith("Pull")) say(`pulling ${reference}: ${done.size} of ${layers.size} layers`);
+    if (state.startsWith("Pull")) onProgress(`pulling ${reference}: ${done.size} of ${layers.size} layers`);
   };
 }

@@ -22,7 +22,7 @@ export async function withSoftware(
   if (install === undefined) return image;
   const reference = softwareReference(image.id, install);
   const built = await findOrBuild(reference, options, () => {
-    options.say(`building ${reference}: ${image.reference} with install:`);
+    options.onProgress(`building ${reference}: ${image.reference} with install:`);
     return withContextFolder(async (context) => {
       await copyIntoContext(context, { Dockerfile: dockerfile });
       await writeFile(path.join(context, "install.sh"), install);

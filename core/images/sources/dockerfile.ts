@@ -13,7 +13,9 @@ export function imagesIn(dockerfile: string, given: Readonly<Record<string, stri
     .split("\n")
     .map((line) => line.trim().replaceAll(/["']/g, "").split(/\s+/));
   const values = new Map<string, string>();
-  const [bases, sources, stages]: [string[], string[], string[]] = [[], [], []];
+  const bases: string[] = [];
+  const sources: string[] = [];
+  const stages: string[] = [];
   let isGlobal = true;
   for (const [keyword = "", ...words] of instructions) {
     const verb = keyword.toUpperCase();

@@ -41,7 +41,7 @@ export async function mesosDnsImage(
   const { version, image } = dns;
   if (image !== undefined && isOwn(image)) return ownImage(image, options);
   const missing = missingImageFinding(version, image?.kind);
-  if (missing !== undefined) throw new PreconditionError(`${missing.message}\n${missing.cure}`);
+  if (missing !== undefined) throw new PreconditionError(`${missing.message}\n${missing.remedy}`);
   if (image?.kind === "go" || isPatchedMesosDns(dns, mesos)) return built(options);
   const buildable = image === undefined && version === mesosDnsBuilt;
   const ofModule = { before: () => findExistingBuild(options), make: () => built(options) };

@@ -86,7 +86,7 @@ async function buildFrom(
   );
   const present = options.refresh ? undefined : await currentImage(inputs);
   if (present !== undefined) return found(reference, present, "build");
-  options.say(`building ${reference} of ${context}`);
+  options.onProgress(`building ${reference} of ${context}`);
   const headline = "build: the image cannot be built:";
   const built = await build(
     {

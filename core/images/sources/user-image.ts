@@ -74,7 +74,7 @@ export async function archiveImage(file: string, options: WorkOptions): Promise<
   const reference = `mesos-matrix/archive:${await contentHash([{ name: "archive", file }])}`;
   const present = await findImage(reference);
   if (present !== undefined) return found(reference, present, "archive");
-  options.say(`loading ${file} (${megabytes(size)} MB)`);
+  options.onProgress(`loading ${file} (${megabytes(size)} MB)`);
   const id = await load(file, size, options);
   await docker(["image", "tag", id, reference]);
   const image = await findImage(reference);
@@ -84,12 +84,12 @@ export async function archiveImage(file: string, options: WorkOptions): Promise<
 
 async function sizeOf(file: string): Promise<number> {
   const stats = await stat(file).catch(() => undefined);
-  const cure = `create one with docker save -o ${path.basename(file)} IMAGE`;
+  const remedy = `create one with docker save -o ${path.basename(file)} IMAGE`;
   if (stats === undefined)
-    throw new PreconditionError(`archive: there is no file ${path.resolve(file)}\n${cure}`);
+    throw new PreconditionError(`archive: there is no file ${path.resolve(file)}\n${remedy}`);
   if (!stats.isFile())
     throw new PreconditionError(
-      `archive: ${path.resolve(file)} is not a file, and must be a saved image\n${cure}`,
+      `archive: ${path.resolve(file)} is not a file, and must be a saved image\n${remedy}`,
     );
   return stats.size;
 }
@@ -98,7 +98,7 @@ async function load(file: string, size: number, options: WorkOptions): Promise<s
   let text: string;
   try {
     text = await withLoadRetry(() => {
-      const stdin = createReadStream(file).pipe(measured(`loading ${file}`, size, options.say));
+      const stdin = createReadStream(file).pipe(measured(`loading ${file}`, size, options.onProgress));
       return dockerStream(["load"], { timeout: loadTimeout, signal: options.signal, stdin });
     });
   } catch (error) {

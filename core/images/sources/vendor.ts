@@ -32,7 +32,7 @@ export async function vendorsImage(
   if (!isFailed(known)) return withTwin(known, vendor, version);
   if (known.some(isFailedDownload)) throw await unavailable(known, options, "");
   if (usual && known.every(({ why }) => why === "unreachable") && canBeBuilt(version, options)) {
-    options.say(
+    options.onProgress(
       `no registry answers for ${references(tags).join(" or ")}, so Mesos ${version} is built here`,
     );
     return apacheImage(version, options);

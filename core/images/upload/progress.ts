@@ -35,7 +35,8 @@ export function nextLine(
   const sent = sum(distinct.map((one) => one.sent));
   const hosts = [...new Set(distinct.map(({ host }) => host))];
   const to = hosts.length === 1 ? hosts.join() : `${hosts.length} hosts`;
-  const [done, queued] = [Math.ceil(sent / 1e6), Math.ceil((total - sent) / 1e6)];
+  const done = Math.ceil(sent / 1e6);
+  const queued = Math.ceil((total - sent) / 1e6);
   // Pulumi starts only a few uploads at a time, so the final total is unknown while they run.
   const amount = sent === total ? `${done} of ${done} MB` : `${done} MB sent, ${queued} MB queued`;
   const text = `sending images to ${to}: ${amount}`;
@@ -56,7 +57,7 @@ export class UploadProgress {
   constructor(
     private readonly spool: Spool,
     private readonly host: string,
-    private readonly say: (line: string) => void,
+    private readonly onProgress: (line: string) => void,
   ) {}
 
   /** Replaces the list of transfers that this upload is going to make. */
@@ -98,6 +99,6 @@ export class UploadProgress {
     );
     if (line === undefined) return;
     replaceFile(lastFile, JSON.stringify(line));
-    this.say(line.text);
+    this.onProgress(line.text);
   }
 }

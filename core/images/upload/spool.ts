@@ -43,7 +43,7 @@ export async function sharedFile(
 ): Promise<string> {
   const file = path.join(folder, name);
   if (existsSync(file)) return file;
-  await withBuildLock(file, { say: () => undefined, signal }, async () => {
+  await withBuildLock(file, { onProgress: () => undefined, signal }, async () => {
     if (existsSync(file)) return;
     const draft = `${file}.${member}`;
     try {

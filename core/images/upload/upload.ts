@@ -60,17 +60,17 @@ const spareImages = 10;
  * @returns the names under which the host's engine loaded the image
  */
 export async function upload(image: SourceImage, host: ImageHost, options: UploadOptions): Promise<string[]> {
-  const { say, signal, cluster = ownProcess() } = options;
+  const { onProgress, signal, cluster = ownProcess() } = options;
   using spool = joinSpool(cluster);
   const [details] = await inspectImages([image.id], { engine: image.engine, signal });
-  const progress = new UploadProgress(spool, host.key, say);
+  const progress = new UploadProgress(spool, host.key, onProgress);
   const job = { image, bytes: details?.Size ?? 0, host, spool, progress, signal };
   try {
     return await sendMissing(job);
   } catch (error) {
     signal?.throwIfAborted();
     if (wouldFailAgain(error)) throw error;
-    say(`${host.key}: falling back to the whole image (${errorMessage(error)})`);
+    onProgress(`${host.key}: falling back to the whole image (${errorMessage(error)})`);
     return await inTurn(job, () => withLoadRetry(() => sendWhole(job)));
   }
 }
@@ -129,7 +129,11 @@ async function sendWhole(job: Upload): Promise<string[]> {
 
 /** Lets a host receive one image at a time, so that a layer that several images share is sent once. */
 function inTurn<T>({ host, signal }: Upload, send: () => Promise<T>): Promise<T> {
-  return withBuildLock(`an image on ${host.machine ?? host.engine}`, { say: () => undefined, signal }, send);
+  return withBuildLock(
+    `an image on ${host.machine ?? host.engine}`,
+    { onProgress: () => undefined, signal },
+    send,
+  );
 }
 
 async function load(archive: AsyncIterable<Buffer>, encoder: Transform, job: Upload): Promise<string[]> {

@@ -76,9 +76,11 @@ export function changeBehind(trace: Trace, present: Releases, absent: Releases):
   ]) {
     const versionsOf = ({ masters, agents }: Releases): readonly string[] =>
       of === "agents" ? agents : [masters];
-    const [here, there] = [versionsOf(present), versionsOf(absent)];
+    const here = versionsOf(present);
+    const there = versionsOf(absent);
     if (![...here, ...there].every(isVersion)) continue;
-    const [has, [lacks]] = [here.find(holds), there];
+    const has = here.find(holds);
+    const [lacks] = there;
     if (has === undefined || lacks === undefined || there.some(holds)) continue;
     const turn = turningPoint(holds, has, lacks);
     return { ...about, ...turn, fact: turn.effect === "removed" ? (ifRemoved ?? about.fact) : about.fact };

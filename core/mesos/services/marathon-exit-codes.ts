@@ -8,7 +8,7 @@ export interface MarathonExit {
   readonly only?: (version: string) => boolean;
   /** Why Marathon exited, as a clause for an error message: "it could not connect to ZooKeeper". */
   readonly cause: string;
-  readonly cure: string;
+  readonly remedy: string;
   readonly source: string;
 }
 
@@ -34,90 +34,90 @@ export const marathonExits: readonly MarathonExit[] = [
     code: 9,
     only: before("1.3.0"),
     cause: "it met a fatal error, as when the master refuses or removes its framework",
-    cure: `${ifRefused}; ${ifRemoved}`,
+    remedy: `${ifRefused}; ${ifRemoved}`,
     source: scheduler,
   },
-  { code: 100, cause: "it could not connect to ZooKeeper", cure: checkZookeeper, source: curator },
-  { code: 101, cause: "it lost its connection to ZooKeeper", cure: checkZookeeper, source: curator },
+  { code: 100, cause: "it could not connect to ZooKeeper", remedy: checkZookeeper, source: curator },
+  { code: 101, cause: "it lost its connection to ZooKeeper", remedy: checkZookeeper, source: curator },
   {
     code: 102,
     cause: "a plugin could not be initialized",
-    cure: "check the flags plugin_dir and plugin_conf",
+    remedy: "check the flags plugin_dir and plugin_conf",
     source: documented,
   },
   {
     code: 103,
     cause: "it lost leadership, as it does whenever the leading master changes",
-    cure: "wait until it has restarted",
+    remedy: "wait until it has restarted",
     source: election,
   },
   {
     code: 104,
     cause:
       "it could not take the lead, as happens while its previous ZooKeeper session is alive, or if it cannot read another release's state",
-    cure: `wait until it has restarted; if it logs "Migration from", go back to the previous release, or ${startOver}`,
+    remedy: `wait until it has restarted; if it logs "Migration from", go back to the previous release, or ${startOver}`,
     source: election,
   },
   {
     code: 105,
     cause: "its leadership ended, without an error",
-    cure: "no action is needed",
+    remedy: "no action is needed",
     source: election,
   },
   {
     code: 106,
     only: before("1.8.207"),
     cause: "its scheduler driver failed: the master refused or removed its framework, or is too old for it",
-    cure: `${ifRefused}; ${ifTooOld}; ${ifRemoved}`,
+    remedy: `${ifRefused}; ${ifTooOld}; ${ifRemoved}`,
     source: scheduler,
   },
   {
     code: 106,
     cause: "its scheduler driver failed: the master refused its framework, or is too old for it",
-    cure: `${ifRefused}; ${ifTooOld}`,
+    remedy: `${ifRefused}; ${ifTooOld}`,
     source: scheduler,
   },
   {
     code: 107,
     only: before("1.8.218"),
     cause: "it threw an exception, for example because of a bad flag value, or because its port is in use",
-    cure: "see its log for the error",
+    remedy: "see its log for the error",
     source: main,
   },
   {
     code: 107,
     cause: "it threw an exception that it does not handle",
-    cure: "see its log for the error",
+    remedy: "see its log for the error",
     source: main,
   },
   {
     code: 108,
     cause: "its state in ZooKeeper holds tasks but no framework id",
-    cure: startOver,
+    remedy: startOver,
     source: `${folder}/SchedulerDriverFactory.scala`,
   },
   {
     code: 109,
     cause: "the libmesos in its image is older than it requires",
-    cure: "use an image with a newer libmesos",
+    remedy: "use an image with a newer libmesos",
     source: main,
   },
   {
     code: 110,
     cause: "the master has removed its framework, whose id it keeps using",
-    cure: startOver,
+    remedy: startOver,
     source: scheduler,
   },
   {
     code: 111,
     cause: "it could not bind to its HTTP address",
-    cure: "stop the program that listens on its http_port",
+    remedy: "stop the program that listens on its http_port",
     source: main,
   },
   {
     code: 112,
     cause: "it was given an invalid flag",
-    cure: "correct the flag that its log names",
+    remedy: "correct the flag that its log names",
     source: main,
   },
   {
@@ -125,13 +125,13 @@ export const marathonExits: readonly MarathonExit[] = [
     only: (version) => !before("1.3.0")(version) && lacksExitCodes(version),
     cause:
       "it was killed, or it stopped itself: this release uses the same code when it loses the master or ZooKeeper, and for fatal errors",
-    cure: `${ifKilled}; ${ifRemoved}`,
+    remedy: `${ifKilled}; ${ifRemoved}`,
     source: `${folder}/core/base/RichRuntime.scala`,
   },
   {
     code: 137,
     cause: "it was killed",
-    cure: ifKilled,
+    remedy: ifKilled,
     source: documented,
   },
 ];

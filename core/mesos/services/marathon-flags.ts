@@ -71,7 +71,8 @@ export function marathonFlagArguments(version: string, name: string, value: stri
 
 /** Compares two Marathon versions, which may be release candidates. Returns a negative number if `a` is older. */
 export function compareMarathon(a: string, b: string): number {
-  const [left, right] = [numbersOf(a), numbersOf(b)];
+  const left = numbersOf(a);
+  const right = numbersOf(b);
   const at = left.findIndex((n, i) => n !== right[i]);
   return at < 0 ? 0 : (left[at] ?? 0) - (right[at] ?? 0);
 }

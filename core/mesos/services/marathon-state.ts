@@ -48,12 +48,11 @@ export function whyStateIsUnreadable(from: MarathonKind, to: MarathonKind): stri
     return from.isSimulated === to.isSimulated
       ? undefined
       : `the ${to.isSimulated ? "simulated" : "real"} Marathon cannot read the state of the ${from.isSimulated ? "simulated" : "real"} one`;
-  const [old, now] = [numbersOf(from.version), numbersOf(to.version)];
-  const [written, target, { oldest, checksNewer }] = [
-    rowOf(old).writes ?? old,
-    rowOf(now).writes ?? now,
-    rowOf(now),
-  ];
+  const old = numbersOf(from.version);
+  const now = numbersOf(to.version);
+  const written = rowOf(old).writes ?? old;
+  const target = rowOf(now).writes ?? now;
+  const { oldest, checksNewer } = rowOf(now);
   if (compare(written, oldest) < 0)
     return `Marathon ${to.version} cannot read the state of ${from.version}; go through ${oldest.join(".")} to keep it`;
   const isNewer = checksNewer ? compare(written, target) > 0 : compare(old.slice(0, 2), now.slice(0, 2)) > 0;

@@ -259,7 +259,8 @@ function networkChange(
 ): Described[] {
   const network = operations.find(({ kind, key }) => kind === "network" && key === "network");
   if (network === undefined) return [];
-  const [was, is] = [before.network?.subnet ?? "none", after.network?.subnet ?? "none"];
+  const was = before.network?.subnet ?? "none";
+  const is = after.network?.subnet ?? "none";
   const edit =
     network.operation === "replace"
       ? { action: "Change the subnet", settings: changedKeysOf("target.subnet", was, is) }
@@ -293,7 +294,8 @@ function readinessChange(
   operations: readonly ResourceOperation[],
 ): Described[] {
   if (!operations.some(({ kind, operation }) => kind === "readiness" && operation === "update")) return [];
-  const [was, is] = [before.readiness.timeoutSeconds, after.readiness.timeoutSeconds];
+  const was = before.readiness.timeoutSeconds;
+  const is = after.readiness.timeoutSeconds;
   const key = before.readiness.task === after.readiness.task ? "mesos-matrix itself" : "readyTask";
   const edit =
     key === "readyTask"

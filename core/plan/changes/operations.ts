@@ -31,7 +31,8 @@ export function operationsBetween(before: ClusterPlan, after: ClusterPlan): Reso
       : containerOperation(old, now);
   const containers = keyed(named(before, before.containers), named(after, after.containers), (old, now) => {
     const isOwner = ({ key }: ContainerPlan): boolean => key === now.networkOf;
-    const [was, is] = [before.containers.find(isOwner), after.containers.find(isOwner)];
+    const was = before.containers.find(isOwner);
+    const is = after.containers.find(isOwner);
     const renetworked = was !== undefined && is !== undefined && changeOf(was, is) === "replace";
     return renetworked ? "replace" : changeOf(old, now);
   });

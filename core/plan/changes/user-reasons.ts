@@ -31,7 +31,8 @@ const composeKeys: Readonly<Record<string, string>> = {
 
 /** Lists what changes in one of the user's containers. It shows no values, because any of them may be a password. */
 export function userReasons({ name: section, before, after, moves }: Owner, filter: SecretFilter): Reason[] {
-  const [[old], [now]] = [before, after];
+  const [old] = before;
+  const [now] = after;
   if (old === undefined || now === undefined) {
     const action = `${now === undefined ? "Remove" : "Add"} ${partName(section)}`;
     return [{ what: `container ${howChanged(old, now)}`, key: section, edit: { action } }];

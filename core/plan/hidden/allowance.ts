@@ -23,7 +23,8 @@ export class Allowance {
 
   /** @param count how many values were remembered, including the parts of this one */
   spend(found: Found, count: number): void {
-    const [pool, name] = [this.#poolOf(found), structuredClone(nameOf(found))];
+    const pool = this.#poolOf(found);
+    const name = structuredClone(nameOf(found));
     const cost = count + Math.floor((found.end - found.start) / ordinaryLength);
     pool.total += cost;
     pool.byName.set(name, (pool.byName.get(name) ?? 0) + cost);

@@ -204,7 +204,8 @@ export class SecretFilter {
   #hideInPassing(value: string, found: Found): string {
     if (value.length <= longestValue && this.#allowance.covers(found) && this.#isNew(value)) {
       // In V8, a substring keeps the whole text alive.
-      const [copy, before] = [structuredClone(value), this.size];
+      const copy = structuredClone(value);
+      const before = this.size;
       this.#add({ value: copy, state: "hidden" });
       this.#learnParts(copy, false);
       this.#allowance.spend(found, this.size - before);
@@ -303,12 +304,15 @@ function replaced(text: string, hits: Pick<Hit, "start" | "end" | "mark">[]): st
   // A text may pass the filter twice, and a declared secret may be part of a mark.
   for (const { 0: mark, index } of text.matchAll(marks))
     hits.push({ start: index, end: index + mark.length, mark });
-  let [clean, at, last] = ["", 0, ""];
+  let clean = "";
+  let at = 0;
+  let last = "";
   for (const { start, end, mark } of hits.sort((a, b) => a.start - b.start || b.end - a.end)) {
     if (end <= at) continue;
     // A value such as `abababab` overlaps itself, and then needs only one mark.
     if (start >= at || mark !== last) clean += text.slice(at, Math.max(at, start)) + mark;
-    [at, last] = [end, mark];
+    at = end;
+    last = mark;
   }
   return clean + text.slice(at);
 }

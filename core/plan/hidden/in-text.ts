@@ -123,7 +123,8 @@ function queryValues(text: string, offset: number): Found[] {
     // A parameter without a name may be a token, and that may end with the padding of base64.
     const from = /^[^=]*=+$/.test(parameter) ? 0 : parameter.indexOf("=") + 1;
     if (from === 0 && (parameter.length < 16 || !isDistinctive(parameter))) return [];
-    const [start, end] = [offset + index + from, offset + index + parameter.length];
+    const start = offset + index + from;
+    const end = offset + index + parameter.length;
     return [{ start, end, inUrl: true, parameter: from === 0 ? "?" : parameter.slice(0, from - 1) }];
   });
 }

@@ -13,7 +13,8 @@ const window = 8;
 /** Up to this many strings, one native search for each is faster than the index. */
 const few = 12;
 /** A string that was cut short is recognised by this many characters. No report quotes a longer line. */
-const [shortestHead, longestHead] = [4, 4096];
+const shortestHead = 4;
+const longestHead = 4096;
 const scratch = Buffer.allocUnsafe(16 * 1024);
 const mixed = Int32Array.from({ length: 256 }, (_, code) => {
   const once = Math.imul(code + 1, 0x9e3779b1);

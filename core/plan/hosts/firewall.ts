@@ -53,7 +53,8 @@ export function firewallRules(
   { chain, peers, ports, servicePorts = [], barred = [] }: FirewallPlan,
   family: 4 | 6,
 ): string {
-  const [allowChain, bar] = [`${chain}-let`, `${chain}-bar`];
+  const allowChain = `${chain}-let`;
+  const bar = `${chain}-bar`;
   const sources = family === 4 ? peers : [];
   const toHost = "-m addrtype --dst-type LOCAL";
   const drop = (protocol: string, list: string): string =>

@@ -73,7 +73,9 @@ export function successionOf(
 ): Succession {
   const keysIn = ({ readiness }: ClusterPlan): string[] =>
     readiness.nodes.filter((node) => node.role === role).map(({ key }) => key);
-  const [old, now, moved] = [keysIn(before), keysIn(after), movesBetween(before, after)];
+  const old = keysIn(before);
+  const now = keysIn(after);
+  const moved = movesBetween(before, after);
   const leaving = old.filter((key) => lost.includes(key) || moved.some((move) => move.key === key));
   const staying = old.filter((key) => now.includes(key) && !leaving.includes(key));
   if (leaving.length === 0) return { kind: "none" };

@@ -8,7 +8,8 @@ import { renewalRemedy } from "./withheld-features";
 
 /** Gives a master its deployed certificate, if the new one differs only in the names of Mesos-DNS. */
 export function withPreviousCertificate(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
-  const [wanted, previous] = [certificateOf(container), certificateOf(old)];
+  const wanted = certificateOf(container);
+  const previous = certificateOf(old);
   if (container.role !== "master" || wanted === undefined || previous === undefined) return container;
   if (!same(withoutMesosDns(wanted.names), withoutMesosDns(previous.names))) return container;
   const uploads = container.uploads.map((upload) => (upload === wanted.upload ? previous.upload : upload));

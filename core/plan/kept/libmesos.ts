@@ -22,7 +22,8 @@ export function withEarlierLibmesos(
   if (plan.libmesos !== before.libmesos && mastersVersion(plan) === mastersVersion(before)) return plan;
   const containers = plan.containers.map((now) => {
     const old = before.containers.find(({ key }) => key === now.key);
-    const [library, earlier] = [libraryOf(now), old && libraryOf(old)];
+    const library = libraryOf(now);
+    const earlier = old && libraryOf(old);
     if (old === undefined || library === undefined || earlier === undefined) return now;
     // Take only the path from the stored plan. Its keys are in another order, which would change a label's hash.
     const { source } = earlier;

@@ -46,7 +46,8 @@ export function setLoggingLevel(
 
 /** Answers `/logging/toggle`. Source: Logging::toggle in 3rdparty/libprocess/src/logging.cpp. */
 export function answerLoggingToggle(logging: LoggingLevel, query: URLSearchParams, now: number): HttpReply {
-  const [wanted, duration] = [query.get("level"), query.get("duration")];
+  const wanted = query.get("level");
+  const duration = query.get("duration");
   if (wanted === null && duration === null) return plain(200, `${logging.at(now)}\n`);
   if (duration === null) return badRequest("Expecting 'duration=value' in query.\n");
   if (wanted === null) return badRequest("Expecting 'level=value' in query.\n");

@@ -72,7 +72,8 @@ function copyForUpload(from, to) {
   fs.mkdirSync(to, { recursive: true });
   for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
     const name = entry.name.replaceAll(/["*:<>?|\r\n]/g, (sign) => `%${Buffer.from(sign).toString("hex")}`);
-    const [source, target] = [path.join(from, entry.name), path.join(to, name)];
+    const source = path.join(from, entry.name);
+    const target = path.join(to, name);
     try {
       if (entry.isDirectory()) copyForUpload(source, target);
       else if (entry.isFile()) fs.copyFileSync(source, target);

@@ -288,10 +288,8 @@ export class ClusterLife implements AsyncDisposable {
   /** Interrupts a swap. If it is then undone, whatever either preview has announced may be lost. */
   async #interrupt(hosts: readonly LabHost[], victim: LabHost, isUndone: boolean): Promise<Account> {
     const before = this.#settings;
-    const [moment, signal] = [
-      this.#pick(Object.keys(moments) as Moment[]),
-      this.#pick(["INT", "KILL"] as const),
-    ];
+    const moment = this.#pick(Object.keys(moments) as Moment[]);
+    const signal = this.#pick(["INT", "KILL"] as const);
     this.#edit({ hosts });
     for (const host of hosts) if (!before.hosts.includes(host)) this.#invited.add(host);
     const forecast = await this.team.preview();
@@ -325,7 +323,8 @@ export class ClusterLife implements AsyncDisposable {
     const { hosts, zookeeper, masters, agents, version } = this.#settings;
     // After an accident, Marathon replaces its tasks although no resource has changed.
     await succeeds(this.team.cli("wait", this.team.name));
-    const [places, status] = [await this.#places(), await this.#status(0)];
+    const places = await this.#places();
+    const status = await this.#status(0);
     const keys = Object.entries({ zookeeper, master: masters, agent: agents, marathon: 1 })
       .flatMap(([role, count]) => Array.from({ length: count }, (_, i) => `${role}-${i + 1}`))
       .concat("db")

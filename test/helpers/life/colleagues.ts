@@ -76,7 +76,8 @@ export class Colleagues implements AsyncDisposable {
    * @returns what the update said about deleted data
    */
   async upAsAdvised(): Promise<string | undefined> {
-    const [flags, transcript] = [new Set<string>(), [] as string[]];
+    const flags = new Set<string>();
+    const transcript = [] as string[];
     let alarm: string | undefined;
     for (;;) {
       const { code, stdout, stderr } = await this.up(...flags);

@@ -22,7 +22,8 @@ export type LifeStep = (typeof lifeSteps)[number];
 /** The seeds that run unless others are given. */
 export const usualSeeds = [10, 11, 12];
 
-export const [firstHosts, labSize] = [3, 5];
+export const firstHosts = 3;
+export const labSize = 5;
 
 const needsSpare: readonly LifeStep[] = [
   "add",
@@ -47,7 +48,8 @@ export function picker(seed: number): Pick {
 export function drawSteps(seed: number, count = 8): LifeStep[] {
   const pick = picker(seed);
   const steps: LifeStep[] = [];
-  let [hosts, earlierHosts] = [firstHosts, firstHosts];
+  let hosts = firstHosts;
+  let earlierHosts = firstHosts;
   while (steps.length < count) {
     const step = pick(
       lifeSteps

@@ -168,7 +168,8 @@ async function createVolume(agent: Node, slaveId: string, leader: Node): Promise
     ask<{ slaves: { id: string; unreserved_resources: { disk: number } }[] }>(leader, "/master/slaves"),
   );
   const free = slaves.find(({ id }) => id === slaveId)?.unreserved_resources.disk ?? 0;
-  const [role, id] = [newMark(), newMark()];
+  const role = newMark();
+  const id = newMark();
   const reserved = { ...scalars({ disk: Math.floor(free / 2) })[0], role, reservation: {} };
   const volume = {
     ...reserved,

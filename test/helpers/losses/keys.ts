@@ -13,7 +13,8 @@ export const clusterKeys: readonly string[] = [...new Set([...paths].map(nameOf)
 /** Lists the keys whose values differ, including those that only one side has. */
 export function changedKeys(before: unknown, after: unknown, place = ""): string[] {
   if (isDeepStrictEqual(before, after)) return [];
-  const [old, now] = [childrenOf(before), childrenOf(after)];
+  const old = childrenOf(before);
+  const now = childrenOf(after);
   const below = [...new Set([...old.keys(), ...now.keys()])].flatMap((key) => {
     const named = typeof key === "number" ? `${place}[]` : pathTo(place, key);
     const path = typeof key === "number" || paths.has(named) ? named : pathTo(place, "*");

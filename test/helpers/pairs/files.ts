@@ -30,7 +30,8 @@ export function clusterText(chosen: Configuration, name: string): string {
 }
 
 export function matrixText(chosen: Configuration): string {
-  const [drill, upgrade] = [drillOf(chosen), upgradeOf(chosen)];
+  const drill = drillOf(chosen);
+  const upgrade = upgradeOf(chosen);
   const isSweep = chosen.disturbance === "sweep";
   return matrixFile({
     versions: [mastersVersion(chosen)],

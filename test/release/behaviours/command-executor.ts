@@ -295,10 +295,8 @@ export const commandExecutor: readonly Behaviour[] = [
     source: `${executor}, ${driver}`,
     evidence: "recorded",
     test: async (scene) => {
-      const [stays, ends] = [
-        await scene.launch({ shell: forever, agent: "restarted" }),
-        await scene.launch({ shell: untilAgentStops, agent: "restarted" }),
-      ];
+      const stays = await scene.launch({ shell: forever, agent: "restarted" });
+      const ends = await scene.launch({ shell: untilAgentStops, agent: "restarted" });
       await Promise.all([stays.running(), ends.wrote("up")]);
       await scene.restartAgent("! kill -0 $(cat /tmp/executor)");
       await ends.losesExecutor();

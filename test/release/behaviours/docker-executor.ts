@@ -247,7 +247,8 @@ export const dockerExecutor: readonly Behaviour[] = [
         const web = webTask(scene, healthCheck(fields));
         const shell = `cd $MESOS_SANDBOX; ${web.shell ?? ""}`;
         const task = await scene.launch(inDocker(scene, { ...web, shell }, { network: "BRIDGE" }));
-        const [first, healthy] = [await task.running(), await task.healthy()];
+        const first = await task.running();
+        const healthy = await task.healthy();
         assert.deepEqual(healthy.container_status?.network_infos, first.container_status?.network_infos);
         assert.equal(healthy.data, undefined);
       }

@@ -80,7 +80,8 @@ export const healthChecks: readonly Behaviour[] = [
     evidence: "recorded",
     test: async (scene) => {
       const task = await scene.launch({ shell: forever, info: commandHealth("true", { delay_seconds: 3 }) });
-      const [running, healthy] = [await task.running(), await task.healthy()];
+      const running = await task.running();
+      const healthy = await task.healthy();
       assert.ok((healthy.timestamp ?? 0) - (running.timestamp ?? 0) > 2.5);
     },
   },

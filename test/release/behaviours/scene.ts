@@ -155,7 +155,8 @@ export class Scene implements AsyncDisposable {
         ({ name, scalar }) => name === "cpus" && (scalar?.value ?? 0) >= 2,
       );
       if (!isLargeOffer || offer.attributes?.[0]?.name !== agent) return false;
-      [found, this.#wanted] = [offer, undefined];
+      found = offer;
+      this.#wanted = undefined;
       return true;
     };
     await this.framework.call({ type: "REVIVE" });

@@ -39,7 +39,7 @@ import { clusterdPackage, PackageRepository } from "../../helpers/package-reposi
 
 const options: ImageOptions = {
   ...quietOptions,
-  say: (line) => void process.stderr.write(`      ${line}\n`),
+  onProgress: (line) => void process.stderr.write(`      ${line}\n`),
 };
 const nobody = ["--user", "65534:65534"];
 

@@ -16,7 +16,8 @@ for (const { release, tag } of releases)
   describe(`the dev stack as the index.ts of ${release} created it${tag}`, () => {
     it("keeps its resources and outputs, and has a short diff for a new version", async () => {
       using scratch = new Scratch();
-      const [old, name] = [checkOut(release, scratch), uniqueName("dev")];
+      const old = checkOut(release, scratch);
+      const name = uniqueName("dev");
       const pulumi = (tree: string, ...args: string[]): Promise<string> =>
         succeeds(
           start([path.relative(root, path.join(tree, "bin/pulumi")), ...args, "--stack", name], {

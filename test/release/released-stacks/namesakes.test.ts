@@ -14,7 +14,8 @@ describe("two stacks with one name that 459712c7 has both tried to create", func
 
   it("leave the cluster to the one that has its containers", async () => {
     using scratch = new Scratch();
-    const [name, old] = [uniqueName("twice"), checkOut("459712c7", scratch)];
+    const name = uniqueName("twice");
+    const old = checkOut("459712c7", scratch);
     const config = `Pulumi.${name}.yaml`;
     const run = (who: string, tree: string, program: string, ...args: string[]): Promise<Ended> => {
       const env = { XDG_STATE_HOME: path.join(scratch.path, who) };

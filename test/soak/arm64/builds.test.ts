@@ -47,7 +47,7 @@ describe("builds on an engine that emulates arm64", function () {
 
   it("builds a working Mesos with the compiler that an arm64 engine uses", async () => {
     const progress: string[] = [];
-    const options = { ...quietOptions, say: (line: string) => void progress.push(line) };
+    const options = { ...quietOptions, onProgress: (line: string) => void progress.push(line) };
     await programsImage(options, arm64);
     assert.deepEqual(
       progress.filter((line) => line.includes("compiling")),

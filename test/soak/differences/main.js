@@ -40,7 +40,8 @@ const { stdout } = spawnSync(
 
 /** @type {{coordinates: Record<string, string>, verdict: string, difference?: {outcome: string, findings: {text: string}[]}}[]} */
 const cells = stdout.trim() === "" ? [] : JSON.parse(stdout).cells;
-let [named, wrong] = [0, 0];
+let named = 0;
+let wrong = 0;
 for (const { coordinates, verdict, difference } of cells) {
   const name = coordinates["masters.env.PLANTED"] ?? "";
   const [release, expected] = planted[name] ?? [];

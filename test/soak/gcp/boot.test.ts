@@ -103,10 +103,8 @@ describe("the startup script in a Debian 12 virtual machine", function () {
     assert.deepEqual(await ports(), ["closed", "dropped"]);
     const time = async (unit: string, event: string): Promise<number> =>
       Number(await must(`systemctl show --value -p ${event}TimestampMonotonic ${unit}`));
-    const [closed, docker] = [
-      await time("mesos-matrix-mesos-boot", "ActiveEnter"),
-      await time("docker", "InactiveExit"),
-    ];
+    const closed = await time("mesos-matrix-mesos-boot", "ActiveEnter");
+    const docker = await time("docker", "InactiveExit");
     assert.ok(
       closed > 0 && closed < docker,
       `the rules were loaded at ${closed} µs, and Docker started at ${docker} µs`,

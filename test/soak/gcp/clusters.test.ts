@@ -225,7 +225,8 @@ describe("a program's cluster on Google Cloud, from a machine that has only the 
       PULUMI_CONFIG_PASSPHRASE: "shared",
     };
     const machine = (): Workstation => new Workstation(shared, (argv, options) => user.start(argv, options));
-    [first, second] = [machine(), machine()];
+    first = machine();
+    second = machine();
     await second.startEngine();
   });
 

@@ -16,7 +16,8 @@ const zones = ["b", "c", "d"].map((letter) => `${region}-${letter}`);
 describe("a run on Google Cloud that is killed during its test", function () {
   inOrder(this);
   const rig = new Rig();
-  const [user, elsewhere] = [rig.user(), rig.user()];
+  const user = rig.user();
+  const elsewhere = rig.user();
   let run: Running;
 
   it("takes the next zone if the first has no machines", async () => {

@@ -63,8 +63,10 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
   const now = ["--yes", "--skip-preview"];
 
   it(`keeps a machine that was created by mesos-matrix ${release}`, async () => {
-    const [ann, bob] = [rig.user(), rig.user()];
-    const [asAnn, asBob] = [await project(ann), await project(bob)];
+    const ann = rig.user();
+    const bob = rig.user();
+    const asAnn = await project(ann);
+    const asBob = await project(bob);
     // Adapt the machine image to release 0.2.0, which fails if Debian backports are enabled and always runs
     // update-grub.
     rig.api.project.beforeBoot = (host) => {

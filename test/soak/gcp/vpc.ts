@@ -64,7 +64,8 @@ export class Vpc {
   #rules: readonly FirewallRule[] = [];
 
   constructor(readonly mtu = 1460) {
-    const [link, transit] = [`vpc${this.#n}`, `100.64.${this.#n}`];
+    const link = `vpc${this.#n}`;
+    const transit = `100.64.${this.#n}`;
     run("ip", "netns", "add", this.router);
     run("ip", "link", "add", link, "type", "veth", "peer", "name", "uplink", "netns", this.router);
     run("ip", "addr", "add", `${transit}.1/30`, "dev", link);

@@ -81,7 +81,7 @@ describe("mesos-matrix installed in CI as an npm package", () => {
     runner.scratch.file(
       "project/build.js",
       `require("./node_modules/mesos-matrix/dist/core/images/node-base")
-        .buildOnNode(${JSON.stringify(image)}, { say: console.log, refresh: false });`,
+        .buildOnNode(${JSON.stringify(image)}, { onProgress: console.log, refresh: false });`,
     );
     const offline = {
       ...env,

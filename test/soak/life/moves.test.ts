@@ -16,7 +16,8 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
   const name = uniqueName("moves");
   let lab: Lab;
   let scratch: Scratch;
-  let [count, spread] = [3, false];
+  let count = 3;
+  let spread = false;
 
   const up = (hosts: readonly (number | object)[], ...flags: string[]): Promise<Ended> => {
     const listed = hosts.map((host) => (typeof host === "number" ? lab.host(host).address : host));
@@ -40,7 +41,8 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
       .split("\n")
       .sort();
   const addAddress = async (n: number): Promise<{ address: string; hostKey: string }> => {
-    const [host, address] = [lab.host(n), lab.network.address(40 + n)];
+    const host = lab.host(n);
+    const address = lab.network.address(40 + n);
     const device = /dev (\S+)/.exec(await host.must("ip", "route", "get", lab.host(2).address))?.[1] ?? "";
     await host.must("ip", "address", "add", `${address}/32`, "dev", device);
     return { address, hostKey: host.hostKey };
@@ -76,7 +78,8 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
     refuses(() => cli(["forget-host", name, lab.host(1).address]), /answers, and .* still uses it/));
 
   it("do not include a host in use that is listed or forgotten by another of its addresses", async () => {
-    const [second, before] = [await addAddress(1), await everythingIn(lab)];
+    const second = await addAddress(1);
+    const before = await everythingIn(lab);
     await succeeds(up([second, 2, 3]));
     await succeeds(up([1, 2, 3]));
     assert.deepEqual(await everythingIn(lab), before);
@@ -127,10 +130,12 @@ needsLab.describe("a forgotten host of a cluster with firewall: unmanaged", func
   this.timeout(600_000);
 
   it("is named by forget-host and by the preview for as long as its nodes answer", async () => {
-    const [name, images] = [uniqueName("open"), await clusterImages()];
+    const name = uniqueName("open");
+    const images = await clusterImages();
     await using lab = await Lab.start([{ images }, { images }]);
     using scratch = new Scratch();
-    const [first, second] = [lab.host(1), lab.host(2)];
+    const first = lab.host(1);
+    const second = lab.host(2);
     const login = {
       kind: "ssh",
       identity: lab.identity,

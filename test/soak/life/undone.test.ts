@@ -48,7 +48,8 @@ describe("a plain pulumi up after an update that did not finish", function () {
   after(() => stack[Symbol.asyncDispose]());
 
   it("starts the masters and servers again if the edit is undone, and then counts as finished", async () => {
-    const [nodes, things] = [await running(), await fill(site)];
+    const nodes = await running();
+    const things = await fill(site);
     await failAfterStopping(sized(1), "zookeeper-3");
     await succeed({});
     assert.deepEqual([await running(), await lostData(things)], [nodes, []]);

@@ -119,11 +119,11 @@ describe("schema 1 image conversion", function () {
     assert.equal(await outcome(reference), "denied");
     assert.equal(await outcome(reference, loopback, as("wrong-one-9")), "denied");
     let inspected = "";
-    const say = (line: string): void => {
+    const onProgress = (line: string): void => {
       const script = "docker inspect $(docker ps --quiet --filter name=schema-1-convert-)";
       if (line.startsWith("loading")) inspected = execFileSync("sh", ["-c", script], { encoding: "utf8" });
     };
-    assert.equal(await outcome(reference, loopback, { ...as(robot.password), say }), "converted");
+    assert.equal(await outcome(reference, loopback, { ...as(robot.password), onProgress }), "converted");
     assert.ok(inspected.includes(reference));
     for (const secret of [robot.password, btoa(`${robot.username}:${robot.password}`)])
       assert.ok(!inspected.includes(secret));
@@ -148,7 +148,8 @@ describe("schema 1 image conversion", function () {
   });
 
   it("uses the engine's proxy and Docker Hub mirror", async () => {
-    const [proxied, mirrored] = [await published(open), await published(open)];
+    const proxied = await published(open);
+    const mirrored = await published(open);
     const hosts = new Set<string>();
     // This proxy forwards every request to the test registry, so nothing can reach Docker Hub.
     const server = http.createServer((request, response) => {
@@ -203,11 +204,11 @@ describe("schema 1 image conversion", function () {
     using stalled = await listening(server);
     const reference = `${stalled.address}/my/mesos:1`;
     const stop = new AbortController();
-    const say = (line: string): void => {
+    const onProgress = (line: string): void => {
       if (/^converting .*: \d+ MB unpacked$/.test(line)) stop.abort();
     };
     await assert.rejects(
-      convert(reference, loopback, { ...quietOptions, say, signal: stop.signal }),
+      convert(reference, loopback, { ...quietOptions, onProgress, signal: stop.signal }),
       /abort/i,
     );
     await eventually("the removal of skopeo's container", 60, async () =>

@@ -6,8 +6,8 @@ import type { PlanInputs } from "../../../core/plan/inputs";
 
 async function main([file = "", earlier = "{}"]: readonly string[]): Promise<void> {
   const kept = JSON.parse(earlier) as PlanInputs["images"];
-  const say = (line: string): void => void process.stderr.write(`${line}\n`);
-  const images = await resolveImages(loadClusterFile(file), { say, signal: undefined, kept });
+  const onProgress = (line: string): void => void process.stderr.write(`${line}\n`);
+  const images = await resolveImages(loadClusterFile(file), { onProgress, signal: undefined, kept });
   process.stdout.write(JSON.stringify(images));
 }
 

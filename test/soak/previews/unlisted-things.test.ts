@@ -60,7 +60,7 @@ describe("an update of a cluster that has more than its file lists", function ()
     const change = await planChange(spec, {
       deployed,
       ownership: deployed!.ownership!,
-      say: () => undefined,
+      onProgress: () => undefined,
       signal,
     });
     await deploy("/shop/late");
@@ -108,7 +108,8 @@ describe("a warm cluster", () => {
       },
       command: ["sh", "-c", script],
     });
-    const [[first], [second]] = [await project.run(), await project.run()];
+    const [first] = await project.run();
+    const [second] = await project.run();
     assert.equal(second.cluster, first.cluster);
   });
 });

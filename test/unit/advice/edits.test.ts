@@ -19,7 +19,7 @@ describe("the tests' check of suggested edits", () => {
   it("reports a value that is refused too, and one that the file has already", () => {
     const text = clusterFile('mesos: "1.11.0"\ntimings: slow');
     const [problem] = refusals(() => cluster(text));
-    const bad = (cure: string): string[] => badSuggestions({ ...problem!, cure }, text, cluster);
+    const bad = (remedy: string): string[] => badSuggestions({ ...problem!, cure: remedy }, text, cluster);
     assert.deepEqual(bad("write fast"), []);
     assert.match(bad("write fast or quick").join(), /^[^]*but quick leads to\n.*"quick" is not/);
     assert.match(bad("write timings: slow").join(), /but timings: slow leads to/);

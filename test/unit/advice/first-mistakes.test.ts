@@ -138,28 +138,28 @@ describe("settings in the wrong place", () => {
   it("are not also reported as missing", () =>
     assertRefused(matrix, matrixFile(`${MESOS}\n«test: { command: [a] }`, "axes: { timings: [fast] }"), {
       message: /no key "test"/,
-      cure: /belongs to the top of the file/,
+      remedy: /belongs to the top of the file/,
     }));
 
   it("include a version without mesos", () =>
-    assertRefused(cluster, clusterFile('«version: "1.11.0"'), { message: /no key/, cure: /mean mesos\?/ }));
+    assertRefused(cluster, clusterFile('«version: "1.11.0"'), { message: /no key/, remedy: /mean mesos\?/ }));
 
   it("include a whole cluster file in a stack's config", () =>
     assertRefused(stack, stackFile(clusterFile(MESOS).replace("cluster:", "«cluster:")), {
       message: /one level too deep/,
-      cure: /remove apiVersion, kind and cluster$/,
+      remedy: /remove apiVersion, kind and cluster$/,
     }));
 
   it("include a cluster in the project's namespace", () =>
     assertRefused(stack, `config:\n  «shop:cluster: { ${MESOS} }\n`, {
       message: /"shop:cluster" is not a config key/,
-      cure: /did you mean mesos-matrix:cluster\?/,
+      remedy: /did you mean mesos-matrix:cluster\?/,
     }));
 
   it("include a setting as a config key of its own", () =>
     assertRefused(stack, `config:\n  «mesos-matrix:${MESOS}\n`, {
       message: /"mesos-matrix:mesos" is not a config key/,
-      cure: /go under mesos-matrix:cluster:/,
+      remedy: /go under mesos-matrix:cluster:/,
     }));
 
   it("include a resource option", () =>
@@ -171,7 +171,7 @@ describe("settings in the wrong place", () => {
   it("include a file of the other kind, whose name is in the advice", () =>
     assertRefused(cluster, matrixFile(MESOS).replace("Matrix", "«Matrix"), {
       message: /describes a matrix/,
-      cure: /`mesos-matrix run cluster\.yaml`/,
+      remedy: /`mesos-matrix run cluster\.yaml`/,
     }));
 });
 
@@ -182,7 +182,7 @@ describe("a test's program that exists but cannot be started", () => {
     const { test } = matrix(matrixFile(MESOS));
     const prepare = (program = file): Promise<unknown> =>
       prepareTest({ ...test, command: [program] }, "run", {
-        say: () => undefined,
+        onProgress: () => undefined,
         signal: new AbortController().signal,
       });
     await assert.rejects(prepare(), /is not executable\nrun: chmod \+x .*test\.sh/);
@@ -197,7 +197,7 @@ describe("a flag of both roles that is written with dashes", () => {
   it("is not sent to the other role", () =>
     assertRefused(cluster, clusterFile(`${MESOS}\nmasters: { flags: { «--quiet: true } }`), {
       message: /is not a flag of masters/,
-      cure: /did you mean quiet\?/,
+      remedy: /did you mean quiet\?/,
     }));
 });
 
@@ -233,25 +233,25 @@ describe("advice that keeps what the user meant", () => {
   it("lists versions that are in one text", () =>
     assertRefused(matrix, withAxes('axes: { mesos: «"1.4.3, 1.11.0" }'), {
       message: /is one text/,
-      cure: /^write \["1\.4\.3", "1\.11\.0"\]$/,
+      remedy: /^write \["1\.4\.3", "1\.11\.0"\]$/,
     }));
 
   it("excludes the version that was written", () =>
     assertRefused(matrix, withAxes('axes: { mesos: ["1.4.3", "1.11.0"] }\nexclude: [«"1.4.3"]'), {
       message: /must be a mapping/,
-      cure: /^write \{ mesos: "1\.4\.3" \}$/,
+      remedy: /^write \{ mesos: "1\.4\.3" \}$/,
     }));
 
   it("restores the zero that Pulumi drops from a version", () =>
-    assertRefused(stack, stackFile("mesos: «1.1"), { message: /is a number/, cure: /^write "1\.10\.0"/ }));
+    assertRefused(stack, stackFile("mesos: «1.1"), { message: /is a number/, remedy: /^write "1\.10\.0"/ }));
 
   it("moves an agent's amount to its resources", () =>
     assertRefused(cluster, clusterFile(`${MESOS}\nagents: [{ «cpus: 1 }]`), {
       message: /no key "cpus"/,
-      cure: /write resources: "cpus:1"/,
+      remedy: /write resources: "cpus:1"/,
     }));
 
-  it("offers a lifetime that is long enough", () => assert.match(ttlRule("2")?.cure ?? "", /^write 2h /));
+  it("offers a lifetime that is long enough", () => assert.match(ttlRule("2")?.remedy ?? "", /^write 2h /));
 
   it("uses the file or function that a program passes for the settings", () => {
     const component = { kind: "Cluster", name: "ci" } as const;

@@ -333,7 +333,8 @@ describe("the orphaned task check after a drill", () => {
 
   it("ignores a framework's tasks if the agent has shut that framework down", () => {
     const old = task("old", "RUNNING", 1, { framework_id: { value: "f0" } });
-    const [running, finished] = [task("a.1"), task("a.2", "FINISHED")];
+    const running = task("a.1");
+    const finished = task("a.2", "FINISHED");
     const get_tasks = { launched_tasks: [old, running], completed_tasks: [old, finished] };
     assert.deepEqual(tasksOfAgent({ get_tasks, get_frameworks: { frameworks: [web] } }), [running, finished]);
   });

@@ -121,7 +121,9 @@ export const crashSecond = 2;
 export function wireOf(all: readonly string[], pauses: readonly number[], back = 0): Sent[] {
   let drawn = 0;
   return all.flatMap((script, piece) => {
-    let [second, launches, task] = [0, 0, 0];
+    let second = 0;
+    let launches = 0;
+    let task = 0;
     return script.split(" ").flatMap((word) => {
       second = (word === "|" ? back : second) + (word === "wait" ? 8 : pauses[drawn++ % pauses.length]!);
       if (word === "launch") task = ++launches;

@@ -63,7 +63,8 @@ function claimOn({ pieces: originals, guarantee, baselines, pauses, downtime, st
         ),
       ],
     });
-  const [a, b] = [baseline(baselines[0]), baseline(baselines[1])];
+  const a = baseline(baselines[0]);
+  const b = baseline(baselines[1]);
   const back = crashSecond + downtime;
   const wire = [
     ...subscribe(0),

@@ -64,7 +64,8 @@ function factsOf(
     const run = Array.isArray(given) ? { wire: given } : given;
     return observed({ ...run, wire: [...subscribe(0), ...(more ?? []), ...run.wire] }, more && faultIn);
   };
-  const [a, b] = [of(baseline), of(other)];
+  const a = of(baseline);
+  const b = of(other);
   const { messages, drilled, ended } = of(step, name === "scheduler-dies" ? subscribe(back) : []);
   const facts: StepFacts = {
     ...drill,
@@ -83,7 +84,8 @@ function judged(baseline: Given, step: Given, options: Options = {}): string {
 }
 
 const holds = (...given: Parameters<typeof judged>) => assert.match(judged(...given), /^passed/);
-const [service, job] = [runs(1, "web.1"), finishes(1, "load.1")];
+const service = runs(1, "web.1");
+const job = finishes(1, "load.1");
 
 describe("the claim about the outcome", () => {
   it("holds if a launch that was lost is replaced", () => {
@@ -419,7 +421,8 @@ describe("the claim about the outcome", () => {
   });
 
   it("compares work after the test, if the baselines agree on it only then", () => {
-    const [early, late] = [finishes(19, "load.1"), finishes(21, "load.1")];
+    const early = finishes(19, "load.1");
+    const late = finishes(21, "load.1");
     holds(early, early, { other: late });
     assert.match(judged(early, [], { other: late }), /^failed: "load" never ran/);
   });
@@ -435,10 +438,8 @@ describe("the claim about the outcome", () => {
   });
 
   it("does not care whether a cancelled task had started", () => {
-    const [quick, slow] = [
-      [launch(1, "web.1"), ...kills(1, "web.1")],
-      [...service, ...kills(5, "web.1")],
-    ];
+    const quick = [launch(1, "web.1"), ...kills(1, "web.1")];
+    const slow = [...service, ...kills(5, "web.1")];
     for (const other of [quick, slow]) for (const step of [quick, slow]) holds(quick, step, { other });
     holds(slow, quick);
     assert.match(
@@ -596,7 +597,8 @@ describe("the claim about the outcome", () => {
             const rest = [`${name}.${count}`, command.replace("KIND", kind).replace("NAME", name)] as const;
             return count === lost ? launch(1, ...rest) : (isJob ? finishes : runs)(1, ...rest);
           });
-        const [baseline, other] = [run(slots), run(slots)];
+        const baseline = run(slots);
+        const other = run(slots);
         holds(baseline, run(slots.toSpliced(hit, 0, hit), hit), { other });
         holds(baseline, run([...slots, hit], hit), { other });
         assert.match(judged(baseline, run([...slots, hit]), { other }), /^failed/);

@@ -12,7 +12,8 @@ import { outcomeWord } from "../../../automation/report/claims";
 import { observed } from "./footprints";
 import { call, event, type Sent, subscribe, update } from "./wire";
 
-const [recovery, linger] = [20, 15];
+const recovery = 20;
+const linger = 15;
 const stretched = (least: number, most: number): fc.Arbitrary<number> =>
   fc.tuple(fc.integer({ min: least, max: most }), fc.integer({ min: 1, max: 10 })).map(([a, b]) => a * b);
 

@@ -4,7 +4,8 @@ import { checkedState } from "../../../automation/observation/claims/visibility"
 import { framework, scene, task } from "./scene";
 
 const { nodes } = scene("agent-lost", []);
-const [master, agent] = [nodes[0]!, nodes[2]!];
+const master = nodes[0]!;
+const agent = nodes[2]!;
 type Metrics = Record<string, number>;
 
 const counted = (frameworks: number, tasks: number, more: Metrics = {}): Metrics => ({

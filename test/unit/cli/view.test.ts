@@ -263,10 +263,8 @@ describe("liveView", () => {
       view.show({ kind: "phase", cell: "b", phase: "turn", text: "" });
       view.show({ kind: "images", text: "pulling" });
       const lines = (): string[] => screen.lines.map((line) => line.replace(/ +\d\d:\d\d /, ""));
-      const [cells, footer] = [
-        ["a  test hello", "b  wait for its turn"],
-        "0/3 cells done, 1 running, 1 waiting",
-      ];
+      const cells = ["a  test hello", "b  wait for its turn"];
+      const footer = "0/3 cells done, 1 running, 1 waiting";
       assert.deepEqual(lines(), [...cells, "images pulling", footer]);
       view.show({ kind: "prepared" });
       view.show({ kind: "note", text: "note" });

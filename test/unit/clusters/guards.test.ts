@@ -114,7 +114,8 @@ describe("a stack's locks", () => {
     });
 });
 
-const [own, other] = ["0a1b2c3d", "ffffffff"];
+const own = "0a1b2c3d";
+const other = "ffffffff";
 const ownIds = { identities: [own] };
 
 function object(kind: SeenObject["kind"], n: number, id: string, isHelper = false): SeenObject {

@@ -190,7 +190,8 @@ describe("newOwnership", () => {
   const spec = { name: "no-such-cluster", ttl: undefined, readyTimeout: 120 };
 
   it("gives a temporary cluster an expiry even without a ttl, and an owner unless it stays warm", () => {
-    const [own, warm] = [newOwnership(spec, { kind: "process" }), newOwnership(spec, { kind: "warm" })];
+    const own = newOwnership(spec, { kind: "process" });
+    const warm = newOwnership(spec, { kind: "warm" });
     assert.deepEqual([own.owner, warm.owner], [ownProcess(), undefined]);
     for (const { expires = "" } of [own, warm]) assert.ok(Date.parse(expires) > Date.now());
   });

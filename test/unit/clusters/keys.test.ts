@@ -11,7 +11,8 @@ describe("a secured cluster's keys", () => {
   const machine = useFakeMachine();
 
   it("are hidden in what a test prints, apart from the BEGIN and END lines", async () => {
-    const [pem, tokenKey] = [await newPrivateKey(), "5f0c1a7e9b3d4c2a8e6f7d1b0a9c3e5d"];
+    const pem = await newPrivateKey();
+    const tokenKey = "5f0c1a7e9b3d4c2a8e6f7d1b0a9c3e5d";
     const credentials = JSON.stringify({ credentials: [{ principal: "test", secret: "pw-of-test" }] });
     const texts: Record<string, string> = { "key.pem": pem, "token-key": tokenKey, credentials };
     const masters = { ...clusterSpec().masters, image: { kind: "apache" } } as const;

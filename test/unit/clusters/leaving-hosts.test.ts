@@ -69,7 +69,8 @@ describe("the hosts that leave a cluster", () => {
     const messageFor = (before: typeof deployed) => reachLeavingHosts(before, swapped).then(String, String);
     const idle = { ...plan, containers: plan.containers.filter(({ host }) => host !== "h3") };
     machine.silent = [ip(3)];
-    const [withNodes, without] = [await messageFor(deployed), await messageFor({ ...deployed, plan: idle })];
+    const withNodes = await messageFor(deployed);
+    const without = await messageFor({ ...deployed, plan: idle });
     assert.deepEqual(
       [withNodes.includes("address"), without.includes("address"), without.includes("forget-host")],
       [true, false, true],
@@ -107,7 +108,8 @@ describe("the hosts that leave a cluster", () => {
   });
 
   it("add the way on to an error about hosts, if one of them is silent", async () => {
-    const [ofHost, other] = [new HostError("cannot log in"), new Error("a bug")];
+    const ofHost = new HostError("cannot log in");
+    const other = new Error("a bug");
     machine.silent = [ip(3)];
     assert.match(String(await withWayPastDeadHosts(ofHost, deployed)), /cannot log in\n[^]*forget-host/);
     assert.equal(await withWayPastDeadHosts(other, deployed), other);

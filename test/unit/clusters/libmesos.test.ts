@@ -9,7 +9,7 @@ describe("libmesos setup for a test", () => {
   it("does not override libmesos variables that the user has set", async () => {
     const messages: string[] = [];
     const env = { MESOS_NATIVE_JAVA_LIBRARY: "/usr/lib/libmesos.so", LIBPROCESS_IP: "10.0.0.7" };
-    const work = { say: (line: string) => void messages.push(line), signal: undefined };
+    const work = { onProgress: (line: string) => void messages.push(line), signal: undefined };
     assert.deepEqual(await prepareLibmesos(local, { image: undefined, env }, work), { setsAddress: false });
     assert.match(messages.join("\n"), /already set, so the test uses that library and not libmesos 1\.8\.1/);
   });
@@ -32,7 +32,11 @@ describe("libmesos setup for a test", () => {
   it("refuses a cluster that is reachable only through SSH tunnels", async () => {
     const remote = { ...local, target: { kind: "ssh" } } as const;
     await assert.rejects(
-      prepareLibmesos(remote, { image: undefined, env: {} }, { say: () => undefined, signal: undefined }),
+      prepareLibmesos(
+        remote,
+        { image: undefined, env: {} },
+        { onProgress: () => undefined, signal: undefined },
+      ),
       /masters cannot connect back/,
     );
   });

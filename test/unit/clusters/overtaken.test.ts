@@ -14,7 +14,9 @@ import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 describe("concurrent change detection", () => {
   const withAgents = (count: number): PreparedCluster =>
     preparedCluster(clusterSpec({ name: "raced", agents: [agentGroup({ count })] }), planInputs());
-  const [first, theirs, ours] = [withAgents(1), withAgents(2), withAgents(3)];
+  const first = withAgents(1);
+  const theirs = withAgents(2);
+  const ours = withAgents(3);
   const existing: Deployed = {
     ...reconcile(undefined, { plan: first.plan, applied: false }),
     ownership: first.ownership,

@@ -33,7 +33,7 @@ describe("planChange", () => {
       deployed: undefined,
       ownership,
       ...(!resolving && { images: unresolvedInputs(specOf(settings)).images }),
-      say: (line) => said.push(line),
+      onProgress: (line) => said.push(line),
       signal: undefined,
       ...options,
     });
@@ -351,7 +351,7 @@ describe("planChange", () => {
     const { after } = await planChange(spec, {
       deployed: undefined,
       ownership,
-      say: () => undefined,
+      onProgress: () => undefined,
       signal: undefined,
     });
     assert.deepEqual(

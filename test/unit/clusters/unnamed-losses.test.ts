@@ -19,7 +19,7 @@ import * as lossImpacts from "../../../core/plan/changes/losses/impacts";
 const ofCli = { backend: "file://private" };
 
 function plan(settings: object, options: Partial<ChangeOptions>): Promise<ClusterChange> {
-  const quiet = { say: () => undefined, signal: undefined };
+  const quiet = { onProgress: () => undefined, signal: undefined };
   return planChange(specOf(settings), {
     deployed: undefined,
     ownership,

@@ -75,7 +75,7 @@ async function up(request: Partial<UpRequest>, world: World = {}) {
   replace(lease, "extendCluster", step("extendCluster", "tomorrow"));
   const caller = {
     signal: new AbortController().signal,
-    say: report("say"),
+    onProgress: report("say"),
     warn: report("warn"),
     working: report("working"),
     rest: report("rest"),

@@ -37,7 +37,8 @@ class Stack {
 }
 
 describe("deploying a cluster's apps", () => {
-  const [a, b] = [app("/a"), app("/b")];
+  const a = app("/a");
+  const b = app("/b");
 
   it("sends all of them before it waits for any, in the same order however they are listed", async () => {
     const stack = new Stack();

@@ -2,9 +2,10 @@ import { applyApps, restoreApps } from "../../../core/apps/apply";
 import type { AppClient } from "../../../core/apps/requests";
 import type { AppPlan } from "../../../core/plan/types";
 
-type Say = (line: string) => void;
+type OnProgress = (line: string) => void;
 
-export const applyApp = (client: AppClient, app: AppPlan, say: Say) =>
-  applyApps(client, [app], () => true, say);
+export const applyApp = (client: AppClient, app: AppPlan, onProgress: OnProgress) =>
+  applyApps(client, [app], () => true, onProgress);
 
-export const keepApp = (client: AppClient, app: AppPlan, say: Say) => restoreApps(client, [app], say);
+export const keepApp = (client: AppClient, app: AppPlan, onProgress: OnProgress) =>
+  restoreApps(client, [app], onProgress);

@@ -12,18 +12,18 @@ const cases: readonly Case[] = [
     {
       path: "agnets",
       message: /(cluster|mesos-matrix:cluster) has no key "agnets"/,
-      cure: /did you mean agents\?/,
+      remedy: /did you mean agents\?/,
     },
   ],
   [
     "a key in snake case",
     `${MESOS}\n«ready_timeout: 2m`,
-    { path: "ready_timeout", message: /ready_timeout/, cure: /did you mean readyTimeout\?/ },
+    { path: "ready_timeout", message: /ready_timeout/, remedy: /did you mean readyTimeout\?/ },
   ],
   [
     "a key in the wrong section",
     `${MESOS}\n«resources: "cpus:1"`,
-    { path: "resources", message: /no key "resources"/, cure: /it belongs to .*agents\[0\]/ },
+    { path: "resources", message: /no key "resources"/, remedy: /it belongs to .*agents\[0\]/ },
   ],
   [
     "a key that resembles no known key",
@@ -31,23 +31,23 @@ const cases: readonly Case[] = [
     {
       path: "zookeeper.xyz",
       message: /zookeeper has no key "xyz"/,
-      cure: /The keys here are count, version/,
+      remedy: /The keys here are count, version/,
     },
   ],
   [
     "a key written twice",
     `${MESOS}\nmasters: { count: 1, «count: 1 }`,
-    { path: "masters.count", message: /"count" is written twice/, cure: /keep one/ },
+    { path: "masters.count", message: /"count" is written twice/, remedy: /keep one/ },
   ],
   [
     "an unquoted Mesos version such as 1.10, which YAML reads as 1.1",
     "mesos: «1.10",
-    { path: "mesos", message: /1\.10 is a number, which YAML reads as 1\.1,/, cure: /write "1\.10\.0"/ },
+    { path: "mesos", message: /1\.10 is a number, which YAML reads as 1\.1,/, remedy: /write "1\.10\.0"/ },
   ],
   [
     "an unquoted number under mesos.version",
     "mesos: { version: «1.9 }",
-    { path: "mesos.version", message: /1\.9 is a number, but version must be/, cure: /write "1\.9\.0"/ },
+    { path: "mesos.version", message: /1\.9 is a number, but version must be/, remedy: /write "1\.9\.0"/ },
   ],
   [
     "a ZooKeeper version that is a number",
@@ -55,18 +55,18 @@ const cases: readonly Case[] = [
     {
       path: "zookeeper",
       message: /3\.10 is a number, which YAML reads as 3\.1,/,
-      cure: /zookeeper: "3\.10"/,
+      remedy: /zookeeper: "3\.10"/,
     },
   ],
   [
     "a Mesos version that never existed",
     'mesos: «"1.8.7"',
-    { path: "mesos", message: /"1\.8\.7" is not a known Mesos version/, cure: /the nearest are .*1\.8\.1/ },
+    { path: "mesos", message: /"1\.8\.7" is not a known Mesos version/, remedy: /the nearest are .*1\.8\.1/ },
   ],
   [
     "a Mesos version with only two components",
     'mesos: «"1.8"',
-    { path: "mesos", message: /"1\.8" is not a Mesos version/, cure: /write "1\.8\.0"/ },
+    { path: "mesos", message: /"1\.8" is not a Mesos version/, remedy: /write "1\.8\.0"/ },
   ],
   [
     "a cluster without a Mesos version",
@@ -77,33 +77,33 @@ const cases: readonly Case[] = [
     {
       path: "mesos.version",
       message: /no Mesos version is given for agents\[1\]/,
-      cure: /add version: "1\.11\.0" below mesos/,
+      remedy: /add version: "1\.11\.0" below mesos/,
     },
   ],
   [
     "an invalid ZooKeeper version",
     `${MESOS}\nzookeeper: «latest`,
-    { path: "zookeeper", message: /"latest" is not a release of ZooKeeper/, cure: /"3\.6"/ },
+    { path: "zookeeper", message: /"latest" is not a release of ZooKeeper/, remedy: /"3\.6"/ },
   ],
   [
     "a master count of 0",
     `${MESOS}\nmasters: { count: «0 }`,
-    { path: "masters.count", message: /0 masters cannot run/, cure: /write 1, 3 or 5/ },
+    { path: "masters.count", message: /0 masters cannot run/, remedy: /write 1, 3 or 5/ },
   ],
   [
     "a ZooKeeper count of 0",
     `${MESOS}\nzookeeper: { count: «0 }`,
-    { path: "zookeeper.count", message: /0 ZooKeeper servers cannot run/, cure: /write 1, 3 or 5/ },
+    { path: "zookeeper.count", message: /0 ZooKeeper servers cannot run/, remedy: /write 1, 3 or 5/ },
   ],
   [
     "too many masters",
     `${MESOS}\nmasters: { count: «7 }`,
-    { path: "masters.count", message: /7 masters are too many/, cure: /write 5/ },
+    { path: "masters.count", message: /7 masters are too many/, remedy: /write 5/ },
   ],
   [
     "a number of ZooKeeper servers instead of a mapping",
     `${MESOS}\nzookeeper: «3`,
-    { path: "zookeeper", message: /3 is a number/, cure: /^write zookeeper: \{ count: 3 \}$/ },
+    { path: "zookeeper", message: /3 is a number/, remedy: /^write zookeeper: \{ count: 3 \}$/ },
   ],
   [
     "a number of masters instead of a mapping",
@@ -111,7 +111,7 @@ const cases: readonly Case[] = [
     {
       path: "masters",
       message: /3 is a number, but masters must be a mapping/,
-      cure: /masters: \{ count: 3 \}/,
+      remedy: /masters: \{ count: 3 \}/,
     },
   ],
   [
@@ -120,7 +120,7 @@ const cases: readonly Case[] = [
     {
       path: "agents",
       message: /3 is a number, but agents must be a list/,
-      cure: /agents: \[\{ count: 3 \}\]/,
+      remedy: /agents: \[\{ count: 3 \}\]/,
     },
   ],
   [
@@ -129,18 +129,18 @@ const cases: readonly Case[] = [
     {
       path: "agents",
       message: /a mapping was given, but agents must be a list/,
-      cure: /^write agents: \[\{ count: \d \}\]$/,
+      remedy: /^write agents: \[\{ count: \d \}\]$/,
     },
   ],
   [
     "an empty list of agents",
     `${MESOS}\nagents: «[]`,
-    { path: "agents", message: /list of agents is empty/, cure: /leave agents out for one agent/ },
+    { path: "agents", message: /list of agents is empty/, remedy: /leave agents out for one agent/ },
   ],
   [
     "a number instead of an agent group",
     `${MESOS}\nagents: [{ count: 1 }, «2]`,
-    { path: "agents[1]", message: /2 is a number, but agents\[1\] must be/, cure: /write \{ count: 2 \}/ },
+    { path: "agents[1]", message: /2 is a number, but agents\[1\] must be/, remedy: /write \{ count: 2 \}/ },
   ],
   [
     "a fractional agent count",
@@ -148,13 +148,13 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].count",
       message: /1\.5 is a number, but count must be a whole number/,
-      cure: /count: 2/,
+      remedy: /count: 2/,
     },
   ],
   [
     "a negative count",
     `${MESOS}\nagents: [{ count: «-1 }]`,
-    { path: "agents[0].count", message: /-1 agents/, cure: /write 1 or more/ },
+    { path: "agents[0].count", message: /-1 agents/, remedy: /write 1 or more/ },
   ],
   [
     "a huge count",
@@ -162,7 +162,7 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].count",
       message: /100000 agents exceed the limit of 250/,
-      cure: /write 250 or less, and/,
+      remedy: /write 250 or less, and/,
     },
   ],
   [
@@ -171,38 +171,42 @@ const cases: readonly Case[] = [
     {
       path: "agents",
       message: /16 groups of agents exceed the network's limit of 15/,
-      cure: /write 15 groups or less/,
+      remedy: /write 15 groups or less/,
     },
   ],
   [
     "an infinite count",
     `${MESOS}\nagents: [{ count: «1e999 }]`,
-    { path: "agents[0].count", message: /1e999 is a number, which YAML reads as Infinity/, cure: /count: 2/ },
+    {
+      path: "agents[0].count",
+      message: /1e999 is a number, which YAML reads as Infinity/,
+      remedy: /count: 2/,
+    },
   ],
   [
     "an empty count",
     `${MESOS}\nmasters:\n  count: «~`,
-    { path: "masters.count", message: /count is empty/, cure: /write count: 3/ },
+    { path: "masters.count", message: /count is empty/, remedy: /write count: 3/ },
   ],
   [
     "an unknown image source",
     "mesos: { version: 1.11.0, image: «simulatr }",
-    { path: "mesos.image", message: /"simulatr" is not an image source/, cure: /did you mean simulator\?/ },
+    { path: "mesos.image", message: /"simulatr" is not an image source/, remedy: /did you mean simulator\?/ },
   ],
   [
     "an image reference instead of an image source",
     `${MESOS}\nmasters: { image: «"my/mesos:1.0" }`,
-    { path: "masters.image", message: /needs its repository/, cure: /custom: \{ repository:/ },
+    { path: "masters.image", message: /needs its repository/, remedy: /custom: \{ repository:/ },
   ],
   [
     "a custom image without a tag",
     `${MESOS}\nmasters: { image: { «custom: { repository: my/mesos } } }`,
-    { path: "masters.image.custom.tag", message: /tag is missing/, cure: /add tag: "\{version\}"/ },
+    { path: "masters.image.custom.tag", message: /tag is missing/, remedy: /add tag: "\{version\}"/ },
   ],
   [
     "a tag that YAML reads as a mapping",
     `${MESOS}\nmasters: { image: { custom: { repository: my/mesos, tag: «{version} } } }`,
-    { path: "masters.image.custom.tag", message: /a mapping was given/, cure: /tag: "\{version\}"/ },
+    { path: "masters.image.custom.tag", message: /a mapping was given/, remedy: /tag: "\{version\}"/ },
   ],
   [
     "a repository that Docker refuses",
@@ -210,63 +214,63 @@ const cases: readonly Case[] = [
     {
       path: "masters.image.custom.repository",
       message: /is not a valid (?:repository name|tag)/,
-      cure: /write my\/mesos/,
+      remedy: /write my\/mesos/,
     },
   ],
   [
     "a name that Docker refuses",
     `name: «My_Cluster\n${MESOS}`,
-    { path: "name", message: /"My_Cluster" is not a valid name for Docker/, cure: /write my-cluster/ },
+    { path: "name", message: /"My_Cluster" is not a valid name for Docker/, remedy: /write my-cluster/ },
   ],
   [
     "an ssh target without hosts",
     `target: «ssh\n${MESOS}`,
-    { path: "target", message: /target ssh names no hosts/, cure: /hosts: \[/ },
+    { path: "target", message: /target ssh names no hosts/, remedy: /hosts: \[/ },
   ],
   [
     "an invalid firewall mode",
     `target: { kind: ssh, hosts: [192.0.2.1], firewall: «none }\n${MESOS}`,
-    { path: "target.firewall", message: /is not a firewall mode/, cure: /unmanaged/ },
+    { path: "target.firewall", message: /is not a firewall mode/, remedy: /unmanaged/ },
   ],
   [
     "an empty list of hosts",
     `target: «{ kind: ssh, hosts: [] }\n${MESOS}`,
-    { path: "target", message: /target ssh names no hosts/, cure: /hostsFrom/ },
+    { path: "target", message: /target ssh names no hosts/, remedy: /hostsFrom/ },
   ],
   [
     "both hosts and hostsFrom",
     `target: «{ kind: ssh, hosts: [10.0.0.1], hostsFrom: pool }\n${MESOS}`,
-    { path: "target", message: /given twice/, cure: /one of the two/ },
+    { path: "target", message: /given twice/, remedy: /one of the two/ },
   ],
   [
     "an address that ssh would parse as an option",
     `target: { kind: ssh, hosts: [«-oProxyCommand=x] }\n${MESOS}`,
-    { path: "target.hosts[0]", message: /neither a host's name nor/, cure: /192\.0\.2\.10/ },
+    { path: "target.hosts[0]", message: /neither a host's name nor/, remedy: /192\.0\.2\.10/ },
   ],
   [
     "an address with a port that does not exist",
     `target: { kind: ssh, hosts: [«root@a:70000] }\n${MESOS}`,
-    { path: "target.hosts[0]", message: /70000 is not a port/, cure: /65535/ },
+    { path: "target.hosts[0]", message: /70000 is not a port/, remedy: /65535/ },
   ],
   [
     "an address with a user that ssh would parse as an option",
     `target: { kind: ssh, hosts: [«-oProxyCommand=x@a] }\n${MESOS}`,
-    { path: "target.hosts[0]", message: /not a valid user name/, cure: /root/ },
+    { path: "target.hosts[0]", message: /not a valid user name/, remedy: /root/ },
   ],
   [
     "a host with two different users",
     `target: { kind: ssh, hosts: [{ address: ann@a, user: «jane }] }\n${MESOS}`,
-    { path: "target.hosts[0].user", message: /already has another user/, cure: /remove the user/ },
+    { path: "target.hosts[0].user", message: /already has another user/, remedy: /remove the user/ },
   ],
   [
     "a user name with shell syntax",
     `target: { kind: ssh, hosts: [10.0.0.1], user: «"$(id)" }\n${MESOS}`,
-    { path: "target.user", message: /not a valid user name/, cure: /such as root/ },
+    { path: "target.user", message: /not a valid user name/, remedy: /such as root/ },
   ],
   [
     "a host key that is a fingerprint",
     `target: { kind: ssh, hosts: [{ address: a, hostKey: «"SHA256:abc" }] }\n${MESOS}`,
-    { path: "target.hosts[0].hostKey", message: /not a public key of a host/, cure: /first two fields/ },
+    { path: "target.hosts[0].hostKey", message: /not a public key of a host/, remedy: /first two fields/ },
   ],
   [
     "two hosts with the same address",
@@ -274,38 +278,38 @@ const cases: readonly Case[] = [
     {
       path: "target.hosts[1]",
       message: /hosts\[0\] and hosts\[1\] have the same address/,
-      cure: /its own address/,
+      remedy: /its own address/,
     },
   ],
   [
     "a host list in which no host may run a master",
     `target: { kind: ssh, hosts: «[{ address: a, roles: [agent, zookeeper] }] }\n${MESOS}`,
-    { path: "target.hosts", message: /no host may run a master/, cure: /add master/ },
+    { path: "target.hosts", message: /no host may run a master/, remedy: /add master/ },
   ],
   [
     "a host list in which no host may run Marathon",
     `target: { kind: ssh, hosts: «[{ address: a, roles: [agent, zookeeper, master] }] }\n${MESOS}\nmarathon: "1.8.222"`,
-    { path: "target.hosts", message: /no host may run Marathon/, cure: /add marathon to the roles/ },
+    { path: "target.hosts", message: /no host may run Marathon/, remedy: /add marathon to the roles/ },
   ],
   [
     "a host list in which no host may run Mesos-DNS",
     `target: { kind: ssh, hosts: «[{ address: a, roles: [agent, zookeeper, master] }] }\n${MESOS}\nmesosDns: "0.6.0"`,
-    { path: "target.hosts", message: /no host may run Mesos-DNS/, cure: /add mesos-dns to the roles/ },
+    { path: "target.hosts", message: /no host may run Mesos-DNS/, remedy: /add mesos-dns to the roles/ },
   ],
   [
     "a host list in which no host may run the load balancer",
     `target: { kind: ssh, hosts: «[{ address: a, roles: [agent, zookeeper, master, marathon] }] }\n${MESOS}\nmarathon: "1.8.222"\nloadBalancer: { image: haproxy }`,
-    { path: "target.hosts", message: /no host may run the load balancer/, cure: /add load-balancer/ },
+    { path: "target.hosts", message: /no host may run the load balancer/, remedy: /add load-balancer/ },
   ],
   [
     "an unknown role",
     `target: { kind: ssh, hosts: [{ address: a, roles: [«slave] }] }\n${MESOS}`,
-    { path: "target.hosts[0].roles[0]", message: /not a host role/, cure: /known: zookeeper/ },
+    { path: "target.hosts[0].roles[0]", message: /not a host role/, remedy: /known: zookeeper/ },
   ],
   [
     "settings that belong to another kind of target",
     `target: { kind: local, «hosts: [10.0.0.1] }\n${MESOS}`,
-    { path: "target.hosts", message: /local takes no hosts/, cure: /remove this key/ },
+    { path: "target.hosts", message: /local takes no hosts/, remedy: /remove this key/ },
   ],
   ...(
     [
@@ -318,20 +322,20 @@ const cases: readonly Case[] = [
       ["fd00::/64", /IPv6/, /10\.99\.0\.0\/16/],
       ["127.1.0.0/16", /reserved/, /10\.99\.0\.0\/16/],
     ] as const
-  ).map(([subnet, message, cure]): Case => [
+  ).map(([subnet, message, remedy]): Case => [
     `the subnet ${subnet}`,
     `target: { kind: local, subnet: «"${subnet}" }\n${MESOS}`,
-    { path: "target.subnet", message, cure },
+    { path: "target.subnet", message, remedy },
   ]),
   [
     "a subnet for SSH hosts, which use host networking",
     `target: { kind: ssh, hosts: [a], «subnet: 10.99.0.0/16 }\n${MESOS}`,
-    { path: "target.subnet", message: /ssh takes no subnet/, cure: /remove this key/ },
+    { path: "target.subnet", message: /ssh takes no subnet/, remedy: /remove this key/ },
   ],
   [
     'an unknown "timings" value',
     `${MESOS}\ntimings: «fats`,
-    { path: "timings", message: /"fats" is not a set of timings/, cure: /did you mean fast\?/ },
+    { path: "timings", message: /"fats" is not a set of timings/, remedy: /did you mean fast\?/ },
   ],
   [
     "a time without a unit",
@@ -339,23 +343,23 @@ const cases: readonly Case[] = [
     {
       path: "readyTimeout",
       message: /120 is a number, but readyTimeout must be a time with its unit/,
-      cure: /write 120s/,
+      remedy: /write 120s/,
     },
   ],
   [
     "a ttl that is too short",
     `${MESOS}\nttl: «30s`,
-    { path: "ttl", message: /"30s" is shorter than a minute/, cure: /write at least 1m/ },
+    { path: "ttl", message: /"30s" is shorter than a minute/, remedy: /write at least 1m/ },
   ],
   [
     "a ttl that is too long",
     `${MESOS}\nttl: «721h`,
-    { path: "ttl", message: /"721h" is longer than thirty days/, cure: /write 720h or less/ },
+    { path: "ttl", message: /"721h" is longer than thirty days/, remedy: /write 720h or less/ },
   ],
   [
     "an unquoted variable value such as 022, which YAML reads as 22",
     `${MESOS}\nmasters: { env: { UMASK: «022 } }`,
-    { path: "masters.env.UMASK", message: /reads as 22, but UMASK must be text/, cure: /UMASK: "022"/ },
+    { path: "masters.env.UMASK", message: /reads as 22, but UMASK must be text/, remedy: /UMASK: "022"/ },
   ],
   [
     "an unquoted variable value such as True, which YAML reads as a boolean",
@@ -363,7 +367,7 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].env.MESOS_STRICT",
       message: /true is a boolean/,
-      cure: /MESOS_STRICT: "True"/,
+      remedy: /MESOS_STRICT: "True"/,
     },
   ],
   [
@@ -372,18 +376,18 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].env.MESOS_VERSION",
       message: /fatal: Mesos reads it as the flag --version/,
-      cure: /remove it/,
+      remedy: /remove it/,
     },
   ],
   [
     "a partly lower-case variable that Mesos would read as --help",
     `${MESOS}\nmasters: { env: { «MESOS_help: x } }`,
-    { path: "masters.env.MESOS_help", message: /--help/, cure: /remove it/ },
+    { path: "masters.env.MESOS_help", message: /--help/, remedy: /remove it/ },
   ],
   [
     "an invalid variable name",
     `${MESOS}\nmasters: { env: { «my-var: x } }`,
-    { path: "masters.env.my-var", message: /is not a valid variable name/, cure: /write my_var/ },
+    { path: "masters.env.my-var", message: /is not a valid variable name/, remedy: /write my_var/ },
   ],
   [
     "a secret in clear text",
@@ -391,7 +395,7 @@ const cases: readonly Case[] = [
     {
       path: "masters.env.MESOS_CREDENTIALS.secret.value",
       message: /secret has no key "value"/,
-      cure: /env, file/,
+      remedy: /env, file/,
     },
   ],
   [
@@ -400,7 +404,7 @@ const cases: readonly Case[] = [
     {
       path: "masters.env.MESOS_CREDENTIALS.secret",
       message: /given twice/,
-      cure: /either env: NAME or file: PATH/,
+      remedy: /either env: NAME or file: PATH/,
     },
   ],
   [
@@ -409,13 +413,13 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].resources",
       message: /"2GB" is not an amount of mem: Mesos counts megabytes/,
-      cure: /write mem:2048/,
+      remedy: /write mem:2048/,
     },
   ],
   [
     "an unquoted attribute value that YAML would read as a different number",
     `${MESOS}\nagents: [{ attributes: { rack: «01 } }]`,
-    { path: "agents[0].attributes.rack", message: /reads as 1, but rack must be text/, cure: /rack: "01"/ },
+    { path: "agents[0].attributes.rack", message: /reads as 1, but rack must be text/, remedy: /rack: "01"/ },
   ],
   [
     "an attribute name that contains a colon",
@@ -423,7 +427,7 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].attributes.a:b",
       message: /"a:b" is not a valid attribute name/,
-      cure: /write it like rack/,
+      remedy: /write it like rack/,
     },
   ],
   [
@@ -432,18 +436,18 @@ const cases: readonly Case[] = [
     {
       path: '["\\u001b[31mred\\u{202e}"]',
       message: / has no key "\\u001b\[31mred\\u\{202e\}"$/,
-      cure: /The keys here are/,
+      remedy: /The keys here are/,
     },
   ],
   [
     "terminal escapes in a value",
     `name: «"\\e]0;x\\a"\n${MESOS}`,
-    { path: "name", message: /^"\\u001b\]0;x\\u0007" is not a valid name/, cure: /write 0-x/ },
+    { path: "name", message: /^"\\u001b\]0;x\\u0007" is not a valid name/, remedy: /write 0-x/ },
   ],
   [
     "an invalid agent group that a YAML alias repeats, without duplicating the error",
     `${MESOS}\nagents:\n  - &group { count: «0 }\n  - *group`,
-    { path: "agents[0].count", message: /a group of 0 agents/, cure: /write 1 or more/ },
+    { path: "agents[0].count", message: /a group of 0 agents/, remedy: /write 1 or more/ },
   ],
   [
     "a NUL character in a variable",
@@ -451,23 +455,23 @@ const cases: readonly Case[] = [
     {
       path: "masters.env.A",
       message: /^"a\\u0000b" contains a NUL character/,
-      cure: /remove the NUL character/,
+      remedy: /remove the NUL character/,
     },
   ],
   [
     "a __proto__ key",
     `${MESOS}\n«__proto__: { count: 1 }`,
-    { path: "__proto__", message: /"__proto__" is not allowed as a key/, cure: /remove it/ },
+    { path: "__proto__", message: /"__proto__" is not allowed as a key/, remedy: /remove it/ },
   ],
   [
     "a merge of something other than mappings",
     `${MESOS}\nmasters: { «<<: 1 }`,
-    { path: 'masters["<<"]', message: /can merge only mappings/, cure: /<<: \*name/ },
+    { path: 'masters["<<"]', message: /can merge only mappings/, remedy: /<<: \*name/ },
   ],
   [
     "an alias without an anchor",
     "mesos: «*version",
-    { path: "", message: /the alias \*version has no anchor/, cure: /write &version/ },
+    { path: "", message: /the alias \*version has no anchor/, remedy: /write &version/ },
   ],
 ];
 

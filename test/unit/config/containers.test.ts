@@ -93,9 +93,9 @@ describe("containers", () => {
     ['a: { image: x, command: «"run ${MESOS_MATRIX_SECRET}" }', /password into/, /environment/],
     ["a: { image: x, entrypoint: «[] }", /nothing to run/, /add command/],
   ];
-  for (const [marked, message, cure] of mistakes)
+  for (const [marked, message, remedy] of mistakes)
     it(`refuses ${marked.replace("«", "").replaceAll("\n", ", ")}`, () =>
-      assertRefused(cluster, file(marked), { message, cure }));
+      assertRefused(cluster, file(marked), { message, remedy }));
 
   it("moves a command that the Docker provider would refuse into the entrypoint", () => {
     const programOf = (settings: string): unknown => {
@@ -138,7 +138,7 @@ describe("containers", () => {
     const text = (key: string): string =>
       `x-all: &all { image: x, ${key}: nobody }\n${file("a: { <<: *all }")}`;
     assert.equal(cluster(text("user")).containers?.[0]?.user, "nobody");
-    assertRefused(cluster, text("«usr"), { message: /no key "usr"/, cure: /user/ });
+    assertRefused(cluster, text("«usr"), { message: /no key "usr"/, remedy: /user/ });
   });
 
   it("asks for :rw if a volume has no mount point in a read-only folder", () => {
@@ -209,7 +209,7 @@ describe("containers", () => {
 
   it("names the container whose Dockerfile is missing", async () => {
     const { image } = specOf(`build: ${JSON.stringify(__dirname)}`);
-    const options = { say: () => undefined, signal: undefined, registry: undefined, refresh: false };
+    const options = { onProgress: () => undefined, signal: undefined, registry: undefined, refresh: false };
     await assert.rejects(containerImage("containers.db", image, options), {
       name: "PreconditionError",
       message: /^containers\.db: build: there is no .*Dockerfile\nset dockerfile:/,
@@ -232,7 +232,7 @@ describe("containers", () => {
       'axes: { timings: [fast] }\ntest: { command: [x], env: { A: "${MESOS_MATRIX_DB_HOST}", B: «"${MESOS_MATRIX_DV_HOST}" } }';
     assertRefused(matrix, matrixFile(keys("db: { image: x }"), rest), {
       message: /not the address/,
-      cure: /DB_HOST/,
+      remedy: /DB_HOST/,
     });
   });
 

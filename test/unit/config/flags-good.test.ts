@@ -107,12 +107,12 @@ describe("Mesos flag parsing in a config file", () => {
     assertRefused(matrix, matrixFile(keys, rest), {
       path: "cluster.agents[0].flags.zk_session_timeout",
       message: /agents of 1\.4\.3 do not have it yet/,
-      cure: /1\.5\.0-rc1/,
+      remedy: /1\.5\.0-rc1/,
     });
     const axis = 'axes: { masters.flags.zk_session_timeout: [2secs, «3] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(mesos("1.11.0"), axis), {
       message: /"3" is not a duration/,
-      cure: /^write 3secs$/,
+      remedy: /^write 3secs$/,
     });
   });
 
@@ -121,7 +121,7 @@ describe("Mesos flag parsing in a config file", () => {
     assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\nflags: «{ ${many} }`), {
       path: "cluster.flags",
       message: /20000 flags are more than any Mesos has/,
-      cure: /flags of Mesos only/,
+      remedy: /flags of Mesos only/,
     });
   });
 
@@ -131,7 +131,7 @@ describe("Mesos flag parsing in a config file", () => {
       'axes: { mesos: [1.2.0, 1.3.0, 1.4.0, 1.5.0], timings: [default, fast] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(keys, rest), {
       message: /agents of 1\.2\.0 do not have it yet .* \(and 2 more like this in other cells\)$/,
-      cure: /1\.5\.0-rc1/,
+      remedy: /1\.5\.0-rc1/,
     });
   });
 
@@ -139,7 +139,7 @@ describe("Mesos flag parsing in a config file", () => {
     for (const role of ["master", "agent"] as const) {
       for (const name of flagNames(role, "1.11.0")) {
         const variable = `MESOS_${name.toUpperCase()}`;
-        const remedy = flagNameFault(variable, [{ role, version: "1.11.0" }], [role])?.cure;
+        const remedy = flagNameFault(variable, [{ role, version: "1.11.0" }], [role])?.remedy;
         assert.equal(remedy, `did you mean ${name}?`, variable);
       }
     }
@@ -168,7 +168,7 @@ describe("Mesos flag parsing in a config file", () => {
     assertRefused(stack, text, {
       path: `${KEY}.flags.logging_level`,
       message: /takes a value, not a file/,
-      cure: /write the value/,
+      remedy: /write the value/,
     });
   });
 });

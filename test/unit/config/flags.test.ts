@@ -12,7 +12,7 @@ const names: readonly Case[] = [
     {
       path: "agents[0].flags.isolator",
       message: /"isolator" is not a flag of agents of 1\.11\.0, nor of any other version/,
-      cure: /^did you mean isolation\?$/,
+      remedy: /^did you mean isolation\?$/,
     },
   ],
   [
@@ -21,7 +21,7 @@ const names: readonly Case[] = [
     {
       path: "masters.flags.isolator",
       message: /is not a flag of masters of 1\.11\.0/,
-      cure: /did you mean isolation\? It is a flag of agents/,
+      remedy: /did you mean isolation\? It is a flag of agents/,
     },
   ],
   [
@@ -30,7 +30,7 @@ const names: readonly Case[] = [
     {
       path: "agents[0].flags.check-point",
       message: /is not a flag of agents/,
-      cure: /did you mean checkpoint, which other versions have\?/,
+      remedy: /did you mean checkpoint, which other versions have\?/,
     },
   ],
   [
@@ -39,13 +39,13 @@ const names: readonly Case[] = [
     {
       path: "flags.xyzzy",
       message: /not a flag of masters of 1\.11\.0 or agents of 1\.11\.0/,
-      cure: /remove it; Mesos exits/,
+      remedy: /remove it; Mesos exits/,
     },
   ],
   [
     "the name of an Object.prototype member",
     `${mesos("1.11.0")}\nflags: { «constructor: 1 }`,
-    { path: "flags.constructor", message: /"constructor" is not a flag/, cure: /remove it/ },
+    { path: "flags.constructor", message: /"constructor" is not a flag/, remedy: /remove it/ },
   ],
   [
     "a flag name written with dashes, as on a command line",
@@ -53,13 +53,13 @@ const names: readonly Case[] = [
     {
       path: "flags.--zk-session-timeout",
       message: /is not a flag/,
-      cure: /did you mean zk_session_timeout\?/,
+      remedy: /did you mean zk_session_timeout\?/,
     },
   ],
   [
     "the negation of a flag",
     `${mesos("1.11.0")}\nagents: [{ flags: { «no-switch_user: true } }]`,
-    { path: "agents[0].flags.no-switch_user", message: /is not a flag/, cure: /write switch_user: false/ },
+    { path: "agents[0].flags.no-switch_user", message: /is not a flag/, remedy: /write switch_user: false/ },
   ],
   [
     "a libprocess setting given as a flag",
@@ -67,13 +67,13 @@ const names: readonly Case[] = [
     {
       path: "flags.libprocess_num_worker_threads",
       message: /libprocess reads it from the environment only/,
-      cure: /env:, as LIBPROCESS_NUM_WORKER_THREADS/,
+      remedy: /env:, as LIBPROCESS_NUM_WORKER_THREADS/,
     },
   ],
   [
     "a TLS setting given as a flag instead of an environment variable",
     `${mesos("0.28.3")}\nflags: { «ssl_enabled: true }`,
-    { path: "flags.ssl_enabled", message: /libprocess reads it/, cure: /env:, as SSL_ENABLED/ },
+    { path: "flags.ssl_enabled", message: /libprocess reads it/, remedy: /env:, as SSL_ENABLED/ },
   ],
   [
     "an agent flag under masters",
@@ -81,7 +81,7 @@ const names: readonly Case[] = [
     {
       path: "masters.flags.isolation",
       message: /"isolation" is a flag of agents, not of masters/,
-      cure: /in a group below agents:/,
+      remedy: /in a group below agents:/,
     },
   ],
   [
@@ -90,7 +90,7 @@ const names: readonly Case[] = [
     {
       path: "agents[0].flags.offer_timeout",
       message: /"offer_timeout" is a flag of masters, not of agents/,
-      cure: /below masters:/,
+      remedy: /below masters:/,
     },
   ],
   [
@@ -99,7 +99,7 @@ const names: readonly Case[] = [
     {
       path: "agents[0].flags.zk_session_timeout",
       message: /agents of 1\.4\.3 do not have it yet \(it was added in 1\.5\.0-rc1\)/,
-      cure: /such as 1\.5\.0-rc1/,
+      remedy: /such as 1\.5\.0-rc1/,
     },
   ],
   [
@@ -108,7 +108,7 @@ const names: readonly Case[] = [
     {
       path: "masters.flags.min_allocatable_resources",
       message: /masters of 1\.6\.1-rc1 do not have it \(1\.5\.3 has it, and then 1\.6\.1-rc2\)/,
-      cure: /such as 1\.5\.3 or 1\.6\.1-rc2/,
+      remedy: /such as 1\.5\.3 or 1\.6\.1-rc2/,
     },
   ],
   [
@@ -117,7 +117,7 @@ const names: readonly Case[] = [
     {
       path: "flags.checkpoint",
       message: /agents of 0\.22\.0 no longer have it \(the last version with it is 0\.21\.2\)/,
-      cure: /remove it, or use a version that has it, such as 0\.21\.2/,
+      remedy: /remove it, or use a version that has it, such as 0\.21\.2/,
     },
   ],
   [
@@ -126,7 +126,7 @@ const names: readonly Case[] = [
     {
       path: "flags.modules_dir",
       message: /masters of 0\.22\.2 do not have it yet .*, agents of 0\.22\.2 do not have it yet/,
-      cure: /such as 1\.0\.0-rc1/,
+      remedy: /such as 1\.0\.0-rc1/,
     },
   ],
   [
@@ -135,7 +135,7 @@ const names: readonly Case[] = [
     {
       path: "masters.flags.slave_ping_timeout",
       message: /the old name of agent_ping_timeout, and masters of 1\.11\.0 want agent_ping_timeout/,
-      cure: /^write agent_ping_timeout, or give both names/,
+      remedy: /^write agent_ping_timeout, or give both names/,
     },
   ],
   [
@@ -144,7 +144,7 @@ const names: readonly Case[] = [
     {
       path: "flags.agent_ping_timeout",
       message: /the later name of slave_ping_timeout, and masters of 0\.28\.3 want slave_ping_timeout/,
-      cure: /^write slave_ping_timeout, or give both names/,
+      remedy: /^write slave_ping_timeout, or give both names/,
     },
   ],
   [
@@ -153,7 +153,7 @@ const names: readonly Case[] = [
     {
       path: "flags.slave_ping_timeout",
       message: /two names of one flag, with two values/,
-      cure: /same value/,
+      remedy: /same value/,
     },
   ],
 ];
@@ -165,7 +165,7 @@ const values: readonly Case[] = [
     {
       path: "flags.zk_session_timeout",
       message: /"2" is not a duration with a unit \(ns, us, ms, secs/,
-      cure: /write zk_session_timeout: 2secs$/,
+      remedy: /write zk_session_timeout: 2secs$/,
     },
   ],
   [
@@ -174,7 +174,7 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.gc_delay",
       message: /"2 hours" is not a duration/,
-      cure: /write gc_delay: 2hrs$/,
+      remedy: /write gc_delay: 2hrs$/,
     },
   ],
   [
@@ -183,7 +183,7 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.fetcher_cache_size",
       message: /"2gb" is not a whole number with a size unit/,
-      cure: /write fetcher_cache_size: 2GB$/,
+      remedy: /write fetcher_cache_size: 2GB$/,
     },
   ],
   [
@@ -192,18 +192,18 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.fetcher_cache_size",
       message: /"1\.5 GiB"/,
-      cure: /fetcher_cache_size: 1536MB$/,
+      remedy: /fetcher_cache_size: 1536MB$/,
     },
   ],
   [
     "a YAML 1.1-style boolean",
     `${mesos("1.11.0")}\nflags: { quiet: «no }`,
-    { path: "flags.quiet", message: /"no" is neither true nor false/, cure: /write quiet: false$/ },
+    { path: "flags.quiet", message: /"no" is neither true nor false/, remedy: /write quiet: false$/ },
   ],
   [
     "a fraction for an integer flag",
     `${mesos("1.11.0")}\nflags: { logbufsecs: «1.5 }`,
-    { path: "flags.logbufsecs", message: /"1\.5" is not a whole number/, cure: /write logbufsecs: 3$/ },
+    { path: "flags.logbufsecs", message: /"1\.5" is not a whole number/, remedy: /write logbufsecs: 3$/ },
   ],
   [
     "a word instead of a number",
@@ -211,7 +211,7 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.gc_disk_headroom",
       message: /"much" is not a number/,
-      cure: /gc_disk_headroom: 0\.5/,
+      remedy: /gc_disk_headroom: 0\.5/,
     },
   ],
   [
@@ -220,23 +220,27 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.weights",
       message: /1\.10 is a number, which YAML reads as 1\.1$/,
-      cure: /weights: "1\.10"/,
+      remedy: /weights: "1\.10"/,
     },
   ],
   [
     "a role with a space",
     `${mesos("0.28.3")}\nmasters: { flags: { roles: «"swarm, public" } }`,
-    { path: "masters.flags.roles", message: /" public" is not a role/, cure: /write roles: "swarm,public"/ },
+    {
+      path: "masters.flags.roles",
+      message: /" public" is not a role/,
+      remedy: /write roles: "swarm,public"/,
+    },
   ],
   [
     "a nested role on a version that does not support nested roles",
     `${mesos("1.2.3")}\nmasters: { flags: { weights: «"a/b=2" } }`,
-    { path: "masters.flags.weights", message: /"a\/b" is not a role/, cure: /weights: web=2/ },
+    { path: "masters.flags.weights", message: /"a\/b" is not a role/, remedy: /weights: web=2/ },
   ],
   [
     "ACLs that lock out the cluster's own agents",
     `${mesos("1.11.0")}\nmasters: { flags: { acls: «'{"permissive": false, "get_endpoints": []}' } }`,
-    { path: "masters.flags.acls", message: /no agent may register/, cure: /add "register_agents"/ },
+    { path: "masters.flags.acls", message: /no agent may register/, remedy: /add "register_agents"/ },
   ],
   [
     "truncated JSON",
@@ -244,7 +248,7 @@ const values: readonly Case[] = [
     {
       path: "flags.acls",
       message: /is neither JSON nor the path of a file with JSON/,
-      cure: /write acls: '\{/,
+      remedy: /write acls: '\{/,
     },
   ],
   [
@@ -253,7 +257,7 @@ const values: readonly Case[] = [
     {
       path: "flags.acls",
       message: /"acls\.json" is neither/,
-      cure: /acls: \{ file: acls\.json \} for a file on this/,
+      remedy: /acls: \{ file: acls\.json \} for a file on this/,
     },
   ],
   [
@@ -262,7 +266,7 @@ const values: readonly Case[] = [
     {
       path: "flags.whitelist",
       message: /not an absolute path in the container/,
-      cure: /\{ file: agents\.txt \}/,
+      remedy: /\{ file: agents\.txt \}/,
     },
   ],
   [
@@ -271,13 +275,13 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.credentials",
       message: /^the value is not an absolute path/,
-      cure: /^write credentials: \{ file: PATH \}/,
+      remedy: /^write credentials: \{ file: PATH \}/,
     },
   ],
   [
     "a file for a flag that takes a plain value",
     `${mesos("1.11.0")}\nflags: { logging_level: «{ file: level.txt } }`,
-    { path: "flags.logging_level", message: /takes a value, not a file/, cure: /write the value/ },
+    { path: "flags.logging_level", message: /takes a value, not a file/, remedy: /write the value/ },
   ],
   [
     "a secret for a flag that takes a plain value",
@@ -285,23 +289,23 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.zk_session_timeout",
       message: /takes a value, not a file/,
-      cure: /zk_session_timeout: 10secs/,
+      remedy: /zk_session_timeout: 10secs/,
     },
   ],
   [
     "a flag value that specifies both a file and a secret",
     `${mesos("1.11.0")}\nflags: { acls: «{ file: a, secret: { env: A } } }`,
-    { path: "flags.acls", message: /two values/, cure: /either file: PATH or secret/ },
+    { path: "flags.acls", message: /two values/, remedy: /either file: PATH or secret/ },
   ],
   [
     "a list as a flag value",
     `${mesos("1.11.0")}\nflags: { roles: «[a, b] }`,
-    { path: "flags.roles", message: /a list was given, but roles must be a value/, cure: /write roles:/ },
+    { path: "flags.roles", message: /a list was given, but roles must be a value/, remedy: /write roles:/ },
   ],
   [
     "an empty flag value",
     `${mesos("1.11.0")}\nflags: { quiet: «~ }`,
-    { path: "flags.quiet", message: /quiet is empty/, cure: /write quiet:/ },
+    { path: "flags.quiet", message: /quiet is empty/, remedy: /write quiet:/ },
   ],
   [
     "flags that are not a mapping",
@@ -309,13 +313,13 @@ const values: readonly Case[] = [
     {
       path: "masters.flags",
       message: /flags must be a mapping/,
-      cure: /flags: \{ zk_session_timeout: 2secs \}/,
+      remedy: /flags: \{ zk_session_timeout: 2secs \}/,
     },
   ],
   [
     "registry_strict on Mesos 1.0 and newer",
     `${mesos("1.0.0")}\nmasters: { flags: { registry_strict: «true } }`,
-    { path: "masters.flags.registry_strict", message: /makes masters of 1\.0\.0 exit/, cure: /remove it/ },
+    { path: "masters.flags.registry_strict", message: /makes masters of 1\.0\.0 exit/, remedy: /remove it/ },
   ],
   [
     'registry_strict: "yes" without suggesting "true" instead',
@@ -323,7 +327,7 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.registry_strict",
       message: /makes masters of 1\.11\.0 exit/,
-      cure: /^remove it$/,
+      remedy: /^remove it$/,
     },
   ],
 ];
@@ -343,20 +347,20 @@ const together: readonly Case[] = [
       ["master", "zk://x/y", /ZooKeeper addresses/],
       ["advertise_ip", "10.0.0.1", /an address of its own/],
     ] as const
-  ).map(([name, value, cure]): Case => [
+  ).map(([name, value, remedy]): Case => [
     `--${name}, which mesos-matrix sets itself`,
     `${mesos("1.11.0")}\nflags: { «${name}: ${value} }`,
-    { path: `flags.${name}`, message: /is set by mesos-matrix itself/, cure },
+    { path: `flags.${name}`, message: /is set by mesos-matrix itself/, remedy },
   ]),
   [
     "--version, after which Mesos exits",
     `${mesos("1.11.0")}\nflags: { «version: true }`,
-    { path: "flags.version", message: /print something and exit/, cure: /a version goes under mesos/ },
+    { path: "flags.version", message: /print something and exit/, remedy: /a version goes under mesos/ },
   ],
   [
     "--help, after which Mesos exits",
     `${mesos("1.11.0")}\nagents: [{ flags: { «help: true } }]`,
-    { path: "agents[0].flags.help", message: /print something and exit/, cure: /remove it/ },
+    { path: "agents[0].flags.help", message: /print something and exit/, remedy: /remove it/ },
   ],
   [
     "framework authentication without credentials",
@@ -364,7 +368,7 @@ const together: readonly Case[] = [
     {
       path: "masters.flags.authenticate",
       message: /--authenticate needs --credentials/,
-      cure: /add credentials:/,
+      remedy: /add credentials:/,
     },
   ],
   [
@@ -373,13 +377,17 @@ const together: readonly Case[] = [
     {
       path: "flags.authenticate_http_frameworks",
       message: /needs --http_framework_authenticators/,
-      cure: /add http_framework_authenticators:/,
+      remedy: /add http_framework_authenticators:/,
     },
   ],
   [
     "basic HTTP framework authentication without credentials",
     `${mesos("1.11.0")}\nflags: { «authenticate_http_frameworks: true, http_framework_authenticators: basic }`,
-    { path: "flags.authenticate_http_frameworks", message: /needs --credentials/, cure: /add credentials:/ },
+    {
+      path: "flags.authenticate_http_frameworks",
+      message: /needs --credentials/,
+      remedy: /add credentials:/,
+    },
   ],
   [
     "agent endpoint authentication without credentials",
@@ -387,7 +395,7 @@ const together: readonly Case[] = [
     {
       path: "agents[0].flags.authenticate_http_readonly",
       message: /needs --http_credentials/,
-      cure: /add http_credentials:/,
+      remedy: /add http_credentials:/,
     },
   ],
   [
@@ -396,7 +404,7 @@ const together: readonly Case[] = [
     {
       path: "agents[0].flags.authenticate_http_executors",
       message: /needs --executor_secret_key/,
-      cure: /add executor_secret_key:/,
+      remedy: /add executor_secret_key:/,
     },
   ],
   [
@@ -405,13 +413,13 @@ const together: readonly Case[] = [
     {
       path: "agents[0].flags.authenticate_http_executors",
       message: /needs --http_credentials/,
-      cure: /add http_credentials:/,
+      remedy: /add http_credentials:/,
     },
   ],
   [
     "modules together with modules_dir",
     `${mesos("1.11.0")}\nmasters: { flags: { «modules: '{"libraries": []}', modules_dir: /modules } }`,
-    { path: "masters.flags.modules", message: /cannot be used with --modules_dir/, cure: /keep one/ },
+    { path: "masters.flags.modules", message: /cannot be used with --modules_dir/, remedy: /keep one/ },
   ],
   [
     "an agent group without credentials if the masters require them",
@@ -419,7 +427,7 @@ const together: readonly Case[] = [
     {
       path: "masters.flags.authenticate_agents",
       message: /requires agents to have --credential, but agents\[1\] has none/,
-      cure: /add credential:/,
+      remedy: /add credential:/,
     },
   ],
   [
@@ -429,13 +437,13 @@ const together: readonly Case[] = [
       path: "agents[0].flags.jwt_secret_key",
       message:
         /--jwt_secret_key needs a Mesos configured with --enable-ssl, and mesosphere's image may lack it/,
-      cure: /image: \{ custom:/,
+      remedy: /image: \{ custom:/,
     },
   ],
   [
     "a flag that is also set in the environment",
     `${mesos("0.28.3")}\nmasters: { flags: { quiet: true }, env: { «MESOS_QUIET: "true" } }`,
-    { path: "masters.env.MESOS_QUIET", message: /given by flags: too/, cure: /keep the one under flags/ },
+    { path: "masters.env.MESOS_QUIET", message: /given by flags: too/, remedy: /keep the one under flags/ },
   ],
   [
     "a flag that is set both by a dedicated config key and in the environment",
@@ -443,7 +451,7 @@ const together: readonly Case[] = [
     {
       path: "agents[0].env.MESOS_CONTAINERIZERS",
       message: /given by containerizers: too/,
-      cure: /keep the one under containerizers:/,
+      remedy: /keep the one under containerizers:/,
     },
   ],
   [
@@ -452,7 +460,7 @@ const together: readonly Case[] = [
     {
       path: "masters.env.MESOS_SLAVE_PING_TIMEOUT",
       message: /given by flags: too/,
-      cure: /keep the one under/,
+      remedy: /keep the one under/,
     },
   ],
   [
@@ -461,13 +469,13 @@ const together: readonly Case[] = [
     {
       path: "agents[0].env.AWS_SECRET_ACCESS_KEY",
       message: /would hold the name of a file, not the secret: agents of 1\.11\.0 do not read it from one/,
-      cure: /docker inspect shows/,
+      remedy: /docker inspect shows/,
     },
   ],
   [
     "an empty mapping as a variable's value",
     `${mesos("1.11.0")}\nmasters: { env: { «A: {} } }`,
-    { path: "masters.env.A.secret", message: /secret is missing/, cure: /add secret:/ },
+    { path: "masters.env.A.secret", message: /secret is missing/, remedy: /add secret:/ },
   ],
   [
     "a secret in LIBPROCESS_SSL_KEY_FILE, which expects a path",
@@ -475,7 +483,7 @@ const together: readonly Case[] = [
     {
       path: "masters.env.LIBPROCESS_SSL_KEY_FILE",
       message: /would hold the name of a file/,
-      cure: /into the image/,
+      remedy: /into the image/,
     },
   ],
   [
@@ -484,7 +492,7 @@ const together: readonly Case[] = [
     {
       path: "masters.env.MESOS_ROLES",
       message: /masters of 0\.21\.2 do not read it/,
-      cure: /write the text/,
+      remedy: /write the text/,
     },
   ],
   [
@@ -493,7 +501,7 @@ const together: readonly Case[] = [
     {
       path: "agents[0].env.MESOS_HOSTNAME",
       message: /which mesos-matrix itself sets/,
-      cure: /an address of its own/,
+      remedy: /an address of its own/,
     },
   ],
 ];

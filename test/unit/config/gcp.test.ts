@@ -10,7 +10,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "without a region",
     `${MESOS}\ntarget: «gcp`,
-    { path: "cluster.target", message: /names no region/, cure: /region: europe-west1/ },
+    { path: "cluster.target", message: /names no region/, remedy: /region: europe-west1/ },
   ],
   [
     "with a zone instead of a region",
@@ -18,83 +18,83 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
     {
       path: "cluster.target.region",
       message: /is a zone, not a region/,
-      cure: /region: us-east1 and zones: \[us-east1-b\]/,
+      remedy: /region: us-east1 and zones: \[us-east1-b\]/,
     },
   ],
   [
     "with a Persistent Disk for a machine that takes only Hyperdisk",
     target(`${REGION}, machineType: c4-standard-2, disk: { type: «pd-ssd }`),
-    { path: "cluster.target.disk.type", message: /c4-standard-2 .* pd-ssd/, cure: /hyperdisk-balanced/ },
+    { path: "cluster.target.disk.type", message: /c4-standard-2 .* pd-ssd/, remedy: /hyperdisk-balanced/ },
   ],
   [
     "with a Hyperdisk for the default machine",
     target(`${REGION}, disk: { type: «hyperdisk-balanced }`),
-    { message: /e2-standard-2 machines cannot use/, cure: /pd-balanced/ },
+    { message: /e2-standard-2 machines cannot use/, remedy: /pd-balanced/ },
   ],
   [
     "with an invalid region",
     target('region: «"Frankfurt"'),
-    { message: /not a Google Cloud region/, cure: /europe-west1/ },
+    { message: /not a Google Cloud region/, remedy: /europe-west1/ },
   ],
   [
     "with a zone in another region",
     `${MESOS}\ntarget: «{ kind: gcp, ${REGION}, zones: [us-east1-b] }`,
-    { message: /"us-east1-b" is not in region europe-west1/, cure: /zones of europe-west1/ },
+    { message: /"us-east1-b" is not in region europe-west1/, remedy: /zones of europe-west1/ },
   ],
   [
     "with a zone given twice",
     `${MESOS}\ntarget: «{ kind: gcp, ${REGION}, zones: [europe-west1-b, europe-west1-b] }`,
-    { message: /given twice/, cure: /once/ },
+    { message: /given twice/, remedy: /once/ },
   ],
   [
     "with a project name instead of a project id",
     target(`${REGION}, project: «"My Project"`),
-    { path: "cluster.target.project", message: /not a project id/, cure: /PROJECT_ID/ },
+    { path: "cluster.target.project", message: /not a project id/, remedy: /PROJECT_ID/ },
   ],
   [
     "with an Arm machine",
     target(`${REGION}, machineType: «t2a-standard-2`),
-    { message: /Arm processor, and images of Mesos are for amd64/, cure: /e2-standard-2/ },
+    { message: /Arm processor, and images of Mesos are for amd64/, remedy: /e2-standard-2/ },
   ],
   [
     "with a machine type that is too small",
     target(`${REGION}, machineType: «e2-micro`),
-    { message: /2 GB of memory/, cure: /e2-standard-2/ },
+    { message: /2 GB of memory/, remedy: /e2-standard-2/ },
   ],
   [
     "with a machine count of 0",
     target(`${REGION}, count: «0`),
-    { message: /0 machines cannot be created/, cure: /1 to 100/ },
+    { message: /0 machines cannot be created/, remedy: /1 to 100/ },
   ],
   [
     "with an image that names no project",
     target(`${REGION}, machineImage: «debian-12`),
-    { message: /a project, a slash/, cure: /debian-cloud\/debian-12/ },
+    { message: /a project, a slash/, remedy: /debian-cloud\/debian-12/ },
   ],
   [
     "with a disk that is too small",
     target(`${REGION}, disk: { size: «5 }`),
-    { path: "cluster.target.disk.size", message: /5 GB is less than the system image/, cure: /10 to 2000/ },
+    { path: "cluster.target.disk.size", message: /5 GB is less than the system image/, remedy: /10 to 2000/ },
   ],
   [
     "with an unknown disk type",
     target(`${REGION}, disk: { type: «pd-sdd }`),
-    { message: /not a disk type/, cure: /pd-ssd/ },
+    { message: /not a disk type/, remedy: /pd-ssd/ },
   ],
   [
     "with a label name that Google refuses",
     target(`${REGION}, labels: { «Team: a }`),
-    { message: /not a label name that Google accepts/, cure: /team/ },
+    { message: /not a label name that Google accepts/, remedy: /team/ },
   ],
   [
     "with a reserved label",
     target(`${REGION}, labels: { «mesos-matrix-run: a }`),
-    { message: /set by mesos-matrix/, cure: /another name/ },
+    { message: /set by mesos-matrix/, remedy: /another name/ },
   ],
   [
     "with a label value that Google refuses",
     target(`${REGION}, labels: { team: «"A B" }`),
-    { message: /not a label value/, cure: /schedulers/ },
+    { message: /not a label value/, remedy: /schedulers/ },
   ],
   [
     "that opens ssh to the whole internet",
@@ -102,48 +102,48 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
     {
       path: "cluster.target.sshFrom[0]",
       message: /opens ssh to the whole internet/,
-      cure: /from which you work/,
+      remedy: /from which you work/,
     },
   ],
   [
     "with a single IP address instead of a CIDR range",
     target(`${REGION}, sshFrom: [«203.0.113.7]`),
-    { message: /has no prefix length/, cure: /203\.0\.113\.7\/32/ },
+    { message: /has no prefix length/, remedy: /203\.0\.113\.7\/32/ },
   ],
   [
     "with a CIDR range that has host bits set",
     target(`${REGION}, sshFrom: [«203.0.113.7/24]`),
-    { message: /bits set after its \/24/, cure: /203\.0\.113\.0\/24/ },
+    { message: /bits set after its \/24/, remedy: /203\.0\.113\.0\/24/ },
   ],
   [
     "with an IPv6 range",
     target(`${REGION}, sshFrom: [«"2001:db8::/32"]`),
-    { message: /IPv6 range/, cure: /203\.0\.113\.7\/32/ },
+    { message: /IPv6 range/, remedy: /203\.0\.113\.7\/32/ },
   ],
   [
     "with a ttl that is too short",
     target(`${REGION}, ttl: «1m`),
-    { message: /before a cluster is ready/, cure: /10m/ },
+    { message: /before a cluster is ready/, remedy: /10m/ },
   ],
   [
     "with a ttl that is too long",
     target(`${REGION}, ttl: «9999h`),
-    { message: /longer than Google/, cure: /2880h/ },
+    { message: /longer than Google/, remedy: /2880h/ },
   ],
   [
     "with a ttl that has no unit",
     target(`${REGION}, ttl: «"8"`),
-    { message: /is not a duration/, cure: /8h/ },
+    { message: /is not a duration/, remedy: /8h/ },
   ],
   [
     "with keys that belong to another kind of target",
     target(`${REGION}, «hosts: [192.0.2.1]`),
-    { path: "cluster.target.hosts", message: /target gcp takes no hosts/, cure: /remove this key/ },
+    { path: "cluster.target.hosts", message: /target gcp takes no hosts/, remedy: /remove this key/ },
   ],
   [
     "with an invalid firewall mode",
     target(`${REGION}, firewall: «off-duty`),
-    { message: /is not a firewall mode/, cure: /managed/ },
+    { message: /is not a firewall mode/, remedy: /managed/ },
   ],
 ];
 

@@ -7,8 +7,8 @@ const TEST = 'test: { command: ["true"] }';
 const PINNED = 'masters: { version: "1.4.3" }\nagents: [{ version: "1.4.3" }, { version: "1.5.0" }]';
 
 describe("validation of matrix axes that have no effect", () => {
-  const refused = (keys: string, axes: string, message: RegExp, cure: RegExp): void => {
-    assertRefused(matrix, matrixFile(keys, `axes: { ${axes} }\n${TEST}`), { message, cure });
+  const refused = (keys: string, axes: string, message: RegExp, remedy: RegExp): void => {
+    assertRefused(matrix, matrixFile(keys, `axes: { ${axes} }\n${TEST}`), { message, remedy });
   };
 
   it("rejects a version axis if the masters and all agents set their own versions", () => {
@@ -57,7 +57,7 @@ describe("command-line override validation", () => {
     );
     const expected = {
       message: /"1\.8\.0" from the command line would change nothing/,
-      cure: /remove these/,
+      remedy: /remove these/,
     };
     assertRefused(read({ version: "1.8.0" }), file, expected);
     read({ image: "mesosphere" })(file.replace("«", ""));

@@ -43,14 +43,14 @@ describe("agent install script", () => {
   it("is rejected if it is empty or a list", () => {
     assertRefused(cluster, clusterFile('mesos: "1.11.0"\nagents: [{ install: «" " }]'), {
       message: /install is empty/,
-      cure: /remove it/,
+      remedy: /remove it/,
     });
     assertRefused(
       cluster,
       clusterFile('mesos: "1.11.0"\nagents: [{ install: «[apt update, apt install jq] }]'),
       {
         message: /must be shell commands/,
-        cure: /install: "apt update && apt install jq"/,
+        remedy: /install: "apt update && apt install jq"/,
       },
     );
   });
@@ -74,27 +74,27 @@ describe("Clusterd image source", () => {
     [
       "an invalid package repository",
       'packages: «"/srv/packages noble main"',
-      { message: /an http address/, cure: /noble main/ },
+      { message: /an http address/, remedy: /noble main/ },
     ],
     [
       "a package repository without a suite",
       'packages: «"http://a.example/noble"',
-      { message: /a suite/, cure: /noble main/ },
+      { message: /a suite/, remedy: /noble main/ },
     ],
     [
       "apt options in the package repository",
       'packages: «"[trusted=yes] http://a.example noble main"',
-      { message: /an http address/, cure: /./ },
+      { message: /an http address/, remedy: /./ },
     ],
     [
       "a login in the repository URL",
       'packages: «"http://me:hunter@a.example noble main"',
-      { message: /^(?!.*hunter).*a login/, cure: /mirror/ },
+      { message: /^(?!.*hunter).*a login/, remedy: /mirror/ },
     ],
     [
       "a signing key URL that is not https",
       "key: «http://a.example/k.asc",
-      { message: /not an https/, cure: /https/ },
+      { message: /not an https/, remedy: /https/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -156,52 +156,52 @@ describe("custom image config", () => {
     [
       "without a source",
       "mesos: { version: 1.9.0, image: «{} }",
-      { message: /no source/, cure: /custom, archive, build or installTree/ },
+      { message: /no source/, remedy: /custom, archive, build or installTree/ },
     ],
     [
       "with two sources",
       "mesos: { version: 1.9.0, image: «{ archive: a.tar, installTree: b } }",
-      { message: /2 sources/, cure: /exactly one of the keys/ },
+      { message: /2 sources/, remedy: /exactly one of the keys/ },
     ],
     [
       "with an unknown placeholder",
       'mesos: { version: 1.9.0, image: { archive: «"img/mesos-{Version}.tar" } }',
-      { message: /\{Version\}/, cure: /\{version\}/ },
+      { message: /\{Version\}/, remedy: /\{version\}/ },
     ],
     [
       "with a shell variable",
       'mesos: { version: 1.9.0, image: { installTree: «"builds/${version}" } }',
-      { message: /\$\{version\}/, cure: /\{version\}/ },
+      { message: /\$\{version\}/, remedy: /\{version\}/ },
     ],
     [
       "with an empty path",
       'mesos: { version: 1.9.0, image: { build: { context: «"" } } }',
-      { message: /no name/, cure: /path/ },
+      { message: /no name/, remedy: /path/ },
     ],
     [
       'whose "build" is a path instead of a mapping',
       "mesos: { version: 1.9.0, image: { build: «images/mesos } }",
-      { message: /"images\/mesos" is text/, cure: /\{ context: \.\.\. \}/ },
+      { message: /"images\/mesos" is text/, remedy: /\{ context: \.\.\. \}/ },
     ],
     [
       "with an invalid build argument name",
       'mesos: { version: 1.9.0, image: { build: { context: ., args: { «my-arg: "1" } } } }',
-      { message: /"my-arg"/, cure: /my_arg/ },
+      { message: /"my-arg"/, remedy: /my_arg/ },
     ],
     [
       "with an invalid base image name",
       'mesos: { version: 1.9.0, image: { installTree: { folder: b, base: «"Ubuntu:22.04" } } }',
-      { message: /is not a valid (?:repository name|tag)/, cure: /ubuntu/ },
+      { message: /is not a valid (?:repository name|tag)/, remedy: /ubuntu/ },
     ],
     [
       "for ZooKeeper that comes from an install tree",
       "mesos: 1.9.0\nzookeeper: { image: { «installTree: b } }",
-      { message: /image has no key "installTree"/, cure: /./ },
+      { message: /image has no key "installTree"/, remedy: /./ },
     ],
     [
       "without {version} if masters and agents have different versions",
       "mesos: { version: 1.9.0, image: «{ archive: mesos.tar } }\nagents: [{ version: 1.8.1 }]",
-      { message: /cannot be Mesos 1\.9\.0, 1\.8\.1/, cure: /img\/mesos-\{version\}\.tar/ },
+      { message: /cannot be Mesos 1\.9\.0, 1\.8\.1/, remedy: /img\/mesos-\{version\}\.tar/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -215,13 +215,13 @@ describe("custom image config", () => {
       ['«{ build: { context: ., args: { A: "1" } } }', /args: .*\{version\}/],
       ["«{ installTree: { folder: build } }", /installTree: "builds\/\{version\}"/],
     ];
-    for (const [image, cure] of cases) {
+    for (const [image, remedy] of cases) {
       const message = /cannot be Mesos 1\.9\.0, 1\.10\.0, and \{version\} does not appear in/;
-      assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", message, cure });
+      assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", message, remedy });
     }
     assertRefused(matrix, matrixText("«{ archive: a.tar }", 'mesos: ">=1.7 latest-patch"'), {
       message: /and \d+ more/,
-      cure: /\{version\}/,
+      remedy: /\{version\}/,
     });
   });
 
@@ -242,7 +242,7 @@ describe("custom image config", () => {
     const rest = ", zookeeper: { image: «{ archive: zk.tar } }";
     assertRefused(matrix, matrixText("simulator", 'mesos: ["1.9.0"], zookeeper: ["3.8", "3.9"]', rest), {
       message: /cannot be ZooKeeper 3\.8, 3\.9/,
-      cure: /\{version\}/,
+      remedy: /\{version\}/,
     });
   });
 });
@@ -284,37 +284,37 @@ describe('the "mesos.commit" key', () => {
     [
       "that is not a hash",
       `mesos: { commit: «HEAD, base: master, ${image} }`,
-      { message: /"HEAD"/, cure: /rev-parse/ },
+      { message: /"HEAD"/, remedy: /rev-parse/ },
     ],
     [
       "in upper case",
       `mesos: { commit: «ABCDEF1, base: master, ${image} }`,
-      { message: /./, cure: /"abcdef1"/ },
+      { message: /./, remedy: /"abcdef1"/ },
     ],
     [
       "that YAML reads as a number",
       `mesos: { commit: «0123456, base: master, ${image} }`,
-      { message: /number/, cure: /quotes/ },
+      { message: /number/, remedy: /quotes/ },
     ],
     [
       "without a base version",
       `mesos: { «commit: abcdef1, ${image} }`,
-      { message: /flags and endpoints of commit .* are unknown/, cure: /base:/ },
+      { message: /flags and endpoints of commit .* are unknown/, remedy: /base:/ },
     ],
     [
       "together with a version",
       `mesos: { commit: abcdef1, «version: 1.9.0, ${image} }`,
-      { message: /both/, cure: /base: "1\.9\.0"/ },
+      { message: /both/, remedy: /base: "1\.9\.0"/ },
     ],
     [
       "with a vendor's image",
       "mesos: { commit: abcdef1, base: master, «image: mesosphere }",
-      { message: /"mesosphere" does not contain commit/, cure: /installTree/ },
+      { message: /"mesosphere" does not contain commit/, remedy: /installTree/ },
     ],
     [
       "with the default image",
       "mesos: { «commit: abcdef1, base: master }",
-      { message: /default image/, cure: /installTree/ },
+      { message: /default image/, remedy: /installTree/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -351,22 +351,22 @@ describe('the "registry" key', () => {
     [
       "with a scheme",
       'registry: «"https://r.example.com/"',
-      { message: /is a URL/, cure: /write r\.example\.com/ },
+      { message: /is a URL/, remedy: /write r\.example\.com/ },
     ],
     [
       "without a host",
       "registry: «mirror",
-      { message: /is not a registry address/, cure: /r.*example\.com/ },
+      { message: /is not a registry address/, remedy: /r.*example\.com/ },
     ],
     [
       "without a password",
       "registry: «{ address: r.example.com, username: robot }",
-      { message: /no password/, cure: /secret/ },
+      { message: /no password/, remedy: /secret/ },
     ],
     [
       "with a colon in its user name",
       "registry: { address: r.example.com, username: «'a:b', password: { secret: { env: A } } }",
-      { message: /not a valid login name/, cure: /colon/ },
+      { message: /not a valid login name/, remedy: /colon/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -378,7 +378,7 @@ describe('the "registry" key', () => {
     const keys = "mesos: 1.9.0\nregistry: { address: r.example.com, username: robot, password: «hunter-22 }";
     assertRefused(cluster, clusterFile(keys), {
       message: /^(?!.*hunter).*clear text/,
-      cure: /^(?!.*hunter).*secret/,
+      remedy: /^(?!.*hunter).*secret/,
     });
   });
 });

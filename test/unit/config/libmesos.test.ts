@@ -31,15 +31,15 @@ describe('the "libmesos" key', () => {
   it("suggests the nearest release if no library was published for the requested version", () => {
     assertRefused(cluster, file('mesos: "1.8.1", libmesos: «"1.6.0"'), {
       message: /published no library for "1\.6\.0"/,
-      cure: /1\.6\.1/,
+      remedy: /1\.6\.1/,
     });
     assertRefused(cluster, file('mesos: "1.8.1", libmesos: «"1.10"'), {
       message: /not a full version/,
-      cure: /^write "1\.10\.0"$/,
+      remedy: /^write "1\.10\.0"$/,
     });
     assertRefused(cluster, file('mesos: "1.3.0", libmesos: «true'), {
       message: /no libmesos was published for Mesos 1\.3\.0/,
-      cure: /write libmesos: "1\.4\.3"/,
+      remedy: /write libmesos: "1\.4\.3"/,
     });
   });
 
@@ -93,11 +93,14 @@ describe('the "java" key', () => {
   });
 
   it("refuses other versions, and recognises their usual spellings", () => {
-    for (const [java, cure] of [
+    for (const [java, remedy] of [
       ["7", /8, 11, 17, 21 or 25, or add another Java with install/],
       ["1.8", /^write 8$/],
       ["11.0.2", /write java: 11$/],
     ] as const)
-      assertRefused(cluster, file(`mesos: "1.8.1", agents: [{ java: «${java} }]`), { message: /Java/, cure });
+      assertRefused(cluster, file(`mesos: "1.8.1", agents: [{ java: «${java} }]`), {
+        message: /Java/,
+        remedy,
+      });
   });
 });

@@ -65,12 +65,12 @@ test: { command: ["true"] }`;
     assertRefused(matrix, file("simulator", '«upgrade: { to: "1.11.0" }'), {
       path: "test.upgrade",
       message: /mesos=1\.8\.1 cannot be upgraded while it runs, which needs image: apache/,
-      cure: /remove upgrade/,
+      remedy: /remove upgrade/,
     });
     assertRefused(matrix, file("apache", 'upgrade: { to: «"1.8.0-rc1" }'), {
       path: "test.upgrade.to",
       message: /image: apache has no Mesos 1\.8\.0-rc1/,
-      cure: /1\.8\.1/,
+      remedy: /1\.8\.1/,
     });
   });
 
@@ -178,66 +178,70 @@ test: { command: ["true"] }`;
 const AXIS = 'axes: { mesos: ["1.9.0", "1.11.0"] }';
 
 const cases: readonly [title: string, rest: string, expected: Expected][] = [
-  ["a matrix without axes", `axes: «{}\n${TEST}`, { path: "axes", message: /no axes/, cure: /mesos:/ }],
+  ["a matrix without axes", `axes: «{}\n${TEST}`, { path: "axes", message: /no axes/, remedy: /mesos:/ }],
   [
     "an axis without values",
     `axes: { mesos: [1.9.0], timings: «[] }\n${TEST}`,
-    { path: "axes.timings", message: /no values/, cure: /give it values/ },
+    { path: "axes.timings", message: /no values/, remedy: /give it values/ },
   ],
   [
     "an axis that is not a list",
     `axes: { mesos: «1.9.0 }\n${TEST}`,
-    { path: "axes.mesos", message: /must be a list/, cure: /mesos: \["1\.9\.0"\]/ },
+    { path: "axes.mesos", message: /must be a list/, remedy: /mesos: \["1\.9\.0"\]/ },
   ],
   [
     "equal values on an axis",
     `axes: { mesos: [1.9.0, 1.11.0, «1.9.0] }\n${TEST}`,
-    { path: "axes.mesos[2]", message: /"1\.9\.0" appears twice/, cure: /keep one/ },
+    { path: "axes.mesos[2]", message: /"1\.9\.0" appears twice/, remedy: /keep one/ },
   ],
   [
     "a misspelled axis",
     `axes: { mesos: [1.9.0], «zookeper: ["3.8"] }\n${TEST}`,
-    { path: "axes.zookeper", message: /"zookeper" is not an axis/, cure: /did you mean zookeeper\?/ },
+    { path: "axes.zookeper", message: /"zookeper" is not an axis/, remedy: /did you mean zookeeper\?/ },
   ],
   [
     "a misspelled field path",
     `axes: { mesos: [1.9.0], «"agents[0].verison": [1.9.0] }\n${TEST}`,
-    { message: /is not an axis/, cure: /did you mean agents\[0\]\.version\?/ },
+    { message: /is not an axis/, remedy: /did you mean agents\[0\]\.version\?/ },
   ],
   [
     "an axis that resembles no field",
     `axes: { mesos: [1.9.0], «colour: [red] }\n${TEST}`,
-    { path: "axes.colour", message: /"colour" is not an axis/, cure: /mesos, zookeeper, marathon, timings/ },
+    {
+      path: "axes.colour",
+      message: /"colour" is not an axis/,
+      remedy: /mesos, zookeeper, marathon, timings/,
+    },
   ],
   [
     "an axis named like an Object.prototype member",
     `axes: { mesos: [1.9.0], «constructor: [x] }\n${TEST}`,
-    { path: "axes.constructor", message: /"constructor" is not an axis/, cure: /mesos/ },
+    { path: "axes.constructor", message: /"constructor" is not an axis/, remedy: /mesos/ },
   ],
   [
     "an agents axis without a group index",
     `axes: { mesos: [1.9.0], «agents.version: [1.9.0] }\n${TEST}`,
-    { message: /which group of agents/, cure: /agents\.\*\.version/ },
+    { message: /which group of agents/, remedy: /agents\.\*\.version/ },
   ],
   [
     "an axis on an agent group that does not exist",
     `axes: { mesos: [1.9.0], «"agents[1].version": [1.9.0] }\n${TEST}`,
-    { message: /does not exist \(the cluster has 1/, cure: /agents\[0\]/ },
+    { message: /does not exist \(the cluster has 1/, remedy: /agents\[0\]/ },
   ],
   [
     "an axis on a field that must be the same for all cells",
     `axes: { mesos: [1.9.0], «target: [local] }\n${TEST}`,
-    { path: "axes.target", message: /same for all cells/, cure: /under cluster:/ },
+    { path: "axes.target", message: /same for all cells/, remedy: /under cluster:/ },
   ],
   [
     "two axes that set the same field",
     `axes: { mesos: [1.9.0], «mesos.version: [1.11.0] }\n${TEST}`,
-    { message: /sets the same value as the axis "mesos"/, cure: /keep one/ },
+    { message: /sets the same value as the axis "mesos"/, remedy: /keep one/ },
   ],
   [
     "an unknown version on an axis without repeating the error for each cell",
     `axes: { mesos: [1.9.0, «1.99.0], timings: [fast, default] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /"1\.99\.0" is not a known Mesos version/, cure: /1\.11\.0/ },
+    { path: "axes.mesos[1]", message: /"1\.99\.0" is not a known Mesos version/, remedy: /1\.11\.0/ },
   ],
   [
     "a number on a version axis",
@@ -245,23 +249,23 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "axes.mesos[1]",
       message: /1\.10 is a number, which YAML reads as 1\.1,/,
-      cure: /write "1\.10\.0"/,
+      remedy: /write "1\.10\.0"/,
     },
   ],
   [
     "an unprintable value",
     `axes: { mesos: [1.9.0], masters.env.A: [«"\\e[2J"] }\n${TEST}`,
-    { message: /^"\\u001b\[2J" cannot name a cell/, cure: /plainer/ },
+    { message: /^"\\u001b\[2J" cannot name a cell/, remedy: /plainer/ },
   ],
   [
     "a value that is not a scalar",
     `axes: { mesos: [1.9.0, «[1.8.0]] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /a list was given/, cure: /"1\.11\.0"/ },
+    { path: "axes.mesos[1]", message: /a list was given/, remedy: /"1\.11\.0"/ },
   ],
   [
     "too many masters on an axis",
     `axes: { mesos: [1.9.0], masters.count: [1, «7] }\n${TEST}`,
-    { message: /7 masters are too many/, cure: /write 5/ },
+    { message: /7 masters are too many/, remedy: /write 5/ },
   ],
   [
     "an included cell that already exists",
@@ -269,23 +273,23 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "include[0]",
       message: /the cell mesos=1\.9\.0 is in the matrix already/,
-      cure: /remove this entry/,
+      remedy: /remove this entry/,
     },
   ],
   [
     "the same cell included twice",
     `${AXIS}\ninclude:\n  - mesos: 1.8.0\n  - «mesos: 1.8.0\n${TEST}`,
-    { path: "include[1]", message: /mesos=1\.8\.0 is in the matrix already/, cure: /change a value/ },
+    { path: "include[1]", message: /mesos=1\.8\.0 is in the matrix already/, remedy: /change a value/ },
   ],
   [
     "an included cell that omits an axis",
     `axes: { mesos: [1.9.0], timings: [fast] }\ninclude: [«{ mesos: 1.8.0 }]\n${TEST}`,
-    { path: "include[0]", message: /timings is missing/, cure: /add timings:/ },
+    { path: "include[0]", message: /timings is missing/, remedy: /add timings:/ },
   ],
   [
     "an included version that never existed",
     `${AXIS}\ninclude: [{ mesos: «1.8.9 }]\n${TEST}`,
-    { path: "include[0].mesos", message: /"1\.8\.9" is not a known Mesos version/, cure: /1\.8\.1/ },
+    { path: "include[0].mesos", message: /"1\.8\.9" is not a known Mesos version/, remedy: /1\.8\.1/ },
   ],
   [
     "an unknown axis in an exclusion",
@@ -293,33 +297,33 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "exclude[0].meso",
       message: /"meso" is not an axis of this matrix/,
-      cure: /did you mean mesos\?/,
+      remedy: /did you mean mesos\?/,
     },
   ],
   [
     "an exclusion that excludes nothing",
     `${AXIS}\nexclude: [«{ mesos: 1.8.0 }]\n${TEST}`,
-    { path: "exclude[0]", message: /mesos=1\.8\.0 is excluded, but no cell matches it/, cure: /correct/ },
+    { path: "exclude[0]", message: /mesos=1\.8\.0 is excluded, but no cell matches it/, remedy: /correct/ },
   ],
   [
     "an empty exclusion",
     `${AXIS}\nexclude: [«{}]\n${TEST}`,
-    { path: "exclude[0]", message: /the entry is empty/, cure: /name an axis: mesos/ },
+    { path: "exclude[0]", message: /the entry is empty/, remedy: /name an axis: mesos/ },
   ],
   [
     "the exclusion of every cell",
     `${AXIS}\n«exclude: [{ mesos: 1.9.0 }, { mesos: 1.11.0 }]\n${TEST}`,
-    { path: "exclude", message: /every cell is excluded/, cure: /exclude less/ },
+    { path: "exclude", message: /every cell is excluded/, remedy: /exclude less/ },
   ],
   [
     "a matrix without a test",
     AXIS,
-    { path: "test", message: /test is missing/, cure: /add test: \{ command: \[node, my-test\.js\] \}/ },
+    { path: "test", message: /test is missing/, remedy: /add test: \{ command: \[node, my-test\.js\] \}/ },
   ],
   [
     "an empty command",
     `${AXIS}\ntest: { command: «[] }`,
-    { path: "test.command", message: /the command is empty/, cure: /command: \[node/ },
+    { path: "test.command", message: /the command is empty/, remedy: /command: \[node/ },
   ],
   [
     "a command given as a single string",
@@ -327,7 +331,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "test.command",
       message: /is text, but command must be a list of strings/,
-      cure: /command: \[npm, test, "--silent"\]/,
+      remedy: /command: \[npm, test, "--silent"\]/,
     },
   ],
   [
@@ -336,7 +340,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "test.command",
       message: /no shell reads it/,
-      cure: /command: \[sh, "-c", "npm test && echo \\"ok\\""\]/,
+      remedy: /command: \[sh, "-c", "npm test && echo \\"ok\\""\]/,
     },
   ],
   [
@@ -345,18 +349,18 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "test.command[1]",
       message: /reads as 0\.5, but command\[1\] must be text/,
-      cure: /put it in quotes: "0\.50"/,
+      remedy: /put it in quotes: "0\.50"/,
     },
   ],
   [
     "a timeout without a unit",
     `${AXIS}\ntest: { command: [x], timeout: «"90" }`,
-    { path: "test.timeout", message: /"90" has no unit/, cure: /write 90s for seconds or 90m for minutes/ },
+    { path: "test.timeout", message: /"90" has no unit/, remedy: /write 90s for seconds or 90m for minutes/ },
   ],
   [
     "a test image with a name that Docker refuses",
     `${AXIS}\ntest: { command: [x], image: «"Node:24" }`,
-    { path: "test.image", message: /"Node:24" is not a valid image name/, cure: /"node:24"/ },
+    { path: "test.image", message: /"Node:24" is not a valid image name/, remedy: /"node:24"/ },
   ],
   [
     "JUnit files outside the cell's own folder",
@@ -364,13 +368,13 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "test.junit",
       message: /not a pattern of files below the folder MESOS_MATRIX_OUT/,
-      cure: /write .*there/,
+      remedy: /write .*there/,
     },
   ],
   [
     "a variable that mesos-matrix sets itself",
     `${AXIS}\ntest: { command: [x], env: { «MESOS_MATRIX_ZK: a } }`,
-    { message: /mesos-matrix passes to the test/, cure: /another|does not begin/ },
+    { message: /mesos-matrix passes to the test/, remedy: /another|does not begin/ },
   ],
   [
     "a reference to an unknown MESOS_MATRIX_* variable",
@@ -378,23 +382,23 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     {
       path: "test.env.A",
       message: /is not a variable that tests get/,
-      cure: /did you mean \$\{MESOS_MATRIX_MASTER\}/,
+      remedy: /did you mean \$\{MESOS_MATRIX_MASTER\}/,
     },
   ],
   [
     "a variable reference without braces",
     `${AXIS}\ntest: { command: [x], env: { A: «$MESOS_MATRIX_ZK } }`,
-    { path: "test.env.A", message: /reaches the test unchanged/, cure: /write \$\{MESOS_MATRIX_ZK\}/ },
+    { path: "test.env.A", message: /reaches the test unchanged/, remedy: /write \$\{MESOS_MATRIX_ZK\}/ },
   ],
   [
     "a test variable that would make libmesos abort",
     `${AXIS}\ntest: { command: [x], env: { «MESOS_VERSION: "1.9.0" } }`,
-    { message: /a framework that uses libmesos exits at once/, cure: /MY_MESOS_VERSION/ },
+    { message: /a framework that uses libmesos exits at once/, remedy: /MY_MESOS_VERSION/ },
   ],
   [
     "a cluster key at the top level of the file",
     `${AXIS}\n${TEST}\n«masters: { count: 1 }`,
-    { path: "masters", message: /no key "masters"/, cure: /it belongs to cluster/ },
+    { path: "masters", message: /no key "masters"/, remedy: /it belongs to cluster/ },
   ],
 ];
 

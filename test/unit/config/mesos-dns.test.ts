@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile } from "./problems";
 
 const BASE = 'mesos: { version: "1.7.3", image: simulator }';
-const refused = (dns: string, message: RegExp, cure: RegExp): void =>
-  assertRefused((text) => cluster(text), clusterFile(`${BASE}\nmesosDns: ${dns}`), { message, cure });
+const refused = (dns: string, message: RegExp, remedy: RegExp): void =>
+  assertRefused((text) => cluster(text), clusterFile(`${BASE}\nmesosDns: ${dns}`), { message, remedy });
 
 describe("Mesos-DNS config", () => {
   it("accepts keys that the chosen Mesos-DNS release supports", () => {
@@ -15,10 +15,10 @@ describe("Mesos-DNS config", () => {
   });
 
   it("rejects a version that has no image, unless the user brings one", () => {
-    const cure = /write "0\.6\.0", which works with every Mesos, or add image: \{ custom/;
-    refused('«"0.7.0-rc2"', /no image of Mesos-DNS 0\.7\.0-rc2: only 0\.5\.2 or 0\.6\.0/, cure);
-    refused('{ version: «"0.8.0", image: mesosphere }', /no image of Mesos-DNS 0\.8\.0/, cure);
-    refused('{ version: «"0.5.2", image: go }', /only 0\.6\.0 can be built/, cure);
+    const remedy = /write "0\.6\.0", which works with every Mesos, or add image: \{ custom/;
+    refused('«"0.7.0-rc2"', /no image of Mesos-DNS 0\.7\.0-rc2: only 0\.5\.2 or 0\.6\.0/, remedy);
+    refused('{ version: «"0.8.0", image: mesosphere }', /no image of Mesos-DNS 0\.8\.0/, remedy);
+    refused('{ version: «"0.5.2", image: go }', /only 0\.6\.0 can be built/, remedy);
     const own = 'mesosDns: { version: "0.7.0-rc2", image: { custom: { repository: my/dns, tag: "1" } } }';
     assert.equal(cluster(clusterFile(`${BASE}\n${own}`)).mesosDns?.version, "0.7.0-rc2");
   });

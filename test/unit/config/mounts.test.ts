@@ -78,19 +78,19 @@ describe("host mount config", () => {
     assertRefused(cluster, file("[{ source: a, target: «/var/lib }]"), {
       path: "cluster.masters.mounts[0].target",
       message: /would hide \/var\/lib\/mesos/,
-      cure: /another path/,
+      remedy: /another path/,
     });
     assertRefused(cluster, file("[{ source: a, target: «shared }]"), {
       message: /not a valid path in a container/,
-      cure: /\/shared/,
+      remedy: /\/shared/,
     });
     assertRefused(cluster, file("[{ source: a, target: /a }, { source: b, target: «/a/ }]"), {
       message: /target of two folders/,
-      cure: /target of its own/,
+      remedy: /target of its own/,
     });
     assertRefused(cluster, file('[«"a:/a:rw"]'), {
       message: /a:\/a:rw/,
-      cure: /\{ source: a, target: \/a, readOnly: false \}/,
+      remedy: /\{ source: a, target: \/a, readOnly: false \}/,
     });
   });
 
@@ -139,7 +139,7 @@ describe("host mount config", () => {
     assertRefused(matrix, test("«mounts: [{ source: shared, target: /s }] }"), {
       path: "test.mounts",
       message: /runs on this machine itself/,
-      cure: /write image:/,
+      remedy: /write image:/,
     });
     const file = join(folder, "m.yaml");
     writeFileSync(file, test('image: "node:24", mounts: [{ source: shared, target: /s }] }'));

@@ -53,7 +53,8 @@ describe("lenient parsing of unambiguous values", () => {
 
   for (const [typed, clean, before = MESOS] of same) {
     it(`accepts \`${typed.replace("\n", ", ")}\``, () => {
-      const [given, wanted] = [`${before}\n${typed}`, `${before}\n${clean}`];
+      const given = `${before}\n${typed}`;
+      const wanted = `${before}\n${clean}`;
       assert.deepEqual(cluster(clusterFile(given)), cluster(clusterFile(wanted)));
       assert.deepEqual(stack(stackFile(given)), stack(stackFile(wanted)));
       assert.ok(isValid(parse(clusterFile(given))));
@@ -66,7 +67,7 @@ describe("lenient parsing of unambiguous values", () => {
       assert.deepEqual(parseAny(text, "matrix.yaml"), { kind: "Matrix", matrix: matrix(matrixFile(MESOS)) });
       assertRefused(cluster, text.replace(`kind: ${kind}`, `kind: «${kind}`), {
         message: /describes a matrix/,
-        cure: /run/,
+        remedy: /run/,
       });
     }
     const text = clusterFile(MESOS).replace("Cluster", "cluster");
@@ -87,7 +88,7 @@ describe("lenient parsing of unambiguous values", () => {
 });
 
 describe("parsing of ambiguous or invalid values", () => {
-  const refused: readonly (readonly [keys: string, message: RegExp, cure: RegExp])[] = [
+  const refused: readonly (readonly [keys: string, message: RegExp, remedy: RegExp])[] = [
     ['masters: { count: «"three" }', /"three" is text, but count must be a whole number/, /count: 3/],
     ['masters: { count: «"7" }', /^7 masters/, /./],
     ["agents: [{ attributes: { rack: «007 } }]", /007 is a number, which YAML reads as 7/, /rack: "007"/],
@@ -98,9 +99,9 @@ describe("parsing of ambiguous or invalid values", () => {
       /"1\.10"/,
     ],
   ];
-  for (const [keys, message, cure] of refused) {
+  for (const [keys, message, remedy] of refused) {
     it(`rejects \`${keys.replace("«", "")}\``, () => {
-      assertRefused(cluster, clusterFile(`${MARATHON}\n${keys}`), { message, cure });
+      assertRefused(cluster, clusterFile(`${MARATHON}\n${keys}`), { message, remedy });
     });
   }
 });
@@ -132,7 +133,7 @@ describe("role validation in agent resources", () => {
       assertRefused(cluster, file(`«${resources}`, version), {
         path: "cluster.agents[0].resources",
         message,
-        cure: /./,
+        remedy: /./,
       });
     for (const role of ["", "my role", "-web", ".", "..", "/web", "web/", "a//b", "a/*", "a/-b"]) {
       wrong(`"mem:512;cpus(${role}):1"`, /is not a role that Mesos accepts/);

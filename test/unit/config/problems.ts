@@ -60,7 +60,7 @@ export function refusals(read: () => unknown): readonly Problem[] {
 export interface Expected {
   readonly path?: string;
   readonly message: RegExp;
-  readonly cure: RegExp;
+  readonly remedy: RegExp;
 }
 
 /** Asserts that `read` reports exactly one error for the text, at the position marked with `«`. */
@@ -71,7 +71,7 @@ export function assertRefused(read: (text: string) => unknown, marked: string, e
   const [problem] = problems;
   assert.ok(problem !== undefined);
   assert.match(problem.message, expected.message);
-  assert.match(problem.cure, expected.cure);
+  assert.match(problem.cure, expected.remedy);
   assert.deepEqual(longSentences(`${problem.message}\n${problem.cure}`), []);
   if (expected.path !== undefined) assert.equal(problem.path, expected.path);
   assert.equal(

@@ -67,11 +67,11 @@ describe("a cluster in the config of Pulumi.yaml", () => {
   });
 
   it("has its problems reported at their lines in Pulumi.yaml", () => {
-    for (const [entry, message, cure] of [
+    for (const [entry, message, remedy] of [
       ['{ value: { mesos: "1.11.0", masters: { count: «2 } } }', /2/, /3/],
       ['{ value: { mesos: "1.11.0", flags: { acls: «{ secure: x } } } }', /decrypts only/, /secret: \{ env/],
     ] as const)
-      assertRefused(load, project(`${KEY}: ${entry}`), { message, cure });
+      assertRefused(load, project(`${KEY}: ${entry}`), { message, remedy });
     const [problem] = refusals(() => load(project(`${KEY}: ${three}`)));
     assert.equal(problem?.place.file, join(folder, "Pulumi.yaml"));
     assert.match(problem.cure, /goes below value:/);
@@ -81,7 +81,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
     const read = (stack: string): ClusterSpec => load(project(`${KEY}: { value: ${three} }`), stack);
     assertRefused(read, `config:\n  «mesos-matrix:clutser: ${three}\n`, {
       message: /is not a config key/,
-      cure: /did you mean mesos-matrix:cluster/,
+      remedy: /did you mean mesos-matrix:cluster/,
     });
   });
 });

@@ -47,7 +47,7 @@ describe("version range expansion on a matrix axis", () => {
     assert.deepEqual(cellsOf('mesos: ">=1.10"'), ["1.10.0", "1.11.0"]);
     assertRefused(matrix, file('mesos: «">=1.11.0-0.12.0"'), {
       message: /names an unknown version/,
-      cure: /nearest are 1\.11\.0-0\.9\.0, /,
+      remedy: /nearest are 1\.11\.0-0\.9\.0, /,
     });
   });
 
@@ -77,38 +77,38 @@ describe("version range expansion on a matrix axis", () => {
     assertRefused(matrix, file('mesos: «">1.3.2 <1.4"'), {
       path: "axes.mesos",
       message: /no release of Mesos is in the range ">1\.3\.2 <1\.4"; candidates .* rc: include/,
-      cure: /near 1\.3\.2 are 1\.3\.2, /,
+      remedy: /near 1\.3\.2 are 1\.3\.2, /,
     });
   });
 
   it("rejects a range with an unknown version or keyword", () => {
     const bound = {
       message: /">=1\.13" names an unknown version/,
-      cure: /nearest are .*1\.11\.0/,
+      remedy: /nearest are .*1\.11\.0/,
     };
     assertRefused(matrix, file('mesos: ["1.7.1", «">=1.13"]'), { path: "axes.mesos[1]", ...bound });
     assertRefused(matrix, file('mesos: «">=1.4 newest"'), {
       message: /"newest" is neither a bound/,
-      cure: /latest-patch/,
+      remedy: /latest-patch/,
     });
     assertRefused(matrix, file("mesos: { range: «1.10 }"), {
       message: /a range must be text/,
-      cure: /write range: /,
+      remedy: /write range: /,
     });
     assertRefused(matrix, file('mesos: { range: ">=1.4", rc: «yes }'), {
       message: /"yes"/,
-      cure: /write rc: include/,
+      remedy: /write rc: include/,
     });
     assertRefused(matrix, file('mesos: { range: ">=1.4", rcs: «include }'), {
       message: /"rcs" is not a key of a range/,
-      cure: /rc: include/,
+      remedy: /rc: include/,
     });
   });
 
   it("rejects a very long range string quickly", () => {
     assertRefused(matrix, file(`mesos: «"${">".repeat(300_000)}"`), {
       message: /is neither a bound/,
-      cure: /latest-patch/,
+      remedy: /latest-patch/,
     });
   }).timeout(20_000);
 

@@ -85,7 +85,7 @@ describe("service config", () => {
     ]);
   });
 
-  for (const [title, keys, message, cure] of [
+  for (const [title, keys, message, remedy] of [
     [
       "an invalid id in an app copied from Marathon's API",
       `${SIM}\napps: [{ app: { id: «A } }]`,
@@ -173,7 +173,7 @@ describe("service config", () => {
     ],
   ] as const) {
     it(`refuses ${title}`, () => {
-      assertRefused(cluster, clusterFile(`${BASE}\n${keys}`), { message, cure });
+      assertRefused(cluster, clusterFile(`${BASE}\n${keys}`), { message, remedy });
     });
   }
 
@@ -198,7 +198,7 @@ describe("service config", () => {
   it("reports an error at the right position if a service is given in short form", () => {
     assertRefused(cluster, clusterFile('mesos: "1.4.3"\nmarathon: «"1.8.222"'), {
       message: /Marathon 1\.8\.222 is too new for masters of Mesos 1\.4\.3/,
-      cure: /marathon-master-too-old/,
+      remedy: /marathon-master-too-old/,
     });
   });
 });

@@ -63,7 +63,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, stackFile(keys), {
       path: `${KEY}.marathon.env.PASSWORD`,
       message: /"PASSWORD" would be visible in docker inspect/,
-      cure: /--secret --path mesos-matrix:cluster\.marathon\.flags\.mesos_authentication_secret_file$/,
+      remedy: /--secret --path mesos-matrix:cluster\.marathon\.flags\.mesos_authentication_secret_file$/,
     });
   });
 
@@ -80,7 +80,7 @@ describe("Pulumi stack config", () => {
     assertRefused(read, text, {
       path: `${KEY}.masters.env.MESOS_CREDENTIALS`,
       message: /^Pulumi returned no text for this encrypted value$/,
-      cure: /pulumi config set --secret --path mesos-matrix:cluster\.masters\.env\.MESOS_CREDENTIALS$/,
+      remedy: /pulumi config set --secret --path mesos-matrix:cluster\.masters\.env\.MESOS_CREDENTIALS$/,
     });
   });
 
@@ -88,14 +88,14 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, stackFile(`${MESOS}\nmasters: { count: «{ secure: v1:x } }`), {
       path: `${KEY}.masters.count`,
       message: /the values of env and flags may be encrypted/,
-      cure: /clear text/,
+      remedy: /clear text/,
     });
   });
 
   it("reports only one error for an encrypted Mesos version", () => {
     assertRefused(stack, stackFile("mesos: «{ secure: v1:x }"), {
       message: /the values of env and flags may be encrypted/,
-      cure: /clear text/,
+      remedy: /clear text/,
     });
   });
 
@@ -103,7 +103,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, stackFile("«secure: v1:x"), {
       path: KEY,
       message: /the whole cluster is encrypted/,
-      cure: /pulumi config set --secret --path/,
+      remedy: /pulumi config set --secret --path/,
     });
   });
 
@@ -111,7 +111,7 @@ describe("Pulumi stack config", () => {
     assertRefused(cluster, clusterFile(`${MESOS}\nmasters: { env: { MESOS_ACLS: { «secure: v1:x } } }`), {
       path: "cluster.masters.env.MESOS_ACLS.secure",
       message: /MESOS_ACLS has no key "secure"/,
-      cure: /Pulumi\.<stack>\.yaml only; write \{ secret: \{ env: NAME \} \}/,
+      remedy: /Pulumi\.<stack>\.yaml only; write \{ secret: \{ env: NAME \} \}/,
     });
   });
 
@@ -119,19 +119,19 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, "«encryptionsalt: v1:abc\n", {
       path: "config",
       message: /^it is missing, so this stack has no cluster/,
-      cure: /"mesos-matrix:cluster": \{ mesos: "1\.11\.0" \}/,
+      remedy: /"mesos-matrix:cluster": \{ mesos: "1\.11\.0" \}/,
     });
   });
 
   it("refuses an empty file", () => {
-    assertRefused(stack, "«", { path: "", message: /nothing was given/, cure: /write config:/ });
+    assertRefused(stack, "«", { path: "", message: /nothing was given/, remedy: /write config:/ });
   });
 
   it("refuses a config that has no cluster key", () => {
     assertRefused(stack, "«config:\n  gcp:project: mine\n", {
       path: KEY,
       message: /it is missing, so there is no cluster/,
-      cure: /add "mesos-matrix:cluster"/,
+      remedy: /add "mesos-matrix:cluster"/,
     });
   });
 
@@ -148,7 +148,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, `config:\n  «mesos-matrix:clsuter: { ${MESOS} }\n`, {
       path: "mesos-matrix:clsuter",
       message: /is not a config key of this project/,
-      cure: /did you mean mesos-matrix:cluster\?/,
+      remedy: /did you mean mesos-matrix:cluster\?/,
     });
   });
 
@@ -156,7 +156,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, `${stackFile(MESOS)}  «mesos-matrix:masters: 3\n`, {
       path: "mesos-matrix:masters",
       message: /"mesos-matrix:masters" is not a config key/,
-      cure: /under mesos-matrix:cluster:/,
+      remedy: /under mesos-matrix:cluster:/,
     });
   });
 
@@ -172,7 +172,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, `config:\n  «${KEY}: '{ "mesos": 1.10 }'\n`, {
       path: `${KEY}.mesos`,
       message: /1\.10/,
-      cure: /1\.10\.0/,
+      remedy: /1\.10\.0/,
     });
   });
 
@@ -180,7 +180,7 @@ describe("Pulumi stack config", () => {
     assertRefused(stack, `config:\n  ${KEY}: «'{ mesos: "1.11.0" }'\n`, {
       path: KEY,
       message: /not valid JSON/,
-      cure: /double quotes/,
+      remedy: /double quotes/,
     });
   });
 });

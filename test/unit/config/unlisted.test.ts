@@ -86,14 +86,14 @@ describe("a cluster of a version that the table lacks", () => {
     "mesos: 1.11.0\nagents: [{ version: «1.12.0-rc1 }]",
   ]) {
     it(`is refused without a source of the user's: ${keys.replace("\n", ", ")}`, () => {
-      const cure = /the nearest are 1\.11\.0.*write \{ version: "1\.12\.0-rc1", image: \{ custom:/;
-      assertRefused(cluster, clusterFile(keys), { message: /is not a known Mesos version/, cure });
+      const remedy = /the nearest are 1\.11\.0.*write \{ version: "1\.12\.0-rc1", image: \{ custom:/;
+      assertRefused(cluster, clusterFile(keys), { message: /is not a known Mesos version/, remedy });
     });
   }
 
   it("is refused if its version is malformed, with the right spelling", () => {
     const text = clusterFile(`mesos: { version: «1.12-RC1, image: ${own} }`);
-    assertRefused(cluster, text, { message: /was never a release/, cure: /write "1\.12\.0-rc1"/ });
+    assertRefused(cluster, text, { message: /was never a release/, remedy: /write "1\.12\.0-rc1"/ });
   });
 
   it("gives tests the nearest earlier libmesos, and says so", () => {
@@ -233,7 +233,7 @@ for (const [name, mesos] of Object.entries({
       it(`still exclude ${flags.replace("«", "")}`, () => {
         assertRefused(cluster, clusterFile(`mesos: ${mesos}\nmasters: { flags: { ${flags} } }`), {
           message,
-          cure: /./,
+          remedy: /./,
         });
       });
     }
@@ -336,7 +336,7 @@ describe("a value on the mesos axis that brings its own source", () => {
 
   const withCommit = "mesos: { «commit: abcdef1, base: master, image: { archive: '{version}.tar' } }";
   const ownImages = "masters: { image: apache }\nagents: [{ image: apache }]";
-  for (const [what, text, message, cure] of [
+  for (const [what, text, message, remedy] of [
     [
       "a commit under cluster",
       axisFile("1.11.0, master", withCommit),
@@ -409,6 +409,6 @@ describe("a value on the mesos axis that brings its own source", () => {
       /cluster\.mesos/,
     ],
   ] as const) {
-    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, { message, cure }));
+    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, { message, remedy }));
   }
 });

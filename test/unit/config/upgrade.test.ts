@@ -35,7 +35,7 @@ describe("the target of upgrade --to", () => {
     const agents = 'agents: [{ version: "1.8.1", flags: { «reconfiguration_policy: additive } }]';
     assertRefused((text) => upgraded(text, "1.4.3"), clusterFile(`${apache}\n${agents}`), {
       message: /reconfiguration_policy/,
-      cure: /./,
+      remedy: /./,
     });
   });
 });
@@ -71,7 +71,7 @@ describe("a target with its own source", () => {
   it("is refused in a matrix if it lacks a version", () => {
     assertRefused(matrix, file("«{ image: { deb: rc.deb } }"), {
       message: /has no version/,
-      cure: /add version/,
+      remedy: /add version/,
     });
   });
 
@@ -123,7 +123,7 @@ describe("the target of test.upgrade", () => {
     assertRefused(matrix, file(agents, "1.11.0", "1.4.3"), {
       path: "cluster.agents[0].flags.reconfiguration_policy",
       message: /^after test\.upgrade to 1\.4\.3, /,
-      cure: /./,
+      remedy: /./,
     });
   });
 

@@ -55,7 +55,7 @@ describe("a flag that is set through its MESOS_ variable", () => {
     assert.deepEqual(different, []);
   });
 
-  for (const [title, keys, message, cure] of [
+  for (const [title, keys, message, remedy] of [
     [
       "a password in place of a file, without repeating it",
       'agents: [{ env: { MESOS_CREDENTIAL: «"ops pw-71" } }]',
@@ -82,7 +82,7 @@ describe("a flag that is set through its MESOS_ variable", () => {
     ],
   ] as const)
     it(`is refused for ${title}`, () => {
-      assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\n${keys}`), { message, cure });
+      assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\n${keys}`), { message, remedy });
     });
 
   it("may still have the forms that only Mesos can check", () => {

@@ -15,7 +15,7 @@ function assertPasses<T>(rule: Rule<T>, values: readonly T[]): void {
 
 function assertRemedies<T>(rule: Rule<T>, remedies: readonly (readonly [value: T, remedy: RegExp])[]): void {
   for (const [value, remedy] of remedies)
-    assert.match(rule(value)?.cure ?? "accepted", remedy, JSON.stringify(value));
+    assert.match(rule(value)?.remedy ?? "accepted", remedy, JSON.stringify(value));
 }
 
 describe("duration parsing", () => {

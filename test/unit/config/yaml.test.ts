@@ -25,28 +25,28 @@ for (const [name, read] of [
     it("reports a single error for a pasted Markdown code fence", () => {
       assertRefused(read, "«```yaml\na: 1\n  b: [\n```\n", {
         message: /Markdown fence/,
-        cure: /remove lines 1 and 4/,
+        remedy: /remove lines 1 and 4/,
       });
     });
 
     it("rejects tab indentation with a clear error", () => {
       assertRefused(read, "a:\n«\tb: 1\n", {
         message: /a tab is used instead of spaces/,
-        cure: /indent with spaces/,
+        remedy: /indent with spaces/,
       });
     });
 
     it("rejects a second YAML document", () => {
       assertRefused(read, "a: 1\n«---\nb: 2\n", {
         message: /second YAML document/,
-        cure: /one document per file/,
+        remedy: /one document per file/,
       });
     });
 
     it("rejects custom tags", () => {
       assertRefused(read, "a: «!ruby/object x\n", {
         message: /YAML tags are not supported/,
-        cure: /remove the !\.\.\. tag/,
+        remedy: /remove the !\.\.\. tag/,
       });
     });
 
@@ -97,7 +97,7 @@ describe("config file header validation", () => {
     assertRefused(cluster, clusterFile(MESOS).replace("mesos-matrix/v1", "«mesos-matrix/v2"), {
       path: "apiVersion",
       message: /"mesos-matrix\/v2" is not a version of the file format/,
-      cure: /write apiVersion: mesos-matrix\/v1/,
+      remedy: /write apiVersion: mesos-matrix\/v1/,
     });
   });
 
@@ -105,24 +105,24 @@ describe("config file header validation", () => {
     assertRefused(matrix, clusterFile(MESOS).replace("Cluster", "«Cluster"), {
       path: "kind",
       message: /describes one cluster, and a matrix is needed/,
-      cure: /mesos-matrix up/,
+      remedy: /mesos-matrix up/,
     });
     assertRefused(cluster, clusterFile(MESOS).replace("Cluster", "«Matrix"), {
       path: "kind",
       message: /describes a matrix, and one cluster is needed/,
-      cure: /mesos-matrix run/,
+      remedy: /mesos-matrix run/,
     });
     assertRefused(cluster, clusterFile(MESOS).replace("Cluster", "«Clusters"), {
       path: "kind",
       message: /"Clusters" is not a known kind of file/,
-      cure: /kind: Cluster/,
+      remedy: /kind: Cluster/,
     });
   });
 
   it("recognises a Pulumi stack config that was passed as a cluster file", () => {
     assertRefused(cluster, `«config: { "mesos-matrix:cluster": { ${MESOS} } }\n`, {
       message: /looks like a stack's config/,
-      cure: /kind: Cluster/,
+      remedy: /kind: Cluster/,
     });
   });
 
@@ -130,7 +130,7 @@ describe("config file header validation", () => {
     assertRefused(cluster, clusterFile(MESOS).replace("cluster:", "«clsuter:"), {
       path: "clsuter",
       message: /no key "clsuter"/,
-      cure: /did you mean cluster\?/,
+      remedy: /did you mean cluster\?/,
     });
   });
 
@@ -138,7 +138,7 @@ describe("config file header validation", () => {
     assertRefused(cluster, `name: a\n${clusterFile(`${MESOS}\nname: «b`)}`, {
       path: "cluster.name",
       message: /named "a" at the top of the file and "b" here/,
-      cure: /keep one/,
+      remedy: /keep one/,
     });
   });
 });
@@ -163,7 +163,7 @@ describe("whitespace handling in config files", () => {
     assertRefused(cluster, text.replace("  timings", "«\ttimings"), {
       path: "",
       message: /a tab is used instead of spaces/,
-      cure: /indent with spaces/,
+      remedy: /indent with spaces/,
     });
   });
 });
@@ -208,7 +208,7 @@ describe("the error for an unquoted variable in a YAML flow mapping", () => {
     for (const value of ["http://${MESOS_MATRIX_MASTER}", "${MESOS_MATRIX_MASTER}/x"]) {
       assertRefused(matrix, `test:\n  env: { A: b, X: «${value}, C: d }\n`, {
         message: /is not in quotes/,
-        cure: new RegExp(`^write "${value.replace(/[$.{}]/g, "\\$&")}"$`),
+        remedy: new RegExp(`^write "${value.replace(/[$.{}]/g, "\\$&")}"$`),
       });
     }
   });

@@ -139,6 +139,6 @@ describe("drill config in a matrix file", () => {
       /file of its own/,
     ],
   ];
-  for (const [what, text, message, cure] of refused)
-    it(`refuses ${what}`, () => assertRefused(matrix, text, { message, cure }));
+  for (const [what, text, message, remedy] of refused)
+    it(`refuses ${what}`, () => assertRefused(matrix, text, { message, remedy }));
 });

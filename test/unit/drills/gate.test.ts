@@ -194,7 +194,8 @@ describe("a drill's gate", () => {
     };
     const message = (to: string, name: string): string =>
       `POST /${to}/mesos.internal.${name} HTTP/1.1\r\nLibprocess-From: x@10.0.0.9:1\r\nContent-Length: 0\r\n\r\n`;
-    const [kill, offers] = [message("master", "KillTaskMessage"), message("x", "ResourceOffersMessage")];
+    const kill = message("master", "KillTaskMessage");
+    const offers = message("x", "ResourceOffersMessage");
 
     it("reaches the moment after a call without an answer, and holds what the master sends next", async () => {
       const { gate, send, got, isReached } = gateAt({ type: "KILL" }, definitions);

@@ -21,7 +21,7 @@ describe("a drill at a message, in a matrix file", () => {
     ]);
   });
 
-  const refusals: readonly (readonly [title: string, text: string, message: RegExp, cure: RegExp])[] = [
+  const refusals: readonly (readonly [title: string, text: string, message: RegExp, remedy: RegExp])[] = [
     ["an unknown call", file(dies("{ call: «ACEPT }")), /not a call/, /did you mean ACCEPT\?/],
     ["an unknown event", file(dies("{ event: «OFFER }")), /not an event/, /did you mean OFFERS\?/],
     ["an event under call", file(dies("{ call: «UPDATE }")), /not a call/, /write event: UPDATE/],
@@ -67,6 +67,6 @@ describe("a drill at a message, in a matrix file", () => {
       /containers:/,
     ],
   ];
-  for (const [title, text, message, cure] of refusals)
-    it(`refuses ${title}`, () => assertRefused(matrix, text, { message, cure }));
+  for (const [title, text, message, remedy] of refusals)
+    it(`refuses ${title}`, () => assertRefused(matrix, text, { message, remedy }));
 });

@@ -21,7 +21,8 @@ const view = (...frameworks: ReturnType<typeof framework>[]) =>
   viewOf({ nodes }, nodes[0]!, { slaves: [{ id: "S1", pid: "slave(1)@10.0.1.1:5051" }], frameworks });
 
 describe("the moment of a fault for a scheduler that Marathon has started", () => {
-  const [marathon, resident] = [framework("m", "scheduler.1"), framework("r", "old")];
+  const marathon = framework("m", "scheduler.1");
+  const resident = framework("r", "old");
   const earlier = { ...view(marathon, resident).present, residents: ["r"] };
   const comes = (
     when: DrillMoment,
@@ -72,7 +73,8 @@ describe("the app that scheduler-dies kills", () => {
     }));
     return schedulerAppOf({ apps }, buildDrill("scheduler-dies", { app }), hasResident);
   };
-  const [db, informed] = [{ id: "/db" }, { id: "/es", cmd: "run zk://10.0.0.1:2181/mesos" }];
+  const db = { id: "/db" };
+  const informed = { id: "/es", cmd: "run zk://10.0.0.1:2181/mesos" };
 
   it("is the named one, the only one, the one called scheduler, or the only one that knows the masters", () => {
     assert.equal(chosen([db, informed], "db"), "/db");
@@ -116,7 +118,7 @@ describe("a drill of an app, in a matrix file", () => {
     ["for: 5s", /cannot be kept down/, /remove for/],
   ] as const)
     it(`refuses ${drill}`, () =>
-      assertRefused(matrix, file(`«drill: { name: scheduler-dies, ${drill} }`), { message, cure: remedy }));
+      assertRefused(matrix, file(`«drill: { name: scheduler-dies, ${drill} }`), { message, remedy }));
 });
 
 describe("connection-cut with a scheduler on an agent", () => {

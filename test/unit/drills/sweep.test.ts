@@ -100,10 +100,8 @@ describe("a sweep", () => {
   });
 
   it("has the same cells in any order of the messages, so that shards agree", () => {
-    const [early, late] = [
-      [event(0, "HEARTBEAT"), ...usual],
-      [...usual, event(0, "HEARTBEAT")],
-    ];
+    const early = [event(0, "HEARTBEAT"), ...usual];
+    const late = [...usual, event(0, "HEARTBEAT")];
     const [one, other] = [early, late].map((wire) => cellsAfter(sweep, lesson(wire)));
     assert.deepEqual(stepsIn(one!), stepsIn(other!));
   });

@@ -22,7 +22,8 @@ describe("a shell session", () => {
   });
 
   it("reports lines while the command still runs", async () => {
-    const [seen, stop] = [[] as string[], new AbortController()];
+    const seen = [] as string[];
+    const stop = new AbortController();
     const onLine = (line: string): void => {
       if (seen.push(line) === 2) stop.abort();
     };

@@ -16,7 +16,8 @@ needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a
 
   beforeEach(async () => {
     folder = mkdtempSync(path.join(os.tmpdir(), "mm-"));
-    const [socket, program] = [path.join(folder, "echo"), path.join(folder, "bridge.js")];
+    const socket = path.join(folder, "echo");
+    const program = path.join(folder, "bridge.js");
     echo = createServer({ allowHalfOpen: true }, (peer) => {
       peer.on("error", () => undefined).unref();
       let stays = false;

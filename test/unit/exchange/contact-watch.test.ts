@@ -12,7 +12,9 @@ const local = planCluster(clusterSpec(), planInputs());
 /** The same nodes, as if they shared their addresses with their hosts. */
 const onHosts: ClusterPlan = { ...local, network: undefined };
 const addressOf = (role: string): string => local.containers.find((one) => one.role === role)!.address;
-const [master, agent, outside] = [addressOf("master"), addressOf("agent"), local.network!.gateway];
+const master = addressOf("master");
+const agent = addressOf("agent");
+const outside = local.network!.gateway;
 
 function packet(protocol: number, from: string, segment: Buffer): Buffer {
   const addresses = [from, master].flatMap((address) => address.split(".").map(Number));
@@ -32,7 +34,8 @@ const http = (header: string): string => `POST /api/v1 HTTP/1.1\r\n${header}\r\n
 /** Builds the start of a TLS ClientHello with one cipher suite. */
 const hello = (suite: string, serverName = ""): string =>
   `\x16\x03\x01\x00\x00\x01${"\x13".repeat(37)}\x00\x00\x02${suite}\x01\x00${serverName}`;
-const [tls13, tls12] = ["\x13\x01", "\xc0\x13"];
+const tls13 = "\x13\x01";
+const tls12 = "\xc0\x13";
 const dns = (from: string, flags: number): Buffer[] => [
   packet(17, from, Buffer.from([...Buffer.alloc(8), 0x12, 0x34, flags, 0, 0, 1, ...Buffer.alloc(6), 0])),
 ];

@@ -96,7 +96,8 @@ describe("requests in a cluster with the user's containers", () => {
   );
   const test = local.network!.gateway;
   const subscribes = request(app, master, 5050);
-  const [toApp, toDb] = [request(test, app, 8080), request(test, db, 5432)];
+  const toApp = request(test, app, 8080);
+  const toDb = request(test, db, 5432);
   const lookup = "\0\0\0\x1b/mesos/json.info_0000000003";
 
   const scenes: readonly (readonly [string, boolean, during: Happening[], early?: Happening[]])[] = [
@@ -142,7 +143,8 @@ describe("requests in a cluster with the user's containers", () => {
   });
 
   it("tells a tunnel from a container on ssh hosts", async () => {
-    const [own, master] = [first(onHosts, "user").address, first(onHosts, "master").address];
+    const own = first(onHosts, "user").address;
+    const master = first(onHosts, "master").address;
     const early = [request(inBridge.app, master, 5050)];
     const requests = [
       request(own, inBridge.app, 8080),

@@ -11,7 +11,9 @@ import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets
 import { filterOf } from "../../../core/engine/redact";
 
 // The packets and the definitions are stand-ins. test/e2e/exchange.test.ts records real ones.
-const [master, agent, client] = ["10.0.0.2:5050", "10.0.1.1:5051", "10.0.0.1:40000"];
+const master = "10.0.0.2:5050";
+const agent = "10.0.1.1:5051";
+const client = "10.0.0.1:40000";
 const scheduler = "POST /api/v1/scheduler";
 const accepted = http("HTTP/1.1 202 Accepted");
 
@@ -96,7 +98,8 @@ async function decode(
     ...options
   }: Partial<DecoderOptions> & { secrets?: string[]; sources?: unknown[] } = {},
 ): Promise<{ messages: Message[]; gaps: Gap[] }> {
-  const [messages, gaps]: [Message[], Gap[]] = [[], []];
+  const messages: Message[] = [];
+  const gaps: Gap[] = [];
   const filter = new LineFilter(filterOf(secrets));
   const decoder = new Decoder({
     nodes: [master, agent],
@@ -426,7 +429,9 @@ describe("decoding a master's packets", () => {
   });
 
   describe("secrets", () => {
-    const [secret, declared, pin] = ["hunter2", 'de"clared value', "48151623"];
+    const secret = "hunter2";
+    const declared = 'de"clared value';
+    const pin = "48151623";
     const base64 = (text: string): string => Buffer.from(text).toString("base64");
     const value = { type: "VALUE", value: { data: base64(secret) } };
     const requests: Record<string, Buffer> = {

@@ -13,7 +13,8 @@ import { Scratch } from "../../helpers/harness";
 import { ownCertificate } from "../own-certificates";
 
 // Both ends are Node's OpenSSL, and only the packets around their bytes are stand-ins.
-const [master, client] = ["10.0.0.2:5050", "10.0.0.1:40000"];
+const master = "10.0.0.2:5050";
+const client = "10.0.0.1:40000";
 const big = { text: "x".repeat(40_000) };
 const turns = [
   [http("POST /first", big), http("HTTP/1.1 200 OK", { n: 1 })],
@@ -46,7 +47,8 @@ async function talk(ofServer: TlsOptions = {}, ofClient: ConnectionOptions = {})
   const sent: Sent[] = [];
   const [near, far] = joined(sent);
   const server = createServer({ ...identity, maxVersion: "TLSv1.2", ...ofServer }, (socket) => {
-    let [turn, size] = [0, 0];
+    let turn = 0;
+    let size = 0;
     socket.on("error", () => undefined);
     socket.on("data", ({ length }: Buffer) => {
       if ((size += length) < turns[turn]![0].length) return;

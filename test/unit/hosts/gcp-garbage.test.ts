@@ -7,11 +7,9 @@ import { parseStamp, type Stamp, stampOf, stampText } from "../../../core/plan/h
 import type { Liveness } from "../../../core/system/process-name";
 
 const network = "mesos-hosts-1a2b3c4d-abcdef";
-const [past, now, future] = [
-  "2027-01-01T00:00:00.000Z",
-  "2027-01-02T00:00:00.000Z",
-  "2027-01-03T00:00:00.000Z",
-];
+const past = "2027-01-01T00:00:00.000Z";
+const now = "2027-01-02T00:00:00.000Z";
+const future = "2027-01-03T00:00:00.000Z";
 const ownership = {
   run: "5e6f7a8b",
   cell: "hosts",

@@ -29,7 +29,7 @@ describe("inspecting a cluster's hosts", () => {
   let addresses: Record<string, string[]>;
   let answers: Record<string, object>;
   const prepare = (of: ClusterSpec = spec, running?: Deployed): Promise<RemoteInputs> =>
-    prepareRemote(of, { say: () => undefined, signal: undefined }, running?.plan, running);
+    prepareRemote(of, { onProgress: () => undefined, signal: undefined }, running?.plan, running);
   const masterPort = ({ ports }: RemoteInputs): number | undefined => ports["master-1"]?.listen[0];
 
   beforeEach(() => {

@@ -70,7 +70,7 @@ describe("a cluster on a host that has another", () => {
   const machines = useSharedHosts();
   let said: string[];
   const prepare = (spec: ClusterSpec, options = {}): Promise<RemoteInputs> =>
-    prepareRemote(spec, { say: (line) => said.push(line), signal: undefined, ...options });
+    prepareRemote(spec, { onProgress: (line) => said.push(line), signal: undefined, ...options });
   const running = (settings: string): void =>
     void (machines.engines.h1 = containersOf(onHosts("old", 1, settings)));
   const problems = (): string[] => said.map((line) => line.split("\n")[0]!);

@@ -26,7 +26,10 @@ describe("the Docker proxy on a busy engine", () => {
     const folder = mkdtempSync(path.join(tmpdir(), "proxy-"));
     const names = { agent: "agent", proxy: "proxy", address: "127.0.0.1", gateway: "127.0.0.1" };
     settings = { ...names, engine: path.join(folder, "engine"), folder, folderOnHost: folder };
-    [containers, running, requests, events] = [{}, [], [], undefined];
+    containers = {};
+    running = [];
+    requests = [];
+    events = undefined;
     engine = createServer(({ method = "", url = "" }, response) => {
       requests.push(`${method} ${url}`);
       const [, , id = "", action] = url.split("/");

@@ -21,7 +21,7 @@ const other = { ...containerd, Id: "sha256:e0", Config: { ...same.Config, Env: [
 
 describe("containerd image store support", () => {
   const machine = useFakeMachine();
-  const options = { say: () => undefined, signal: undefined, registry: undefined };
+  const options = { onProgress: () => undefined, signal: undefined, registry: undefined };
   const image = { id: classic.Id, reference: "my/mesos:1" };
   const host = { key: "h1", engine: "ssh://h1" };
   const loaded = { stdout: "Loaded image: my/mesos:1\n" };
@@ -33,10 +33,8 @@ describe("containerd image store support", () => {
     machine.on(/image inspect my\/mesos:1/, json([bare("sha256:a0")]));
     machine.on(/image inspect my\/mesos:2/, json([bare("sha256:b0")]));
     machine.dockerVersion = { Arch: "arm64" };
-    const [first, second] = [
-      await findImage("my/mesos:1", "ssh://arm"),
-      await findImage("my/mesos:2", "ssh://arm"),
-    ];
+    const first = await findImage("my/mesos:1", "ssh://arm");
+    const second = await findImage("my/mesos:2", "ssh://arm");
     assert.equal(first?.platform, "linux/arm64");
     assert.notEqual(first.content, second?.content);
   });

@@ -65,7 +65,7 @@ describe("schema 1 image conversion", () => {
   for (const [message, expected] of failures) {
     it(`reports this error as one sentence and a remedy: ${message.slice(-40)}`, async () => {
       const failure = conversionFailure("my/mesos:1", `docker run: time="now" level=fatal msg="${message}"`);
-      const options = { say: () => undefined, signal: undefined, registry: undefined, refresh: false };
+      const options = { onProgress: () => undefined, signal: undefined, registry: undefined, refresh: false };
       const lines = (await unavailable([failure], options, "other sources")).message.split("\n");
       assert.match(lines[0] ?? "", expected);
       assert.equal(lines.length, 2);

@@ -73,7 +73,8 @@ describe("Mesos flag value validation", () => {
     for (const tag of tags) {
       for (const role of roles) {
         for (const name of Object.keys(flagFile.flags[role])) {
-          const [type, text] = [flagType(role, tag, name), flagDefault(role, tag, name)];
+          const type = flagType(role, tag, name);
+          const text = flagDefault(role, tag, name);
           if (type === undefined || text === undefined) continue;
           assert.equal(flagValueFault(type, text), undefined, `${role} ${tag} --${name}=${text}`);
         }

@@ -94,7 +94,7 @@ const withFlags = (version: string, flags: string): string =>
   clusterFile(`${BASE}\nmarathon: { version: "${version}", image: simulator, flags: { ${flags} } }`);
 
 describe("Marathon flag parsing in a config file", () => {
-  for (const [title, version, flags, message, cure] of [
+  for (const [title, version, flags, message, remedy] of [
     [
       "that no Marathon release has",
       "1.7.216",
@@ -149,7 +149,7 @@ describe("Marathon flag parsing in a config file", () => {
     ],
   ] as const) {
     it(`rejects a flag ${title}`, () => {
-      assertRefused(cluster, withFlags(version, flags), { message, cure });
+      assertRefused(cluster, withFlags(version, flags), { message, remedy });
     });
   }
 
@@ -176,7 +176,7 @@ describe("Marathon flag parsing in a config file", () => {
       clusterFile(
         `${BASE}\nmarathon: { version: "1.7.216", image: simulator, env: { A: «{ secret: { env: X } } } }`,
       ),
-      { message: /docker inspect/, cure: /names a file/ },
+      { message: /docker inspect/, remedy: /names a file/ },
     );
   });
 });
@@ -184,7 +184,7 @@ describe("Marathon flag parsing in a config file", () => {
 describe("marathonExit", () => {
   it("returns the cause and a suggested fix for a documented exit code", () => {
     assert.match(marathonExit("1.8.244", 106)?.cause ?? "", /scheduler driver failed/);
-    assert.match(marathonExit("1.8.244", 111)?.cure ?? "", /http_port/);
+    assert.match(marathonExit("1.8.244", 111)?.remedy ?? "", /http_port/);
     assert.equal(marathonExit("1.8.244", 3), undefined);
   });
 
@@ -198,7 +198,7 @@ describe("marathonExit", () => {
       const advised = [9, 106, 137, 110].find((one) => {
         // A release never exits with a code that came later.
         const isUnused = one === 106 && code === 137;
-        return !isUnused && startOver.test(marathonExit(version, one)?.cure ?? "");
+        return !isUnused && startOver.test(marathonExit(version, one)?.remedy ?? "");
       });
       assert.equal(advised, code);
     });

@@ -61,7 +61,8 @@ describe("Mesos version table", () => {
       return [major, minor, patch, ...(tag.includes("-rc") ? [-1, ...after] : [0, ...after])];
     };
     const sorted = [...tags].sort((a, b) => {
-      const [left, right] = [key(a), key(b)];
+      const left = key(a);
+      const right = key(b);
       const i = left.findIndex((part, at) => part !== right[at]);
       return i < 0 ? left.length - right.length : (left[i] ?? 0) - (right[i] ?? 0);
     });

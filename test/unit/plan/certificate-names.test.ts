@@ -27,7 +27,8 @@ const namesOf = (plan: ClusterPlan): (readonly string[])[] =>
 
 /** Plans a cluster as releases up to 0.8 did, whose masters were the same with and without Mesos-DNS. */
 function released(keys: readonly string[]): ClusterPlan {
-  const [plan, masters] = [planOf(specOf([dns, ...keys])), mastersOf(planOf(specOf(keys)))];
+  const plan = planOf(specOf([dns, ...keys]));
+  const masters = mastersOf(planOf(specOf(keys)));
   return {
     ...plan,
     containers: plan.containers.map((one) => masters.find(({ key }) => key === one.key) ?? one),
@@ -51,7 +52,8 @@ describe("the certificates of masters with Mesos-DNS", () => {
 
   for (const keys of [[three], [three, "leaderAddress: true"]])
     it(`stay as an earlier release made them until the user asks (${keys.join(", ")})`, () => {
-      const [spec, earlier] = [specOf([dns, ...keys]), released(keys)];
+      const spec = specOf([dns, ...keys]);
+      const earlier = released(keys);
       const updated = planOf(spec, earlier);
       assert.deepEqual(changesBetween(earlier, updated).operations, []);
       assert.match(

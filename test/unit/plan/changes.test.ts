@@ -201,7 +201,8 @@ describe("changesBetween", () => {
       .map((change) => clusterSpec(change));
     fc.assert(
       fc.property(cluster, cluster, fc.boolean(), (one, other, alike) => {
-        const [before, after] = [planOf(one), planOf(alike ? one : other)];
+        const before = planOf(one);
+        const after = planOf(alike ? one : other);
         const { changes, operations } = changesBetween(before, after);
         assert.equal(changes.length === 0, same(before, after));
         assert.equal(operations.length === 0, same(before, after));

@@ -19,7 +19,8 @@ const disk = (type: "PATH" | "MOUNT", root: string, more: object = {}) => ({
   disk: { source: { type, [type.toLowerCase()]: { root } } },
   ...more,
 });
-const [a, b] = [disk("MOUNT", "/mnt/a"), disk("PATH", "/mnt/b")];
+const a = disk("MOUNT", "/mnt/a");
+const b = disk("PATH", "/mnt/b");
 const agents = (resources: object[], more: object = {}) => ({ agents: [{ count: 1, resources, ...more }] });
 const mount = (target: string) => ({ mounts: [{ source: "/srv/disks", target, readOnly: false }] });
 const disksIn = ({ volumes }: ClusterPlan) => volumes.filter((volume) => volume.disk !== undefined);

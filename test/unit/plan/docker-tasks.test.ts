@@ -125,7 +125,8 @@ describe("planning agents that run Docker tasks", () => {
   });
 
   it("runs the agent in the network namespace of its Docker proxy", () => {
-    const [proxy, found] = [container("agent-1-docker", plan({})), agent({})];
+    const proxy = container("agent-1-docker", plan({}));
+    const found = agent({});
     assert.equal(found.networkOf, proxy.key);
     assert.deepEqual([proxy.address, proxy.hostname], [found.address, "agent-1"]);
     assert.deepEqual([proxy.publish, found.publish], [[{ port: 5051, protocol: "tcp" }], []]);
@@ -190,7 +191,7 @@ describe("planning agents that run Docker tasks", () => {
     assert.equal(cluster(text('"docker,mesos"')).agents[0]?.flags.containerizers, "docker,mesos");
     assertRefused(cluster, text("«docker mesos"), {
       message: /not a list of supported containerizers/,
-      cure: /docker,mesos/,
+      remedy: /docker,mesos/,
     });
   });
 });

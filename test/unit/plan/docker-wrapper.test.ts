@@ -28,7 +28,8 @@ describe("the wrapper around an agent's Docker client", () => {
 
   before(() => {
     folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-wrapper-"));
-    [client, wrapper] = [path.join(folder, "client"), path.join(folder, "wrapper")];
+    client = path.join(folder, "client");
+    wrapper = path.join(folder, "wrapper");
     writeFileSync(client, fakeClient, { mode: 0o755 });
     writeFileSync(wrapper, wrapperScript({ client, socket: undefined, oldVersion: false }), { mode: 0o755 });
   });

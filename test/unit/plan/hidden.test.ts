@@ -224,7 +224,8 @@ describe("hiding a value where it turns up again", () => {
   });
 
   it("passes what it has learned on to another filter", () => {
-    const [worker, runner] = [new SecretFilter().declare(["open"]), new SecretFilter()];
+    const worker = new SecretFilter().declare(["open"]);
+    const runner = new SecretFilter();
     hideInJson({ env: { A: "hush-hush", B: "billing-api" } }, worker);
     runner.adopt(worker.takeLearned()!);
     hideInJson({ id: "billing-api.1" }, worker);
@@ -285,7 +286,9 @@ describe("a log with a new value in every line", () => {
       assert.ok(!filter.text(log(6000)).includes("zq7x"));
       assert.equal(filter.size, size);
 
-      const [token, long, logged] = ["t0k3n-4f1c9a", "k3y-".repeat(300), "zq7x11999-81fe02c4"];
+      const token = "t0k3n-4f1c9a";
+      const long = "k3y-".repeat(300);
+      const logged = "zq7x11999-81fe02c4";
       filter.text(`GET /jobs?access_token=${token}`);
       hideInJson([variable("KEY", long), { uris: [`http://example.com/a?request=${logged}`] }], filter);
       for (const value of ["hunter22", token, long, logged]) assert.equal(filter.text(value), "[secret]");
@@ -295,7 +298,8 @@ describe("a log with a new value in every line", () => {
     const filter = keyedFilter(newRedactionKey());
     for (let i = 0; i < 6000; i++)
       filter.text(`GET /jobs?request=zq7x${i}-81fe02c4&p${i % 20}=zq7y${i}-81fe02c4`);
-    const [id, signature] = [filter.mark("zq7x-last-81fe"), filter.mark("9c1f77ab03de")];
+    const id = filter.mark("zq7x-last-81fe");
+    const signature = filter.mark("9c1f77ab03de");
     assert.equal(
       filter.text("GET /jobs?request=zq7x-last-81fe&sig=9c1f77ab03de with 9c1f77ab03de"),
       `GET /jobs?request=${id}&sig=${signature} with ${signature}`,
@@ -347,7 +351,8 @@ describe("a value in which any characters are escaped", () => {
     it(`is hidden in ${name}, declared or not, also in a log that is read as Latin-1`, () => {
       const isHidden = (rest: [string, boolean][], isDeclared: boolean, encoding: BufferEncoding): void => {
         const all = [...Array.from(core, (char): [string, boolean] => [char, char === "x"]), ...rest];
-        const [filter, value] = [new SecretFilter(), all.map(([char]) => char).join("")];
+        const filter = new SecretFilter();
+        const value = all.map(([char]) => char).join("");
         if (isDeclared) filter.declare([value]);
         else filter.learn(value);
         const line = `é\\n [${all.map(([char, isNeedless]) => encode(char, isNeedless)).join("")}]`;

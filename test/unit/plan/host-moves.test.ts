@@ -219,7 +219,8 @@ describe("any sequence of changes to hosts, counts, roles and versions", () => {
             assert.ok(named.includes(loss), `${loss} is not named`);
           if (named.join() === "tasks-lost" && /master-\d moves/.test(JSON.stringify(changes.changes)))
             safeMoves++;
-          [settings, before] = [next, after];
+          settings = next;
+          before = after;
         }
       });
       fc.assert(property, batch);

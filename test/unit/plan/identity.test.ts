@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { byOwner, type Labelled, type OwnIds, ownIdsWith } from "../../../core/plan/identity";
 import { LABEL } from "../../../core/plan/labels";
 
-const [mine, theirs] = ["1111111111111111", "2222222222222222"];
+const mine = "1111111111111111";
+const theirs = "2222222222222222";
 const volume = (name: string, id?: string, more = {}): Labelled => ({
   id: name,
   labels: { [LABEL.run]: "stack-dev", ...(id === undefined ? {} : { [LABEL.id]: id }), ...more },

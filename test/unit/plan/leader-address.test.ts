@@ -49,7 +49,8 @@ describe("the address of the leading master", () => {
 
   it("is in every master's certificate, and changes no variable that a container had", () => {
     const keys = `tls: true\nmasters: { count: 3 }\n${uses("x")}`;
-    const [without, plan] = [planOf(specOf(keys)), planOf(specOf(`leaderAddress: true\n${keys}`))];
+    const without = planOf(specOf(keys));
+    const plan = planOf(specOf(`leaderAddress: true\n${keys}`));
     const { address = "" } = leaderProxyOf(plan) ?? {};
     const names = plan.containers
       .filter(({ role }) => role === "master")

@@ -219,11 +219,9 @@ describe("the losses of the apps that Marathon has", () => {
     const stored = app("/db", stateful);
     const risky = (apps: object[], has: JsonObject[]) =>
       assess({ from: { ...withApps(...apps), ...servers(1) }, to: { ...withApps(), ...servers(3) }, has });
-    const [removed, inGroup, beside] = [
-      risky([stored], [stored]),
-      risky([shop(cart)], [cart, db]),
-      risky([], [db]),
-    ];
+    const removed = risky([stored], [stored]);
+    const inGroup = risky([shop(cart)], [cart, db]);
+    const beside = risky([], [db]);
     assert.deepEqual([beside.dangers, beside.deletable], [["quorum-loss", "zookeeper-data-loss"], []]);
     assert.deepEqual(removed.lost, ["app-tasks /db", "app-volume /db"]);
     assert.deepEqual(inGroup.lost, ["app-tasks /shop/cart", ...byHand]);

@@ -43,7 +43,8 @@ describe("the log of a container", () => {
   });
 
   it("replaces a service when its limits are added or removed", () => {
-    const [without, withLimits] = [planWith("{}"), planWith(limited)];
+    const without = planWith("{}");
+    const withLimits = planWith(limited);
     assert.deepEqual(replaces(without, planWith(limited, without)), [true, true]);
     assert.deepEqual(replaces(withLimits, planWith("{}", withLimits)), [true, true]);
   });

@@ -85,7 +85,8 @@ describe("the losses between any two plans", () => {
       const before = planOf(from);
       const after = planAfter(before, to);
       const { changes } = changesBetween(before, after);
-      const [losses, kept] = [changes.flatMap((one) => one.losses), changes.flatMap((one) => one.kept)];
+      const losses = changes.flatMap((one) => one.losses);
+      const kept = changes.flatMap((one) => one.kept);
       const expect = (held: Partial<Held>, isLost: boolean) => {
         const matches = (one: Held) =>
           Object.entries(held).every(([key, value]) => one[key as keyof Held] === value);

@@ -135,7 +135,8 @@ describe("load balancer planning", () => {
       }),
     };
     const plan = container(spec, "load-balancer");
-    const [first, second] = ["http://10.192.16.31:8080", "http://10.192.16.32:8080"];
+    const first = "http://10.192.16.31:8080";
+    const second = "http://10.192.16.32:8080";
     assert.deepEqual(plan.argv, [`-marathon=${first}`, `${first},${second}`, "$HOME", "-d", "a.b"]);
     assert.deepEqual([plan.listen, plan.entrypoint, plan.uploads], [[80], [], []]);
     assert.equal(readinessOf(spec, "load-balancer").anyAnswer, true);

@@ -14,7 +14,8 @@ const release = '{ version: "1.11.0", image: apache }';
 const three = "masters: { count: 3 }\nagents: [{ count: 2 }]";
 
 function plans(image: string, keys = three, laterKeys = keys): [ClusterPlan, ClusterPlan] {
-  const [old, now] = [specOf(release, keys), specOf(`{ version: "1.12.0-rc1", image: ${image} }`, laterKeys)];
+  const old = specOf(release, keys);
+  const now = specOf(`{ version: "1.12.0-rc1", image: ${image} }`, laterKeys);
   const before = planCluster(old, unresolvedInputs(old));
   return [before, withSurvivingContainers(planCluster(now, unresolvedInputs(now, old)), before)];
 }

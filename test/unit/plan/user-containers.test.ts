@@ -28,7 +28,8 @@ const onHosts = { target: { kind: "ssh", hosts: ["192.0.2.7"] } };
 
 describe("the plan of the user's containers", () => {
   it("leaves the rest of the plan as it is", () => {
-    const [plain, full] = [planOf(undefined), planOf({ db, app })];
+    const plain = planOf(undefined);
+    const full = planOf({ db, app });
     assert.deepEqual(touched(plain, full), ["create volume-rows", "create db", "create app"]);
     assert.equal(JSON.stringify(planOf({})), JSON.stringify(plain));
   });

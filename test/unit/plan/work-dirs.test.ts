@@ -59,7 +59,8 @@ describe("an agent whose settings change", () => {
       assert.deepEqual(found, keepsId);
     });
 
-  const [first, grown] = [planOf(agent()), agent({ resources: more })];
+  const first = planOf(agent());
+  const grown = agent({ resources: more });
   const second = planAfter(first, grown);
 
   it("forgets its id through a file in its work_dir", () => {

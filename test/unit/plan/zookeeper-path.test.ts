@@ -70,7 +70,7 @@ describe("ZooKeeper's path", () => {
     ]);
   });
 
-  for (const [path, cure] of [
+  for (const [path, remedy] of [
     ["staging", "write /staging"],
     ["/a//b/", "write /a/b"],
     ["zk://me:hunter2@zk:2181/a", "write /a"],
@@ -83,7 +83,7 @@ describe("ZooKeeper's path", () => {
     it(`cannot be ${path}`, () => {
       const problems = refusals(() => specAt(path));
       assert.equal(problems.length, 1);
-      assert.equal(problems[0]?.cure.slice(0, cure.length), cure);
+      assert.equal(problems[0]?.cure.slice(0, remedy.length), remedy);
       assert.doesNotMatch(JSON.stringify(problems.map(({ message }) => message)), /hunter2/);
     });
 });

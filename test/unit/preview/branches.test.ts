@@ -54,7 +54,8 @@ describe("a preview of a branch that is behind", () => {
 });
 
 describe("a preview of a file that only the base has", () => {
-  const [prod, staging] = ["infra/Pulumi.prod.yaml", "infra/Pulumi.staging.yaml"];
+  const prod = "infra/Pulumi.prod.yaml";
+  const staging = "infra/Pulumi.staging.yaml";
   const stacks = (keys: object = {}): Repository =>
     new Repository({
       "infra/Pulumi.yaml": "name: shop\nruntime: nodejs\n",

@@ -319,7 +319,7 @@ describe("matrix preview", () => {
           file: "matrix.yaml",
           against,
           yes: false,
-          say: () => undefined,
+          onProgress: () => undefined,
           signal,
         });
         assert.deepEqual([found.doubts, found.problems, found.matrix?.cells], [[], [], []], against);

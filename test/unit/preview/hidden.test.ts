@@ -12,7 +12,7 @@ async function previewOf(before: object, after: object): Promise<string> {
     scratch.file(`${i}.yaml`, JSON.stringify({ apiVersion: "mesos-matrix/v1", name: "a", ...config })),
   );
   const signal = new AbortController().signal;
-  const report = await preview({ file: file!, against, yes: false, say: () => undefined, signal });
+  const report = await preview({ file: file!, against, yes: false, onProgress: () => undefined, signal });
   return [textPreview(report), markdownPreview(report), annotationLines(report), JSON.stringify(report)].join(
     "\n",
   );

@@ -200,10 +200,8 @@ describe("a preview of a program whose cluster has unknown inputs", () => {
     return { op, urn, type, old: { urn, parent } };
   };
   const stepsOf = (name: string, op: string): object[] => {
-    const [top, master] = [
-      urnOf(clusterType, name),
-      urnOf(`${clusterType}$mesos:cluster:Master`, `${name}-1a/m`),
-    ];
+    const top = urnOf(clusterType, name);
+    const master = urnOf(`${clusterType}$mesos:cluster:Master`, `${name}-1a/m`);
     const container = `${clusterType}$mesos:cluster:Master$docker:index/container:Container`;
     return [
       step(op, top),

@@ -70,7 +70,7 @@ export class Repository {
         file,
         against,
         yes: false,
-        say: () => undefined,
+        onProgress: () => undefined,
         signal: new AbortController().signal,
       });
     } finally {

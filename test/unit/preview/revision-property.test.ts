@@ -111,7 +111,8 @@ describe("preview against a revision, with random changes to a cluster's files",
         using repository = new Repository();
         const project = new Project(repository, kind, fromTop);
         for (const one of earlier) project.apply(one);
-        const [base, oldConfig] = [project.commit(), project.config];
+        const base = project.commit();
+        const oldConfig = project.config;
         const old = project.contents() + project.places();
         repository.git("clone", "--quiet", ".", "../old");
         for (const one of later) project.apply(one);

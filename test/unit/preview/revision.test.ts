@@ -363,7 +363,12 @@ describe("preview against a revision", () => {
     it("stops when it is interrupted", async () => {
       using repository = project().commit();
       const interruption = new AbortController();
-      const request = { against: "HEAD", yes: false, say: () => undefined, signal: interruption.signal };
+      const request = {
+        against: "HEAD",
+        yes: false,
+        onProgress: () => undefined,
+        signal: interruption.signal,
+      };
       const running = preview({ ...request, file: repository.at("cluster.yaml") });
       interruption.abort();
       await assert.rejects(running, { name: "AbortError" });

@@ -378,7 +378,8 @@ describe("a removal covers", () => {
       resource("Network", "net"),
       resource("Volume", "data"),
     ];
-    const [network, volume] = [object("network", "net"), object("volume", "data")];
+    const network = object("network", "net");
+    const volume = object("volume", "data");
     const lasting: Change = {
       isPrivate: true,
       found: stack({ state: { resources: [...recorded, resource("Volume", "unlabelled")] } }),

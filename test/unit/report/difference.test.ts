@@ -146,7 +146,8 @@ describe("the explanation of a failure in a run's reports", () => {
     });
 
     it("says of a removed endpoint that it is gone", () => {
-      const [[release], [newer]] = [passes(), candidate()];
+      const [release] = passes();
+      const [newer] = candidate();
       const asked = (version: string, status: number): Exchange =>
         new Script(version).get("/state.json", status).end();
       run("a", [release, asked("1.4.3", 200)], [newer, asked("1.11.0-rc1", 404)]);
@@ -154,7 +155,8 @@ describe("the explanation of a failure in a run's reports", () => {
     });
 
     it("lists nothing for a release, or against a release that was not tested", () => {
-      const [[release, record], [, newer]] = [passes(), candidate()];
+      const [release, record] = passes();
+      const [, newer] = candidate();
       const reports = [
         run("a", passes(), [cell("1.11.0", 1, "passed"), newer]),
         run("b", [{ ...release, untested: true }, record], candidate()),
@@ -181,7 +183,8 @@ describe("the explanation of a failure in a run's reports", () => {
   });
 
   it("says that no difference explains it only if both records are complete, and nothing if there are none", () => {
-    const [same, failed] = [passes()[1], fails()[0]];
+    const same = passes()[1];
+    const failed = fails()[0];
     assert.match(
       verdictTable(run("a", passes(), [failed, same])),
       /no difference explains this failure \(compared with mesos=1.4.3, which passed\)/,
@@ -216,7 +219,8 @@ describe("the explanation of a failure in a run's reports", () => {
         testTail: [],
       },
     ];
-    const [[failed, record], [passed, usual]] = [fails(), passes()];
+    const [failed, record] = fails();
+    const [passed, usual] = passes();
     const tableWith = (id: string, other: CellResult): string => {
       const report = run(id, [other, usual], [{ ...failed, attempts }, record]);
       mkdirSync(path.join(report.out, failed.name, "attempt-1"));
@@ -247,7 +251,8 @@ describe("the explanation of a failure in a run's reports", () => {
       setup: { project: "", command: "", cluster: "", system: "", tool: "", ownParts: [], writable },
     });
     function failedTwice(id: string, here: Partial<CellResult>, there: Partial<CellResult>): RunReport {
-      const [[failed, record], [passed, usual]] = [fails(), passes()];
+      const [failed, record] = fails();
+      const [passed, usual] = passes();
       const report = run(id, [{ ...passed, ...there }, usual], [{ ...failed, ...here, attempts }, record]);
       mkdirSync(path.join(report.out, failed.name, "attempt-1"));
       writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(record!));
@@ -324,7 +329,8 @@ describe("the explanation of a failure in a run's reports", () => {
   it("holds a known cause that blames the version to the same evidence", () => {
     const cause = { id: "missing-endpoint", text: "the test asks for /state.json, which is gone" };
     const asks = (version: string, status: number): Script => new Script(version).get("/state.json", status);
-    const [failed, passed] = [{ ...fails()[0], cause }, passes()[0]];
+    const failed = { ...fails()[0], cause };
+    const passed = passes()[0];
     const reports = [
       run("a", [failed, asks("1.11.0", 404).end()]),
       run("b", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).end()]),

@@ -46,7 +46,8 @@ export function exchangeOf(seed: string, tasks: readonly string[], failing?: str
   call("SUBSCRIBE", { framework_info: { name: "shop", user: "root" } }, 200);
   event("SUBSCRIBED", { framework_id: { value: `${uuid("master")}-0000` } });
   for (const name of tasks) {
-    const [id, task_id] = [{ value: `${uuid("offer")}-O1` }, { value: `${name}.${uuid("task")}` }];
+    const id = { value: `${uuid("offer")}-O1` };
+    const task_id = { value: `${name}.${uuid("task")}` };
     event("OFFERS", { offers: [{ id, agent_id, hostname: "10.0.1.1", resources }] });
     const task_infos = [{ name, task_id, agent_id, resources, command: { value: "./serve" } }];
     call("ACCEPT", { offer_ids: [id], operations: [{ type: "LAUNCH", launch: { task_infos } }] });
@@ -73,7 +74,8 @@ export function comparedRun(
   tasks: readonly string[],
   failing: string,
 ): { readonly report: RunReport; readonly records: Records; readonly failed: Exchange } {
-  const [passed, failed] = [exchangeOf("old", tasks), exchangeOf("new", tasks, failing)];
+  const passed = exchangeOf("old", tasks);
+  const failed = exchangeOf("new", tasks, failing);
   const message = 3 + tasks.indexOf(failing) * messagesPerTask + 7;
   const text = `Mesos sent TASK_FAILED for "${failing}" instead of TASK_FINISHED`;
   const against = { name: "old", displayName: "mesos=1.4.3" };

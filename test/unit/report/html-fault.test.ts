@@ -148,10 +148,8 @@ describe("a fault in the HTML report", () => {
       assert.equal(basics.displayName, "baseline 1");
       const passed = { ...placedCell({}, 0, "passed"), ...basics };
       const failed = { ...placedCell({ when: run }, index, "failed"), drill: step().drill };
-      const [own, baselines] = [
-        open(run, failed, "web"),
-        open(`${run}/without-fault/${run}`, passed, `usual-${run}`),
-      ];
+      const own = open(run, failed, "web");
+      const baselines = open(`${run}/without-fault/${run}`, passed, `usual-${run}`);
       baselines.add(passed);
       own.add(withBaseline(failed, cell, { record: own, records: [own, baselines] }));
       return own.out;

@@ -34,7 +34,8 @@ describe("ImageDelivery", () => {
   });
 
   it("outputs the id that the image has on the target host", async () => {
-    let [existing, created] = ["", ""];
+    let existing = "";
+    let created = "";
     await graphOf(async () => {
       const registry = undefined;
       const made = new ImageDelivery("image-1", {

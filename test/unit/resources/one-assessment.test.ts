@@ -190,10 +190,10 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
           file: "test.yaml",
           against: undefined,
           yes: false,
-          say: quiet,
+          onProgress: quiet,
           signal,
         });
-        const caller = { say: quiet, working: quiet, signal } as unknown as Caller;
+        const caller = { onProgress: quiet, working: quiet, signal } as unknown as Caller;
         const { change } = await planUp(spec, { given: undefined }, caller);
         const refusal = dangerRefusal(change, { file: "c.yaml" });
         // The last guard must never stop an update that the rules have judged.

@@ -141,7 +141,7 @@ describe("an attempt's entry in the report", () => {
       rule,
       message: rule,
 
-      cure: "c",
+      remedy: "c",
       allowed,
     });
     const cell = { warnings: [note("a", false), note("b", true)], omittedSteps: "omitted" };

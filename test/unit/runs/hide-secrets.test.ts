@@ -59,7 +59,8 @@ describe("a value that is learned after it was written", () => {
   });
 
   it("is removed from a large log that is still being written, and no other byte changes", () => {
-    const [before, after] = [Buffer.alloc(2 ** 21 - 5, "\xff a\n", "latin1"), Buffer.alloc(2 ** 21, "b")];
+    const before = Buffer.alloc(2 ** 21 - 5, "\xff a\n", "latin1");
+    const after = Buffer.alloc(2 ** 21, "b");
     const log = new OutputFile(at("test.log"));
     log.write(Buffer.concat([before, Buffer.from(value), after]));
     hideInFolder(scratch.path, knowing(value));

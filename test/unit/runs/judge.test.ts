@@ -257,7 +257,9 @@ describe("the judge, with generated facts", () => {
     const read = found.filter(({ isUnread }) => isComplete || !isUnread);
     const sum = (key: "passed" | "skipped" | "flaky" | "failures"): number =>
       read.reduce((total, one) => total + one[key], 0);
-    const [skipped, flaky, failures] = [sum("skipped"), sum("flaky"), sum("failures")];
+    const skipped = sum("skipped");
+    const flaky = sum("flaky");
+    const failures = sum("failures");
     const counts = { total: sum("passed") + skipped + flaky + failures, skipped, failures };
     const capture = isComplete ? "complete" : real.capture;
     const counted: Contact = real.sent === "a subscription" ? "framework" : "none";

@@ -68,7 +68,9 @@ describe("a run's shared clusters", () => {
 
   /** The log numbers the clusters in the order in which they were planned. */
   function open({ reset = (): string | undefined => "master-1", left = (): string[] => [] } = {}) {
-    const [names, log, notes]: [string[], string[], string[]] = [[], [], []];
+    const names: string[] = [];
+    const log: string[] = [];
+    const notes: string[] = [];
     const interruption = new AbortController();
     const remove = async (name: string) => {
       await settle();

@@ -82,7 +82,8 @@ const longestRun = 20_000;
 export async function simulate(scripts: readonly Script[], settings: Settings = {}): Promise<Simulated> {
   const { retries = 0, failFast = false, idle = () => 2, choose } = settings;
   const timers: { readonly at: number; readonly fire: () => void }[] = [];
-  const [spans, results] = [[] as Span[], [] as CellResult[]];
+  const spans = [] as Span[];
+  const results = [] as CellResult[];
   let now = 0;
   const later = (seconds: number, fire: () => void): void => void timers.push({ at: now + seconds, fire });
   const sleep = (seconds: number, signal = new AbortController().signal): Promise<void> =>
@@ -92,7 +93,8 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
     if (seconds !== undefined) later(seconds, () => controller.abort());
     return controller.signal;
   };
-  const [signal, superseded] = [signalAt(settings.interruptAt), signalAt(settings.supersedeAt)];
+  const signal = signalAt(settings.interruptAt);
+  const superseded = signalAt(settings.supersedeAt);
   const machines = settings.machines?.map(({ joinsAt = 0, diesAt, ...room }, n) => ({
     ...{ n, room, joinsAt, lost: signalAt(diesAt) },
     load: () => ({ since: now - 1, processors: 2, idle: 2, freeMemory: Infinity }),

@@ -57,7 +57,7 @@ describe("cells that are spread over hosts", () => {
     }) as never;
   const start = async (cluster: ClusterSpec): Promise<SpreadCell & { hosts: string }> => {
     const plan = async (spec: ClusterSpec): Promise<ClusterChange> => {
-      const options = { say: () => undefined, signal: undefined, refusesHeldPorts: true };
+      const options = { onProgress: () => undefined, signal: undefined, refusesHeldPorts: true };
       const remote = await prepareRemote(spec, options);
       const planned = planCluster(spec, { ...unresolvedInputs(spec), remote });
       recordHosts(planned);

@@ -13,7 +13,7 @@ describe("test.build", () => {
         'axes: { mesos: ["1.11.0"] }\ntest: { build: [sh, -c, "sleep 0.3; echo built"], command: ["true"] }',
       ),
     );
-    const options = { say: () => undefined, signal: new AbortController().signal };
+    const options = { onProgress: () => undefined, signal: new AbortController().signal };
     await buildTest({ ...test, timeout: 0.01 }, out.path, options);
     assert.equal(readFileSync(out.at("build.log"), "utf8"), "built\n");
   });

@@ -58,7 +58,8 @@ async function recorded(
     new AbortController().signal,
   );
   using witness = witnessOf(recording as unknown as Recording, new AbortController().signal);
-  const [stream, calls] = [new TcpPackets("10.0.0.9:1", master), new TcpPackets("10.0.0.9:2", master)];
+  const stream = new TcpPackets("10.0.0.9:1", master);
+  const calls = new TcpPackets("10.0.0.9:2", master);
   const framework_id = { value: id };
   const post = (body: object): Buffer => http("POST /api/v1/scheduler", body);
   const packets = [
@@ -187,7 +188,8 @@ describe("a declared secret within an id or a name", () => {
 
   it("changes no verdict and no claim, and is not written", async () => {
     const holds = async ({ story, secret }: { story: Story; secret: string }): Promise<void> => {
-      const [plain, { result, written }] = [await cellOf(story, []), await cellOf(story, [secret])];
+      const plain = await cellOf(story, []);
+      const { result, written } = await cellOf(story, [secret]);
       const isGood = story.acknowledges && !story.launchesTwice && story.casePasses;
       assert.equal(plain.result.verdict, isGood ? "passed" : "failed", plain.result.reason);
       assert.deepEqual(judgement(result), judgement(plain.result));

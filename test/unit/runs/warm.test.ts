@@ -45,7 +45,8 @@ describe("maintenance of reusable clusters", () => {
   });
 
   it("resets a cluster at once only if a processor is idle, besides one for each reset that is due or running", () => {
-    const [idleUntil, state] = [future, "used" as const];
+    const idleUntil = future;
+    const state = "used" as const;
     const harmless = [
       { state, idleUntil, resetAt: future },
       { state: "ready" as const, idleUntil },

@@ -7,7 +7,8 @@ import { Machine, root } from "./machine";
 describe("a checkout with the settings of Git for Windows", () => {
   it("leaves scripts and pictures as they are", () => {
     using machine = new Machine();
-    const [source, target] = [machine.make("source"), machine.make("target")];
+    const source = machine.make("source");
+    const target = machine.make("target");
     const files = ["bin/mesos-matrix", "bin/pulumi", "docs/report.png"];
     for (const file of [".gitattributes", ...files]) cpSync(path.join(root, file), path.join(source, file));
     const env = { PATH: process.env.PATH, HOME: machine.home };

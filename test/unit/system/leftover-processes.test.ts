@@ -66,7 +66,8 @@ async function answers(child: ChildProcess): Promise<boolean> {
 needsLinux.describe("the processes that a test leaves behind", () => {
   it("are spared while another test of the run is running, and killed after it", async () => {
     using run = new Run();
-    const [cluster, kept] = [uniqueName("cell"), uniqueName("kept")];
+    const cluster = uniqueName("cell");
+    const kept = uniqueName("kept");
     const [daemon, ofKept, other] = await Promise.all([
       run.leftover(cluster),
       run.leftover(kept),

@@ -185,7 +185,8 @@ describe("a pool of workers", function () {
 
   it("passes a turn to its job and the verdict back, but not to the worker's next job", async () => {
     await using workers = new Workers();
-    const [turn, verdicts] = [new AbortController(), [] as string[]];
+    const turn = new AbortController();
+    const verdicts = [] as string[];
     const script = `const before = context.turn.aborted;
       context.progress("turn", "");
       await require("events").once(context.turn, "abort");

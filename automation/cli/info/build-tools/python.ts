@@ -26,7 +26,8 @@ const pluginFiles = [
 /** Detects a Python project's test command: pytest if one of its files needs pytest, otherwise unittest. */
 export const python: Detector = (project) => {
   const [, run] = pythons.find(([file]) => project.has(file)) ?? ["", ["python3"]];
-  const [configs, files] = [project.files(settings), project.files(tests)];
+  const configs = project.files(settings);
+  const files = project.files(tests);
   // unittest ignores test functions outside a class, and passes.
   const pytest = [...configs, ...files].find((file) =>
     /pytest|conftest|^(?:async )?def test/m.test(`${file}\n${project.text(file)}`),

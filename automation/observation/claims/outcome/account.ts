@@ -127,7 +127,8 @@ function remediesFor(
       );
   }
   if (kind === "leftovers") {
-    const [sent, repeated] = [tasksOf(before, "KILL"), tasksOf(after, "KILL")];
+    const sent = tasksOf(before, "KILL");
+    const repeated = tasksOf(after, "KILL");
     return [...ids("running"), ...ids("finished"), ...ids("failed")]
       .filter((id) => sent.has(id) && !repeated.has(id))
       .map((id) => `the KILL for ${quoted(id)} was not repeated; send it until the task has ended`);
@@ -143,7 +144,8 @@ function remediesFor(
       `Mesos refused a second ACCEPT for ${quoted(refused.task)}, but ran the first; reconcile instead of repeating an ACCEPT`,
     ];
   const acknowledged = new Set(before.map((one) => textAt(detailsOf(one), "uuid")));
-  const [finished, lost] = [new Set(ids("finished")), /^TASK_(?:LOST|GONE|UNKNOWN)$/];
+  const finished = new Set(ids("finished"));
+  const lost = /^TASK_(?:LOST|GONE|UNKNOWN)$/;
   const reportedLost = new Set(
     after.flatMap((one) => (lost.test(statusIn(one)?.state ?? "") ? tasksIn(one) : [])),
   );

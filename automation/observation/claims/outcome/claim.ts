@@ -215,7 +215,8 @@ function horizonOf(
 /** After an early fault, all work remains to be done. A scheduler that is back only just in time gets a whole run for it. */
 function deadlineOf(facts: StepFacts): number {
   const { expected, fault, recovery } = facts;
-  const [back, due] = [recoveredAt(facts), fault.ended + recovery * 1000];
+  const back = recoveredAt(facts);
+  const due = fault.ended + recovery * 1000;
   return Math.max(due + workOf(facts), back <= due ? back + durationOf(expected.drilled) : 0);
 }
 

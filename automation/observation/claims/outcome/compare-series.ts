@@ -21,7 +21,8 @@ export function outOfSeries({ baselines, step }: Work): StepDifference[] {
   const length = Math.min(baselines[0].length, baselines[1].length);
   const wordsIn = (launches: readonly Launch[]): Map<string, string>[] =>
     launches.slice(0, length).map(wordsOf);
-  const [one, other] = [wordsIn(baselines[0]), wordsIn(baselines[1])];
+  const one = wordsIn(baselines[0]);
+  const other = wordsIn(baselines[1]);
   const identifies = (place: string): boolean =>
     new Set(one.map((words) => words.get(place))).size === length &&
     one.every((words, i) => words.get(place) === other[i]?.get(place));

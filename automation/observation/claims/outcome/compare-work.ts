@@ -26,7 +26,8 @@ type Run = Pick<Footprint, "began" | "taken">;
 
 /** @param runs the times of the baselines */
 export function compareWork(all: Work, runs: Pair<Run>, about: Circumstances): Part {
-  const [name, work] = [workName(all), withoutIdleKills(all)];
+  const name = workName(all);
+  const work = withoutIdleKills(all);
   if (work.course === "batch" || work.course === "likely batch")
     return { leftOut: `${name}, which the baselines had not finished` };
   if (work.course === "finished once") {
@@ -41,7 +42,8 @@ export function compareWork(all: Work, runs: Pair<Run>, about: Circumstances): P
       differences: [...stalled(work, about), ...(work.course === "cut short" ? outOfSeries(work) : [])],
       recurring: `how often ${name} runs, because it went on until the test ended`,
     };
-  const [one, other] = [tallyOf(work.baselines[0]), tallyOf(work.baselines[1])];
+  const one = tallyOf(work.baselines[0]);
+  const other = tallyOf(work.baselines[1]);
   const unequal = inequalityOf(work.baselines);
   const common = unequal && commonPart(work.baselines, runs);
   if (common !== undefined)
@@ -83,7 +85,8 @@ export function compareWork(all: Work, runs: Pair<Run>, about: Circumstances): P
 }
 
 function inequalityOf(baselines: Pair<readonly Launch[]>): "ran" | "killed" | "failed" | undefined {
-  const [one, other] = [tallyOf(baselines[0]), tallyOf(baselines[1])];
+  const one = tallyOf(baselines[0]);
+  const other = tallyOf(baselines[1]);
   return (["ran", "killed", "failed"] as const).find((what) => one[what] !== other[what]);
 }
 
@@ -112,7 +115,8 @@ function commonPart(
 function withoutIdleKills(work: Work): Work {
   const killsIn = (launches: readonly Launch[]): Launch[] =>
     launches.filter(({ status }) => status === "killed");
-  const [one, other] = [killsIn(work.baselines[0]), killsIn(work.baselines[1])];
+  const one = killsIn(work.baselines[0]);
+  const other = killsIn(work.baselines[1]);
   const most = (kills: readonly Launch[]): number => kills.filter(({ neverStarted }) => !neverStarted).length;
   const usual = Math.max(Math.min(one.length, other.length), most(one), most(other));
   const trimmed = (launches: readonly Launch[]): Launch[] => {
@@ -188,7 +192,8 @@ function missedKills(
   step: readonly Launch[],
   { downtime }: Circumstances,
 ): Found[] {
-  const [usual, now] = [tallyOf(baseline), tallyOf(step)];
+  const usual = tallyOf(baseline);
+  const now = tallyOf(step);
   const ends = step.filter(({ status }) => status === "finished" || status === "failed");
   const missed = Math.min(usual.killed - now.killed, ends.length - usual.finished - usual.failed);
   if (missed <= 0) return [];
@@ -222,7 +227,8 @@ function tooLittle(
   mayFinish: number,
   { horizon, struck }: Circumstances,
 ): Found[] {
-  const [usual, now] = [tallyOf(baseline), tallyOf(step)];
+  const usual = tallyOf(baseline);
+  const now = tallyOf(step);
   const old = tallyOf(step.filter(({ at, ended = Infinity }) => ended - at >= mayFinish));
   const late = tallyOf(step.filter(({ ended = 0 }) => ended > horizon));
   const outlasted =

@@ -88,7 +88,8 @@ export function combined(first: Comparison, last: Comparison): Comparison {
   const isShortfall = ({ nature }: StepDifference): boolean => nature === "shortfall";
   const isStillShort = among([...last.leftOut, ...last.differences.filter(isShortfall)]);
   const kept = first.differences.filter((one) => !isShortfall(one) || isStillShort(one));
-  const [isKept, wasLeftOut] = [among(kept), among(first.leftOut)];
+  const isKept = among(kept);
+  const wasLeftOut = among(first.leftOut);
   const isCountedLater = among([{ subjects: last.counted }]);
   const added = last.differences.filter((one) => one.kind !== "offers" && !isKept(one));
   const isUnawaited = (one: StepDifference): boolean => isShortfall(one) && !wasLeftOut(one);
@@ -130,7 +131,9 @@ function ofResources(
   about: Circumstances,
 ): Part[] {
   const part = (kind: DifferenceKind, what: string, amountIn: (footprint: Footprint) => number): Part[] => {
-    const [usual, second, now] = [amountIn(one), amountIn(other), amountIn(step)];
+    const usual = amountIn(one);
+    const second = amountIn(other);
+    const now = amountIn(step);
     if (usual !== second)
       return [
         {

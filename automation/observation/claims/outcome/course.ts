@@ -48,7 +48,8 @@ function courseOf(
       isPaced: 2 * all.filter(({ hasWaited }) => hasWaited).length >= all.length - 1,
     };
   };
-  const [one, other] = [runOf(0), runOf(1)];
+  const one = runOf(0);
+  const other = runOf(1);
   if (!one.goesOn && !other.goesOn) return undefined;
   const isPaced = one.isPaced && other.isPaced;
   if (one.total !== other.total) {

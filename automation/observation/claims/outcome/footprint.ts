@@ -97,7 +97,8 @@ function offersOf(
   state: OperatorState,
   taken: number,
 ): Pick<Footprint, "heldOffers" | "slowestAnswer"> {
-  const [made, answered] = [new Map<string, number>(), new Map<string, number>()];
+  const made = new Map<string, number>();
+  const answered = new Map<string, number>();
   let slowestAnswer = 0;
   for (const message of messages)
     for (const id of offersIn(message)) {
@@ -110,7 +111,8 @@ function offersOf(
     }
   const outstanding = (state.get_frameworks?.frameworks ?? []).flatMap(({ offers = [] }) => offers);
   const heldOffers = outstanding.flatMap(({ id: { value: id } }) => {
-    const [since, answer] = [made.get(id), answered.get(id)];
+    const since = made.get(id);
+    const answer = answered.get(id);
     if (since === undefined) return [];
     return { id, age: taken - since, ...(answer === undefined ? {} : { answered: taken - answer }) };
   });

@@ -27,14 +27,21 @@ export function activityOf(messages: readonly Message[]): Activity {
   let unheard = new Set<string>();
   /** The offers since the last change. */
   const offers = new Set<string>();
-  let [changed, nextOffer, filterEnd] = [Infinity, 0, 0];
-  let [isSuppressed, hasPassed] = [false, false];
+  let changed = Infinity;
+  let nextOffer = 0;
+  let filterEnd = 0;
+  let isSuppressed = false;
+  let hasPassed = false;
   for (const message of messages) {
-    const [{ type }, at, status] = [message, Date.parse(message.at), statusIn(message)];
+    const { type } = message;
+    const at = Date.parse(message.at);
+    const status = statusIn(message);
     // An update with a uuid is news even if it is a repetition, because the scheduler may act on it again.
     const isNews = status !== undefined && (status.uuid !== "" || status.state !== states.get(status.task));
     if (isNews || type === "SUBSCRIBED" || type === "KILL" || operationsIn(message).length > 0) {
-      [changed, nextOffer, hasPassed] = [at, 0, false];
+      changed = at;
+      nextOffer = 0;
+      hasPassed = false;
       offers.clear();
     }
     for (const { id } of launchedIn(message)) states.set(id, "TASK_STAGING");
@@ -50,8 +57,10 @@ export function activityOf(messages: readonly Message[]): Activity {
     } else if (type === "ACCEPT" || type === "DECLINE") {
       hasPassed ||= offersIn(message).some((id) => offers.has(id));
       filterEnd = at + filterSeconds(message) * 1000;
-    } else if (type === "SUPPRESS" || type === "REVIVE")
-      [isSuppressed, filterEnd] = [type === "SUPPRESS", at];
+    } else if (type === "SUPPRESS" || type === "REVIVE") {
+      isSuppressed = type === "SUPPRESS";
+      filterEnd = at;
+    }
   }
   const isStarting = [...states.values()].some(
     (state) => state === "TASK_STAGING" || state === "TASK_STARTING",
@@ -68,14 +77,19 @@ export function activityOf(messages: readonly Message[]): Activity {
 /** Returns the ACCEPT calls before which the framework left an offer unused, or wanted none, while nothing else happened. */
 export function launchesAfterWait(messages: readonly Message[]): Set<Message> {
   const waiting = new Set<Message>();
-  let [changed, chance, isSuppressed] = [0, Infinity, false];
+  let changed = 0;
+  let chance = Infinity;
+  let isSuppressed = false;
   for (const message of messages) {
-    const [{ type }, at, status] = [message, Date.parse(message.at), statusIn(message)];
+    const { type } = message;
+    const at = Date.parse(message.at);
+    const status = statusIn(message);
     const isLaunch = launchedIn(message).length > 0;
     if (isLaunch && at - chance >= shortestWait) waiting.add(message);
-    if (isLaunch || (status !== undefined && status.uuid !== "" && !isActive(status.state)))
-      [changed, chance] = [at, Infinity];
-    else if (type === "OFFERS") chance = Math.min(chance, at);
+    if (isLaunch || (status !== undefined && status.uuid !== "" && !isActive(status.state))) {
+      changed = at;
+      chance = Infinity;
+    } else if (type === "OFFERS") chance = Math.min(chance, at);
     else if (type === "REVIVE" && isSuppressed && at - changed >= shortestWait) chance = changed;
     if (type === "SUPPRESS" || type === "REVIVE") isSuppressed = type === "SUPPRESS";
   }

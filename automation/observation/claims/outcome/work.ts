@@ -56,7 +56,8 @@ export function matchWork(
 ): Work[] {
   const divide = (items: readonly Item[]): Work[] => {
     const of = (run: Item["run"]): Launch[] => items.flatMap((item) => (item.run === run ? item.launch : []));
-    const [first, second] = [of(0), of(1)];
+    const first = of(0);
+    const second = of(1);
     const [course] = items.flatMap(({ run, launch }) => courses?.get(launchKey(run, launch)) ?? []);
     const usesNumbers = course === undefined && !joinsReplicas;
     const parts = [first, second, of(theStep)].some(({ length }) => length > 1)

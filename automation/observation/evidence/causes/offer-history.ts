@@ -87,7 +87,8 @@ function configure(history: OfferHistory | undefined, details: Json | undefined)
 
 function follow(history: OfferHistory | undefined, message: Message): void {
   if (history === undefined) return;
-  const [at, details] = [Date.parse(message.at), detailsOf(message)];
+  const at = Date.parse(message.at);
+  const details = detailsOf(message);
   const { offers, tasks } = history;
   // A call that names no role is about all of them.
   const named = textsAt(details, "roles");

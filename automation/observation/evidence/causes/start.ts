@@ -210,7 +210,8 @@ export const endCauses: readonly Cause[] = [
         .map((node) => ({ ...node, log: node.log.filter(({ at }) => at >= (test?.started ?? "")) }));
       const found = firstLine(mesos, /^F\d{4,8} [^\]]* (\S+:\d+)\] (Check failed: .*|CHECK_\w+\(.*)/);
       if (found === undefined) return undefined;
-      const [{ node }, [, place = "", check = ""]] = [found, found.match];
+      const { node } = found;
+      const [, place = "", check = ""] = found.match;
       return `${node.plan.key}${versionSuffix(node)} aborted at ${place}: ${oneLine(check, 300)}\n  its log shows what Mesos was doing just before`;
     },
   },

@@ -48,7 +48,8 @@ export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder):
   return {
     filter: `(tcp and ${filter})${keys}`,
     add: (packet, at) => {
-      const [from, to] = [packet.subarray(12, 16).join("."), packet.subarray(16, 20).join(".")];
+      const from = packet.subarray(12, 16).join(".");
+      const to = packet.subarray(16, 20).join(".");
       if (keyLineIn(packet) !== undefined)
         sinks.get(keyLogs.get(plan.network ? from : to) ?? "")?.add(packet, at);
       if (packet[9] !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;

@@ -33,7 +33,9 @@ export class RecordIoReader {
         this.#length += bytes.toString("latin1", at, end < 0 ? bytes.length : end);
         if (!/^\d{1,12}$/.test(this.#length)) return undefined;
         if (end < 0) break;
-        [this.#missing, this.#length, at] = [Number(this.#length), "", end + 1];
+        this.#missing = Number(this.#length);
+        this.#length = "";
+        at = end + 1;
       }
       const part = bytes.subarray(at, at + this.#missing);
       this.#record.add(part);

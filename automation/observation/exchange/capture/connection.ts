@@ -62,7 +62,9 @@ export class Connection {
 
   /** @param outgoing whether the master opened the connection */
   constructor(observer: ConnectionObserver, peer: SocketAddress, outgoing: boolean, fromStart: boolean) {
-    [this.#observer, this.peer, this.#outgoing] = [observer, peer, outgoing];
+    this.#observer = observer;
+    this.peer = peer;
+    this.#outgoing = outgoing;
     const requests = new HttpReader("REQUEST", fromStart, {
       head: (head) => this.#beginRequest(head),
       body: (bytes) => this.#sending?.body.add(bytes),
@@ -93,7 +95,8 @@ export class Connection {
   /** Reports the attempt as a request, because it is all that the record will have of this client. */
   handshakeFailed(failure: FailedHandshake, at: number): void {
     const [method = "", url = ""] = tlsHandshake.split(" ");
-    const [head, body] = [{ method, url, status: 0, headers: {} }, new Body()];
+    const head = { method, url, status: 0, headers: {} };
+    const body = new Body();
     body.add(Buffer.from(JSON.stringify(failure)));
     const request = { head, api: undefined, wire: undefined };
     this.#emit({ role: "request", at, connection: this, request, head, body });
@@ -157,7 +160,8 @@ export class Connection {
     if (answer === undefined) return;
     const { request, head, body } = answer;
     if (answer.records === undefined && body.size === 0 && isStream(request, head, bytes)) {
-      [answer.records, this.#streamed] = [new RecordIoReader(), request];
+      answer.records = new RecordIoReader();
+      this.#streamed = request;
       this.#emit({ role: "response", at, connection: this, request, head, body });
     }
     if (answer.records === undefined) {

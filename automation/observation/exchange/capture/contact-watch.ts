@@ -38,7 +38,9 @@ export class ContactWatch {
     start: typeof Capture.start = (site, sink) => Capture.start(site, sink),
     execs = watchExecs,
   ) {
-    [this.#plan, this.#start, this.#watchExecs] = [plan, start, execs];
+    this.#plan = plan;
+    this.#start = start;
+    this.#watchExecs = execs;
   }
 
   /** The result for the time from `begin` to the last `catchUp`. */

@@ -18,7 +18,8 @@ export interface Definitions {
   readonly maps: readonly string[];
 }
 
-const [messageType, enumType] = [11, 14];
+const messageType = 11;
+const enumType = 14;
 const delimited = 2;
 const long = (value: unknown): number => Number(String(value));
 // JSON has no infinity, which Mesos uses for unlimited resources and writes as text.
@@ -66,7 +67,8 @@ export function decodeProtobuf(definitions: Definitions, name: string, bytes: Ui
   };
   while (reader.pos < reader.len) {
     const tag = reader.uint32();
-    const [number, wire] = [tag >>> 3, tag & 7];
+    const number = tag >>> 3;
+    const wire = tag & 7;
     if (number === 0) throw new Error("a field has the number 0");
     const field = fields[number];
     if (field !== undefined && wire === (scalars[field.type]?.[0] ?? delimited))

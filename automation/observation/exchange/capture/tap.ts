@@ -35,7 +35,9 @@ export class Tap {
   readonly ended: Promise<void>;
 
   constructor(site: MasterSite, link: HostLink, decoder: Decoder) {
-    [this.#site, this.#link, this.#decoder] = [site, link, decoder];
+    this.#site = site;
+    this.#link = link;
+    this.#decoder = decoder;
     this.ended = this.#follow().catch((error: unknown) => this.#fail(errorMessage(error)));
   }
 
@@ -96,7 +98,8 @@ export class Tap {
   ): Promise<{ readonly began: boolean; readonly failure: string | undefined }> {
     const { key, container, address, port } = this.#site.node;
     const isRestart = this.#decoder.isOpen;
-    [this.#subscriptions, this.#dropped] = [{ since: Date.now(), count: 0 }, 0];
+    this.#subscriptions = { since: Date.now(), count: 0 };
+    this.#dropped = 0;
     const args = [address, String(port), ...this.#site.tlsArgs];
     const target = { network: `container:${container}`, args };
     const capture = await Capture.start(
@@ -109,7 +112,8 @@ export class Tap {
     if (isRestart && mark?.accepted !== 0) await this.#reportRestart(start, mark && capture);
     if (mark !== undefined) this.#state = "attached";
     const failure = await capture.ended;
-    [this.#capture, this.#state] = [undefined, "attaching"];
+    this.#capture = undefined;
+    this.#state = "attaching";
     this.#checkDrops(capture);
     return { began: mark !== undefined, failure };
   }

@@ -20,7 +20,10 @@ export type Accept = (
   fromStart: boolean,
 ) => readonly [Reader, Reader];
 
-const [fin, syn, reset, ack] = [1, 2, 4, 16];
+const fin = 1;
+const syn = 2;
+const reset = 4;
+const ack = 16;
 
 /** The most segments that wait for a missing one. TCP itself would have resent it long before. */
 const maxWaiting = 4096;
@@ -41,8 +44,10 @@ export class TcpStreams {
   add(packet: Buffer, at: number): void {
     const start = (packet.readUInt8(0) & 15) * 4;
     // Flows are keyed by their raw addresses and ports, which is cheaper than formatting them for every packet.
-    const [source, target] = [flowEnd(packet, 12, start), flowEnd(packet, 16, start + 2)];
-    const [key, reverseKey] = [source + target, target + source];
+    const source = flowEnd(packet, 12, start);
+    const target = flowEnd(packet, 16, start + 2);
+    const key = source + target;
+    const reverseKey = target + source;
     const sequence = packet.readUInt32BE(start + 4);
     const flags = packet.readUInt8(start + 13);
     // The length is 0 in packets above 64 KB, which Linux passes between local interfaces.
@@ -107,7 +112,10 @@ class Direction {
   add(start: number, bytes: Buffer, flags: number, at: number): void {
     if (this.ended) return;
     const sequence = (flags & syn) === 0 ? start : (start + 1) >>> 0;
-    if ((flags & syn) !== 0) [this.first, this.#next] = [start, this.#next ?? sequence];
+    if ((flags & syn) !== 0) {
+      this.first = start;
+      this.#next = this.#next ?? sequence;
+    }
     if (bytes.length === 0 && (flags & fin) === 0) return;
     if (this.#next === undefined && this.#fromStart) this.#reader.lost();
     this.#next ??= sequence;

@@ -7,8 +7,10 @@ import { type Link, mesos, theTest } from "./contact-graph";
 import { isClientHello, offersTls13 } from "./tls/handshake";
 import { testNodeIn } from "../../../../core/plan/user-dependencies";
 
-const [tcp, udp] = [6, 17];
-const [syn, ack] = [2, 16];
+const tcp = 6;
+const udp = 17;
+const syn = 2;
+const ack = 16;
 const zooKeeper = "zookeeper";
 const unknown: ReadonlyMap<string, string> = new Map();
 
@@ -100,7 +102,8 @@ export class TestRequests {
 
   /** Takes the next IPv4 packet. If it shows a request, returns who sent it to whom. */
   add(bytes: Buffer): Link | undefined {
-    const [from, to] = [bytes.subarray(12, 16).join("."), bytes.subarray(16, 20).join(".")];
+    const from = bytes.subarray(12, 16).join(".");
+    const to = bytes.subarray(16, 20).join(".");
     if (!this.#nodes.has(to) && this.#keyAt(to) === undefined) return undefined;
     this.sawNodes = true;
     // The resolver gets the queries for every name, so they show no use of the cluster.

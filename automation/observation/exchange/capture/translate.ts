@@ -80,7 +80,8 @@ export class Translator {
 
   /** Formats a time. Formatting a date is slow, so that is done only once per second. */
   #time(at: number): string {
-    const [second, milliseconds] = [Math.floor(at / 1000), Math.floor(at) % 1000];
+    const second = Math.floor(at / 1000);
+    const milliseconds = Math.floor(at) % 1000;
     if (second !== this.#second.number)
       this.#second = { number: second, text: new Date(at).toISOString().slice(0, -4) };
     return `${this.#second.text}${String(milliseconds).padStart(3, "0")}Z`;

@@ -44,7 +44,8 @@ export function sortIntoActions(exchange: Exchange): SortedRecord {
   }
   if (breaks.length > 0) reader.gap();
   const end = Math.max(entries.at(-1)?.time ?? 0, Date.parse(ended ?? "") || 0);
-  const [actions, mishaps] = [reader.finish(), new Set<string>()];
+  const actions = reader.finish();
+  const mishaps = new Set<string>();
   for (const { replies } of actions)
     for (const { byChance, label } of replies) if (byChance) mishaps.add(label);
   return { exchange, actions, entries, end, complete, mishaps };
@@ -110,7 +111,8 @@ class ActionReader {
 
   #response(entry: RecordEntry): void {
     const { inReplyTo = -1, status = 0 } = entry.message;
-    const [action, framework] = [this.#asked.get(inReplyTo), this.#frameworkBy.get(inReplyTo)];
+    const action = this.#asked.get(inReplyTo);
+    const framework = this.#frameworkBy.get(inReplyTo);
     if (action === undefined) return;
     action.settled = true;
     // Calls that are under way during a teardown may be refused.
@@ -225,7 +227,8 @@ class ActionReader {
   }
 
   #update(framework: Framework, entry: RecordEntry, status: Json | undefined): void {
-    const [id, key] = [textAt(status, "task_id", "value"), updateKey(status)];
+    const id = textAt(status, "task_id", "value");
+    const key = updateKey(status);
     const action = framework.tasks.get(id);
     if (framework.updates.has(key) || action === null || action?.settled === true) return;
     const update = updateReply(action ?? framework.subscription, entry, status);

@@ -35,7 +35,8 @@ export function byKind(a: RecordDifference, b: RecordDifference): number {
  * difference counts only if the test got no further, or if the failure names it.
  */
 export function blame(differences: readonly RecordDifference[], failure: TestFailure): Suspect | undefined {
-  const [progress, mentions] = [progressOf(failure.records), mentionsIn(failure.message)];
+  const progress = progressOf(failure.records);
+  const mentions = mentionsIn(failure.message);
   const possible = differences.filter((one) => one.kind !== "own" && !isAftermath(one, failure.records));
   const last = failure.endsThere ? possible.filter((one) => isLast(one, progress, failure.records)) : [];
   const lastRead = new Set(last.flatMap(({ action, names }) => (isRead(action) ? names : [])));

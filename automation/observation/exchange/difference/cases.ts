@@ -176,9 +176,11 @@ function newRefusals({ matches }: Matched): Refusal[] {
   const statusOf = ({ replies }: Action): number => replies.at(-1)?.message.status ?? 0;
   return matches
     .flatMap((match) => {
-      const [there, usual] = [match.there.at(-1), new Set(match.there.map(statusOf))];
+      const there = match.there.at(-1);
+      const usual = new Set(match.there.map(statusOf));
       return match.here.flatMap((here) => {
-        const [status, time] = [statusOf(here), here.replies.at(-1)?.time ?? 0];
+        const status = statusOf(here);
+        const time = here.replies.at(-1)?.time ?? 0;
         return there === undefined || status < 400 || usual.has(status) ? [] : { here, there, status, time };
       });
     })

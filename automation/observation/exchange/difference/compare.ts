@@ -24,7 +24,8 @@ export function explainFailure(
   passed: RecordedRun,
   earlier: Iterable<RecordedRun> = [],
 ): RecordComparison {
-  const [records, lacks] = [matched(failed, passed), shortcomings(failed, passed)];
+  const records = matched(failed, passed);
+  const lacks = shortcomings(failed, passed);
   if (records === undefined) return listed([], [], lacks, []);
   const differences = differencesOf(records, failed.failure);
   const suspectOf = (one: TestFailure): Suspect | undefined =>
@@ -78,7 +79,8 @@ function matched({ exchange: here }: RecordedRun, { exchange: there }: RecordedR
 
 /** The third stage. Returns one occurrence of each difference, in the record's order. */
 function differencesOf(records: Matched, failure = ""): RecordDifference[] {
-  const [releases, mentions] = [new ComparedReleases(records), mentionsIn(failure)];
+  const releases = new ComparedReleases(records);
+  const mentions = mentionsIn(failure);
   const all = records.matches.flatMap((match) => {
     const replies = { here: repliesByLabel(match.here), there: repliesByLabel(match.there) };
     const context = { records, releases, mentions, match, replies };

@@ -29,7 +29,8 @@ const kinds: readonly Mismatch["kind"][] = ["replaced", "lacked", "value", "also
 export function contentDifferences(context: Context): RecordDifference[] {
   return [...context.replies.here].flatMap(([label, replies]) => {
     const usual = context.replies.there.get(label) ?? [];
-    const [entry, counterpart] = [replies.at(-1), usual[Math.min(replies.length, usual.length) - 1]];
+    const entry = replies.at(-1);
+    const counterpart = usual[Math.min(replies.length, usual.length) - 1];
     if (entry === undefined || counterpart === undefined) return [];
     // A test acts on the last answer that it got, and on all events.
     const [here, there] = entry.message.status === undefined ? [replies, usual] : [[entry], [counterpart]];
@@ -123,7 +124,8 @@ function listingOf(
 ): string[] {
   const groups = new Map<string, { what: string; why: string; paths: string[] }>();
   for (const { kind, text, path, change } of all) {
-    const [what, why] = [text === undefined ? kind : `had ${text} in`, remark(change)];
+    const what = text === undefined ? kind : `had ${text} in`;
+    const why = remark(change);
     const group = groups.get(what + why) ?? { what, why, paths: [] };
     group.paths.push(excerpt(path));
     groups.set(what + why, group);
@@ -161,7 +163,8 @@ function changeOf(
 function wording(reply: Reply, usual: readonly Reply[], releases: ComparedReleases): Content | undefined {
   if (reply.failed !== true || reply.byChance === true) return undefined;
   if (usual.some(({ text = "" }) => withoutIds(text) === withoutIds(reply.text ?? ""))) return undefined;
-  const [now, before] = [excerpt(reply.text ?? "", 160), excerpt(usual.at(-1)?.text ?? "", 160)];
+  const now = excerpt(reply.text ?? "", 160);
+  const before = excerpt(usual.at(-1)?.text ?? "", 160);
   const change =
     releases.changeOf({ kind: "text", text: now }, "here") ??
     releases.changeOf({ kind: "text", text: before }, "there");

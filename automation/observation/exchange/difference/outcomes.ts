@@ -46,7 +46,8 @@ export function unsharedFailure(action: Action): RecordDifference[] {
 
 function onlyHere(replies: readonly Reply[], context: Context): RecordDifference | undefined {
   const { records, releases, match } = context;
-  const [first, reply] = [replies[0], replies.at(-1)];
+  const first = replies[0];
+  const reply = replies.at(-1);
   if (first === undefined || reply === undefined) return undefined;
   const said = `Mesos ${replyText(reply)}`;
   if (isTransient(reply, context))
@@ -66,7 +67,8 @@ function onlyHere(replies: readonly Reply[], context: Context): RecordDifference
   const hasAnswers = context.replies.there.size > 0 || reply.message.kind === "event";
   if (reply.failed === true && hasAnswers && records.there.complete)
     return outcome(reply, undefined, context);
-  const [next, change] = [nextStage(first, context, "there"), releases.changeOf(traceOf(first), "here")];
+  const next = nextStage(first, context, "there");
+  const change = releases.changeOf(traceOf(first), "here");
   if (next !== undefined && (records.there.complete || change !== undefined)) {
     const text = `Mesos ${replyText(first)} before ${excerpt(next.label)}${remark(change)}`;
     return { ...about(first), kind: "state", identity: first.label, text, counterpart: next, change };
@@ -87,7 +89,8 @@ function worseHere(replies: readonly Reply[], context: Context): RecordDifferenc
   );
   if (instead !== undefined && !isTransient(reply, context)) return outcome(reply, instead, context);
   const usual = context.replies.there.get(reply.label) ?? [];
-  const [here, there] = [context.match.here.length, context.match.there.length];
+  const here = context.match.here.length;
+  const there = context.match.there.length;
   const isRule = replies.length >= usual.length + 2 && replies.length / here >= (1.5 * usual.length) / there;
   if (!isRule || reply.action.kind !== "launch") return undefined;
   const text = `Mesos ${replyText(reply)} ${replies.length} of ${here} times, instead of ${usual.length} of ${there}`;

@@ -27,7 +27,8 @@ export class ComparedReleases {
   readonly areSame: boolean;
 
   constructor(records: Sides<SortedRecord>) {
-    const [here, there] = [records.here.exchange.versions, records.there.exchange.versions];
+    const here = records.here.exchange.versions;
+    const there = records.there.exchange.versions;
     this.#versions = { here, there };
     this.#unshared = here && there ? namesThatDiffer(here, there) : new Set();
     this.areSame = JSON.stringify(here) === JSON.stringify(there);
@@ -35,7 +36,8 @@ export class ComparedReleases {
 
   /** Returns the change because of which a trace occurs only on one side. */
   changeOf(trace: Trace, on: Side): TracedChange | undefined {
-    const [present, absent] = [this.#versions[on], this.#versions[opposite[on]]];
+    const present = this.#versions[on];
+    const absent = this.#versions[opposite[on]];
     const key = `${on} ${JSON.stringify(trace)}`;
     if (!this.#changes.has(key))
       this.#changes.set(key, present && absent && changeBehind(trace, present, absent));
@@ -45,7 +47,8 @@ export class ComparedReleases {
   /** Checks whether only one of the releases has the call or the endpoint. */
   changeOfTarget({ kind, opening: { message } }: Action): TracedChange | undefined {
     const path = (message.url ?? "").replace(/\?.*/s, "").replace(/^\/(?:master|slave\(\d+\))(?=\/)/, "");
-    const [type, role] = [textAt(message.body, "type"), message.agent ? "agent" : "master"] as const;
+    const type = textAt(message.body, "type");
+    const role = message.agent ? "agent" : "master";
     const traces: Trace[] = [{ kind: "call", api: kind === "call" ? "scheduler" : role, type }];
     if (kind === "request") traces.push({ kind: "endpoint", role, path });
     else if (kind !== "call") return undefined;

@@ -18,8 +18,10 @@ export function updateReply(
   { message, index, time }: RecordEntry,
   body: Json | undefined,
 ): Reply {
-  const [state, reason] = [textAt(body, "state") || "an unknown state", textAt(body, "reason")];
-  const [text, acknowledgement] = [textAt(body, "message"), textAt(body, "uuid") === "" ? undefined : null];
+  const state = textAt(body, "state") || "an unknown state";
+  const reason = textAt(body, "reason");
+  const text = textAt(body, "message");
+  const acknowledgement = textAt(body, "uuid") === "" ? undefined : null;
   const reply = (label: string, stage?: number, failed = false, byChance = false): Reply => {
     return { message, index, time, action, body, text, acknowledgement, label, stage, failed, byChance };
   };
@@ -56,7 +58,9 @@ export function responseReply(action: Action, { message, index, time }: RecordEn
   const body = clipped === undefined ? message.body : undefined;
   if (status === undefined)
     return { message, index, time, action, body, label: textAt(body, "type") || "more" };
-  const [label, failed, text] = [String(status), status >= 300, textAt(body)];
+  const label = String(status);
+  const failed = status >= 300;
+  const text = textAt(body);
   // A framework sends these all the time, so a change of the leader hits some of them.
   const byChance = failed && status !== 400 && /^(?:ACKNOWLEDGE|DECLINE)$/.test(action.name);
   return { message, index, time, action, body, label, stage: final, failed, byChance, text };

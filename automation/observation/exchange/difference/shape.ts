@@ -42,9 +42,12 @@ export function mismatches(
 
 function compare(here: Shape, there: Shape, prefix: string): Mismatch[] {
   if (here.fields === undefined || there.fields === undefined) return [];
-  const [ownKeys, otherKeys] = [[...here.fields.keys()], [...there.fields.keys()]];
+  const ownKeys = [...here.fields.keys()];
+  const otherKeys = [...there.fields.keys()];
   return [...new Set([...otherKeys, ...ownKeys])].flatMap((name): Mismatch[] => {
-    const [own, other, path] = [here.fields?.get(name), there.fields?.get(name), prefix + name];
+    const own = here.fields?.get(name);
+    const other = there.fields?.get(name);
+    const path = prefix + name;
     const place = { path, names: [name], siblings: own ? ownKeys : otherKeys };
     if (own && other) {
       const found = valueMismatch(own, other);
@@ -74,7 +77,8 @@ function valueMismatch(own: Shape, other: Shape): (Pick<Mismatch, "kind"> & Part
   if (added.length > 0)
     return { kind: "replaced", text: `${list(added)} instead of ${list(lost)}`, names: added };
 
-  const [here, there] = [orderOf(own, other), orderOf(other, own)];
+  const here = orderOf(own, other);
+  const there = orderOf(other, own);
   const at = here.findIndex((name, i) => name !== there[i]);
   if (at < 0) return undefined;
   const names = Object.keys(other.named?.[0] ?? {}).filter((key) => own.named?.[0]?.[key] === undefined);

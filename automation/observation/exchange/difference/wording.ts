@@ -49,7 +49,8 @@ export function mentionsIn(failure: string): Mentions {
     ...term.split("."),
     term.replace(/^\w+\//, "/"),
   ]);
-  const [known, prose] = [new Set(terms.map(plain)), new Set(text.match(/[\w-]+/g))];
+  const known = new Set(terms.map(plain));
+  const prose = new Set(text.match(/[\w-]+/g));
   return ({ names, words }) =>
     names.some((name) => known.has(plain(name))) || words?.every((word) => prose.has(word)) === true;
 }

@@ -20,7 +20,8 @@ export function alignExchanges(failed: Exchange, passed: Exchange): AlignedRow[]
   const followers = new Map<number, AlignedRow[]>();
   let previous = -1;
   for (const [index, key] of keysOf(records, "there").entries()) {
-    const [message, place] = [passed.messages[index], places.get(key)];
+    const message = passed.messages[index];
+    const place = places.get(key);
     if (message === undefined) continue;
     if (place !== undefined) {
       partners.set(place, message);

@@ -154,7 +154,8 @@ function line(step: SequenceStep, drawers: readonly Drawer[], { caption }: Seque
     return markup`<p class="gap">Gap in the record of ${whose}: ${oneLine(gap.text, 500)}</p>\n`;
   }
   const contents = drawers.map(({ side }) => {
-    const [message, accepted] = [step[side], step.accepted?.[side]];
+    const message = step[side];
+    const accepted = step.accepted?.[side];
     if (message === undefined) return markup`<div></div>`;
     if (isPlaceholder(message))
       return markup`<div><p>This message never arrived, so its contents were not recorded.</p></div>`;

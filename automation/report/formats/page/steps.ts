@@ -157,7 +157,8 @@ function foldedExcept(
 ): Stretch[] {
   const stretches: Stretch[] = [];
   for (const [offset, step] of steps.entries()) {
-    const [i, folded] = [first + offset, !isVisible(step)];
+    const i = first + offset;
+    const folded = !isVisible(step);
     const start = stretches.at(-1)?.folded === folded ? stretches.pop()?.from : undefined;
     stretches.push({ from: start ?? i, to: i + 1, folded });
   }

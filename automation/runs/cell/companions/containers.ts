@@ -22,7 +22,7 @@ export function userContainers(cell: Cell, status: TestStatus, drill: CellDrill 
         isFresh: true,
         observesContact: job.test.framework !== false,
         signal,
-        say: status.sayUntilStarted,
+        onProgress: status.showUntilStarted,
         afterFault: drill?.afterFault,
       });
       if (started.failure !== undefined) return started.failure;

@@ -39,8 +39,9 @@ interface Cues {
 }
 
 /** Runs a drill alongside the test. Only a drill at a message injects its fault before the test's command starts. */
-export function drillDuringTest(cell: Cell, drill: DrillSpec, { say }: TestStatus): CellDrill {
-  const [prepared, begun] = [new AbortController(), new AbortController()];
+export function drillDuringTest(cell: Cell, drill: DrillSpec, { show }: TestStatus): CellDrill {
+  const prepared = new AbortController();
+  const begun = new AbortController();
   let fault: Promise<boolean> | undefined;
   let gate: OpenGate | undefined;
   let ofTest: TestOutcome | undefined;
@@ -60,8 +61,8 @@ export function drillDuringTest(cell: Cell, drill: DrillSpec, { say }: TestStatu
   return {
     // The user's containers and the test wait until the drill's setup has succeeded or failed.
     async start() {
-      running = meanwhile({ source: "drill", out: cell.job.out, onStep: say }, async (test) => {
-        const outcome = await runDrill(cell, drill, { ...test, ...cues, say })
+      running = meanwhile({ source: "drill", out: cell.job.out, onStep: show }, async (test) => {
+        const outcome = await runDrill(cell, drill, { ...test, ...cues, show })
           .catch((error: unknown): DrillOutcome => ({ name: drill.name, error: failureMessage(error) }))
           .finally(cues.onPrepared);
         return { ...outcome, ...aboutMessage(cell.job, drill) };
@@ -92,11 +93,11 @@ export function aboutMessage(
 async function runDrill(
   cell: Cell,
   drill: DrillSpec,
-  context: MeanwhileContext & Cues & Pick<TestStatus, "say">,
+  context: MeanwhileContext & Cues & Pick<TestStatus, "show">,
 ): Promise<DrillOutcome> {
   const { signal, recording } = cell;
   const { change, out, test, isBaseline, expected } = cell.job;
-  const { say, testEnded, step, writeMarkerFile, onFault } = context;
+  const { show, testEnded, step, writeMarkerFile, onFault } = context;
   const { name, when } = drill;
   const plan = located(change.after.plan);
   const isCompared = isBaseline === true || expected !== undefined;
@@ -108,7 +109,7 @@ async function runDrill(
   };
   if (isBaseline === true) {
     const isSecond = cell.job.isSecondBaseline === true;
-    const how = { stopped, started: Date.now(), timeout: test.timeout, isSecond, say, finish };
+    const how = { stopped, started: Date.now(), timeout: test.timeout, isSecond, onProgress: show, finish };
     context.onPrepared();
     await aborted(AbortSignal.any([context.begun, testEnded]));
     if (observer === undefined) await finish();
@@ -119,36 +120,41 @@ async function runDrill(
   using moments = recording && momentsIn(recording);
   let gate: OpenGate | undefined;
   const registry = registryOf(change.after.spec.registry);
-  const outcome = await withSite(plan, drill, { signal, say, registry, beforeTest: true }, async (site) => {
-    if (isAtMessage(when)) {
-      const leader = await findLeader(plan.readiness, site.links);
-      if (leader === undefined) return { name, missed: clusterNotReady };
-      gate = await openGate(plan, leader.node, when, { ...site, signal });
-      context.onGate(gate);
-    }
-    context.onPrepared();
-    if (gate === undefined) await aborted(AbortSignal.any([context.begun, testEnded]));
-    return performDrill(plan, drill, site, {
-      signal,
-      testEnded,
-      witness,
-      needsFramework: test.framework !== false,
-      testSeconds: test.timeout,
-      onStep: step,
-      onWaiting: say,
-      // Otherwise only the test's timeout limits the wait.
-      momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
-      cell: {
-        out,
-        gate,
-        isSwept: expected?.isSwept === true,
-        moments,
-        outcome: compared,
-        onFault,
-        beforeErase: () => learnWhatWasSent(cell),
-      },
-    });
-  }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
+  const outcome = await withSite(
+    plan,
+    drill,
+    { signal, onProgress: show, registry, beforeTest: true },
+    async (site) => {
+      if (isAtMessage(when)) {
+        const leader = await findLeader(plan.readiness, site.links);
+        if (leader === undefined) return { name, missed: clusterNotReady };
+        gate = await openGate(plan, leader.node, when, { ...site, signal });
+        context.onGate(gate);
+      }
+      context.onPrepared();
+      if (gate === undefined) await aborted(AbortSignal.any([context.begun, testEnded]));
+      return performDrill(plan, drill, site, {
+        signal,
+        testEnded,
+        witness,
+        needsFramework: test.framework !== false,
+        testSeconds: test.timeout,
+        onStep: step,
+        onWaiting: show,
+        // Otherwise only the test's timeout limits the wait.
+        momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
+        cell: {
+          out,
+          gate,
+          isSwept: expected?.isSwept === true,
+          moments,
+          outcome: compared,
+          onFault,
+          beforeErase: () => learnWhatWasSent(cell),
+        },
+      });
+    },
+  ).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
   // If the setup failed, the test has yet to start, and `finish` waits for its end.
   context.onPrepared();
   await gate?.gate.release();

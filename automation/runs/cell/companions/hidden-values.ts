@@ -16,7 +16,7 @@ const recoverySeconds = 30;
 export function hiddenValues(cell: Cell, status: TestStatus): Companion {
   const ask = async (): Promise<PollResult<string[]>> => {
     const value = await learnWhatWasSent(cell);
-    if (value.length > 0) status.say("waiting for a restarted node");
+    if (value.length > 0) status.show("waiting for a restarted node");
     return { state: value.length > 0 ? "waiting" : "ready", value };
   };
   return {

@@ -10,21 +10,21 @@ export class TestStatus {
   constructor({ plan, progress }: Cell) {
     this.#progress = progress;
     this.#startsContainers = hasUserContainers(plan);
-    this.say("");
+    this.show("");
   }
 
-  readonly say = (text: string): void => {
+  readonly show = (text: string): void => {
     this.#lasting = text;
-    this.sayUntilStarted(text);
+    this.showUntilStarted(text);
   };
 
   /** Shows a text that `containersStarted` takes back. */
-  readonly sayUntilStarted = (text: string): void => {
+  readonly showUntilStarted = (text: string): void => {
     this.#progress("test", text, this.#startsContainers ? { startsContainers: true } : {});
   };
 
   containersStarted(): void {
     this.#startsContainers = false;
-    this.say(this.#lasting);
+    this.show(this.#lasting);
   }
 }

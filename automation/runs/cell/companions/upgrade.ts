@@ -30,7 +30,7 @@ export function upgradeDuringTest(cell: Cell, upgrade: ClusterUpgrade, status: T
   let running: Meanwhile<Outcome> | undefined;
   return {
     onCommand() {
-      const steps = { source: "upgrade", out: cell.job.out, onStep: status.say };
+      const steps = { source: "upgrade", out: cell.job.out, onStep: status.show };
       running = meanwhile(steps, (test) => runUpgrade(cell, upgrade, test));
     },
     end: async () => ({ upgrade: await running?.end() }),
@@ -54,7 +54,7 @@ async function runUpgrade(
       deployed: await readDeployed(upgrade.spec.name),
       ownership: change.after.ownership,
       images: upgrade.images,
-      say: () => undefined,
+      onProgress: () => undefined,
       signal: either,
     });
     const { after } = planned;

@@ -43,7 +43,7 @@ export async function convert(
   engine: EngineRoutes,
   options: PullOptions,
 ): Promise<PullFailure | undefined> {
-  options.say(`converting ${reference}: this Docker engine refuses its schema 1 manifest`);
+  options.onProgress(`converting ${reference}: this Docker engine refuses its schema 1 manifest`);
   const { id } = await skopeoImage(options);
   const repository = repositoryOf(reference);
   const { host, name } = splitRepository(repository);
@@ -106,7 +106,7 @@ async function runSkopeo(
   let loading: Promise<string> | undefined;
   const onLine = (line: string): void => {
     if (loading !== undefined) return;
-    if (/^\d+ MB$/.test(line)) options.say(`converting ${reference}: ${line} unpacked`);
+    if (/^\d+ MB$/.test(line)) options.onProgress(`converting ${reference}: ${line} unpacked`);
     if (line !== "ready") return;
     loading = withLoadRetry(() => load(container, reference, options)).finally(() => stdin.end());
     // Suppress an unhandled rejection: this promise may reject early, but is awaited only after the container exits.
@@ -135,11 +135,15 @@ async function runSkopeo(
   return loading;
 }
 
-async function load(container: string, reference: string, { say, signal }: WorkOptions): Promise<string> {
-  say(`loading ${reference}: all digests match`);
+async function load(
+  container: string,
+  reference: string,
+  { onProgress, signal }: WorkOptions,
+): Promise<string> {
+  onProgress(`loading ${reference}: all digests match`);
   const archive = dockerSource(["exec", container, "cat", "/var/tmp/image.tar"]);
   try {
-    const stdin = archive.output.pipe(measured(`loading ${reference}`, undefined, say));
+    const stdin = archive.output.pipe(measured(`loading ${reference}`, undefined, onProgress));
     const output = await dockerStream(["load"], { timeout: convertTimeout, signal, stdin });
     const [name] = loadedImages(output);
     // Check the output, because with containerd's image store `docker load` succeeds even if unpacking a layer fails.

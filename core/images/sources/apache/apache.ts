@@ -125,7 +125,7 @@ export async function releaseImage(
   options: ImageOptions,
 ): Promise<BuiltImage> {
   const { version } = wanted;
-  options.say(`building Mesos ${version}: downloading its library with pip`);
+  options.onProgress(`building Mesos ${version}: downloading its library with pip`);
   const { input, loopback, redact } = libraryOrder(wanted, await containerProxy());
   const emulated = (await enginePlatform()) !== x86;
   const container = `mesos-matrix-build-${randomUUID()}`;
@@ -160,7 +160,7 @@ export async function releaseImage(
               committed.catch(() => undefined);
             }
             if (/^\d+ MB$/.test(line))
-              options.say(`building Mesos ${version}: ${line} of its library downloaded`);
+              options.onProgress(`building Mesos ${version}: ${line} of its library downloaded`);
           },
         },
       ),

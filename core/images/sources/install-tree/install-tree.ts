@@ -44,7 +44,7 @@ export async function installTreeImage(
   const present = await findImage(reference);
   if (present !== undefined && (await isReusable(reference, options)))
     return found(reference, present, "installTree");
-  options.say(
+  options.onProgress(
     `packing ${source.folder} with ${libraries.length} libraries of this machine into ${reference}`,
   );
   return found(reference, await pack(reference, tree, packed, base, options), "installTree");
@@ -67,7 +67,8 @@ async function librariesOf(tree: InstallTree, options: ImageOptions): Promise<Pa
   const modules = await saslModules(needs.found.get("libsasl2.so.2"));
   if (modules.length === 0) return direct;
   const further = await sharedLibraries("/", modules, []);
-  if (further.missing.length > 0) options.say(`the SASL modules are missing ${further.missing.join("; ")}`);
+  if (further.missing.length > 0)
+    options.onProgress(`the SASL modules are missing ${further.missing.join("; ")}`);
   const known = new Set(needs.found.keys());
   return [
     ...direct,

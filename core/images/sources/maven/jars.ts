@@ -46,7 +46,7 @@ export async function downloadJars(
     "pom.xml": pomOf(jars),
     wanted: jars.map((jar) => `${pathOf(jar)}\n`).join(""),
   };
-  options.say(`building ${name}: downloading its jars with Maven`);
+  options.onProgress(`building ${name}: downloading its jars with Maven`);
   const results = await runDownloadJob({ ...settings, name, image, files, explain }, options);
   return new Map(
     jars.map((jar) => {

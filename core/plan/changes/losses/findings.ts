@@ -36,7 +36,8 @@ function settled(loss: Loss, plan: ClusterPlan, found: Findings): Loss[] {
   if (reserved === undefined) return [{ ...loss, danger: "data-deleted" }];
   const agent = plan.containers.find(({ key }) => key === node);
   return reserved.flatMap((resource): Loss[] => {
-    const [volume, root] = [resource.disk?.persistence?.id, diskRoot(resource)];
+    const volume = resource.disk?.persistence?.id;
+    const root = diskRoot(resource);
     const place = root === undefined || agent === undefined ? "volume" : placeOfFolder(root, agent);
     if (volume === undefined || (loss.disk !== undefined && loss.disk !== root)) return [];
     const named = { ...loss, volume, certainty: "certain" } as const;

@@ -53,7 +53,8 @@ export function impactsOnNodes(transition: Transition): (Impact & { readonly sub
   const restarted = changingPrograms(before, after);
   const successors = new Map(after.containers.map((container) => [container.key, container]));
   const affected = before.containers.flatMap((old): Affected[] => {
-    const [now, operation] = [successors.get(old.key), operationOn("container", old)];
+    const now = successors.get(old.key);
+    const operation = operationOn("container", old);
     if (operation === "delete") return [{ old, now, step: now === undefined ? "remove" : "move" }];
     if (operation === "replace") return [{ old, now, step: "recreate" }];
     return restarted.has(old.key) ? [{ old, now, step: "restart" }] : [];

@@ -35,7 +35,8 @@ const order = Object.keys(nouns);
 export function lossLines(losses: readonly Loss[]): string[] {
   const groups = groupBy(sorted(losses), ({ certainty, why }) => `${certainty} ${why}`);
   return [...groups.values()].flatMap((own) => {
-    const [data, rest] = [own.filter(isData), own.filter((loss) => !isData(loss))];
+    const data = own.filter(isData);
+    const rest = own.filter((loss) => !isData(loss));
     const lines = [
       ...data.map((loss) => clause([loss], placedPhrase(loss))),
       ...phrases(rest).map((phrase) => clause(rest, phrase)),

@@ -84,7 +84,8 @@ export function toExecutor(
   call: NonNullable<SchedulerCall["message"]>,
 ): void {
   const agent = step.state.agents.get(call.agent_id.value);
-  const [frameworkId, executorId] = [framework.id, call.executor_id.value];
+  const frameworkId = framework.id;
+  const executorId = call.executor_id.value;
   if (agent === undefined) step.log(`Cannot send a message to executor '${executorId}': unknown agent`);
   else step.tell(agent, { kind: "scheduler-message", frameworkId, executorId, data: call.data });
 }
@@ -96,7 +97,8 @@ export function shutDownExecutor(
   call: NonNullable<SchedulerCall["shutdown"]>,
 ): void {
   const agent = step.state.agents.get(call.agent_id.value);
-  const [frameworkId, executorId] = [framework.id, call.executor_id.value];
+  const frameworkId = framework.id;
+  const executorId = call.executor_id.value;
   if (agent === undefined) step.log(`Cannot shut down executor '${executorId}': unknown agent`);
   else step.tell(agent, { kind: "shutdown-executor", frameworkId, executorId });
 }

@@ -138,7 +138,8 @@ function changeError(known: FrameworkInfo, sent: FrameworkInfo): string | undefi
   const changed = (field: string, from: unknown, to: unknown): string =>
     `Updating 'FrameworkInfo.${field}' is unsupported; attempted to update from '${String(from)}' to '${String(to)}'`;
   if (known.user !== sent.user) return changed("user", known.user, sent.user);
-  const [from, to] = [known.checkpoint ?? false, sent.checkpoint ?? false];
+  const from = known.checkpoint ?? false;
+  const to = sent.checkpoint ?? false;
   return from === to ? undefined : changed("checkpoint", from, to);
 }
 

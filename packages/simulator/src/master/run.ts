@@ -143,7 +143,8 @@ export class MasterProcess {
   /** Takes a step and carries out what it wants done. */
   private operate<T>(change: (step: Step) => T): T {
     const before = this.state.counters.get(ALLOCATIONS);
-    const [due, from] = [this.state.allocateAt, performance.now()];
+    const due = this.state.allocateAt;
+    const from = performance.now();
     const { said, effects } = operate(this.state, change, Date.now());
     if (this.state.counters.get(ALLOCATIONS) !== before) {
       this.timings.record("allocator/mesos/allocation_run_ms", performance.now() - from);

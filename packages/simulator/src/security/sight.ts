@@ -51,13 +51,11 @@ export function sightOf(acls: Acls | undefined, who: Identity, hidesReservations
   if (acls === undefined) return SEES_ALL;
   if (who.claims === undefined && !VIEWS.some((action) => mayRefuse(acls, action))) return SEES_ALL;
   const may = (action: AclAction): ((object: string) => boolean) => remembered(acls, action, who);
-  const [framework, task, executor, container, role] = [
-    may("view_frameworks"),
-    may("view_tasks"),
-    may("view_executors"),
-    may("view_containers"),
-    may("view_roles"),
-  ];
+  const framework = may("view_frameworks");
+  const task = may("view_tasks");
+  const executor = may("view_executors");
+  const container = may("view_containers");
+  const role = may("view_roles");
   return {
     flags: mayDo(acls, "view_flags", who),
     framework: ({ user }) => framework(user),

@@ -22,7 +22,8 @@ export interface BadRequest {
 }
 
 /** First and last tag there is. */
-export const [OLDEST, NEWEST] = ["0.20.0-rc1", "master"] as const;
+export const OLDEST = "0.20.0-rc1";
+export const NEWEST = "master";
 
 export type Answers = BadRequest["answers"];
 

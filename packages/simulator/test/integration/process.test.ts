@@ -143,7 +143,8 @@ describe("tasks on simulated agents", function () {
 
   it("run as processes in sandboxes of the real layout, which the agent shows", async () => {
     await using programs = new Programs();
-    const [master, agent] = [await programs.master({ tag: "1.8.0" }), await programs.agent({ tag: "1.8.0" })];
+    const master = await programs.master({ tag: "1.8.0" });
+    const agent = await programs.agent({ tag: "1.8.0" });
     await leaderOf([master], 1);
     using scheduler = await TestScheduler.subscribe(master);
     const agentId = await scheduler.launch("t1", 'echo "in $PWD as $MESOS_EXECUTOR_ID"; echo bad >&2');

@@ -14,7 +14,8 @@ import { World } from "./world";
 
 const RUNS = Number(process.env.HISTORY_RUNS ?? 100);
 const shared = { ...volume("s", 50), shared: {} };
-const [cpus, disk] = [reserved("cpus", 1), reserved("disk", 50)];
+const cpus = reserved("cpus", 1);
+const disk = reserved("disk", 50);
 const changes: readonly (readonly (JsonObject & { readonly type: string })[])[] = [
   [RESERVE(cpus)],
   [UNRESERVE(cpus)],

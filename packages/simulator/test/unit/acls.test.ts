@@ -177,10 +177,8 @@ describe("ACLs of simulated masters", () => {
   });
 
   it("allow who may end whose frameworks; shutdown_frameworks counts until 1.2, as the version reads it", () => {
-    const [allow, refuse] = [
-      [{ principals: some("ops"), framework_principals: ANY }],
-      [{ principals: NONE, framework_principals: ANY }],
-    ];
+    const allow = [{ principals: some("ops"), framework_principals: ANY }];
+    const refuse = [{ principals: NONE, framework_principals: ANY }];
     const may = (tag: string, acls: JsonObject): boolean => {
       const leader = master(tag, acls);
       leader.subscribe("c", { principal: "x" });

@@ -106,7 +106,9 @@ describe("a container that a simulated agent starts for an operator", () => {
 
 describe("the output of a container", () => {
   it("waits for a client that reads slowly, and reaches it whole", async () => {
-    const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
+    const stdin = new PassThrough();
+    const stdout = new PassThrough();
+    const stderr = new PassThrough();
     const io = new ContainerIo({ stdin, stdout, stderr }, () => undefined);
     const server = createServer((_, out) => io.attach(out, (record) => Buffer.from(JSON.stringify(record))));
     const port = await portOf(server);

@@ -156,7 +156,8 @@ describe("an agent that an operator marks gone", () => {
       const [lost] = statuses(effects);
       assert.deepEqual([lost?.state, lost?.reason, lost?.message], [state, reason, why]);
       const metrics = get(master, "/metrics/snapshot");
-      const [end, cause] = [state.toLowerCase(), reason.toLowerCase().replace("agent", "slave")];
+      const end = state.toLowerCase();
+      const cause = reason.toLowerCase().replace("agent", "slave");
       assert.equal(metrics[`master/${end.replace("task", "tasks")}`], 1);
       assert.equal(metrics[`master/${end}/source_master/${cause}`], 1);
       assert.equal(answer(master, "MARK_AGENT_GONE", agentId), "200 ");

@@ -63,7 +63,8 @@ describe("who may ask simulated masters and agents", () => {
     assert.deepEqual(at("0.28.3", "authenticate_http"), ["open", "open", basic("mesos"), "open", "open"]);
     const one = basic("mesos-master");
     assert.deepEqual(at("1.0.0-rc2", "authenticate_http"), ["open", one, one, "open", one]);
-    const [read, write] = [basic("mesos-master-readonly"), basic("mesos-master-readwrite")];
+    const read = basic("mesos-master-readonly");
+    const write = basic("mesos-master-readwrite");
     assert.deepEqual(at("1.11.0", "authenticate_http_readonly"), ["open", read, "open", "open", "open"]);
     assert.deepEqual(at("1.11.0", "authenticate_http_readwrite"), ["open", "open", write, "open", write]);
     const schedulers = access("master", "1.11.0", {

@@ -20,7 +20,8 @@ import type { MasterInfo } from "../../src/zk/master-info";
 describe("the link between a simulated master and its agent", () => {
   it("is replaced by a newer one without either side taking the other for gone", async () => {
     const heard: MasterMessage[] = [];
-    let [broken, opened] = [0, 0];
+    let broken = 0;
+    let opened = 0;
     const agent = new MasterLink({
       isLeader: () => true,
       message: (message) => heard.push(message),

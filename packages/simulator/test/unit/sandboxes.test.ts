@@ -140,7 +140,9 @@ describe("the sandboxes of executors that have ended", () => {
   });
 
   it("take the folders of their executor and framework along with the last one", async () => {
-    const [a, b, c] = [make("e", "a"), make("e", "b"), make("other", "c")];
+    const a = make("e", "a");
+    const b = make("e", "b");
+    const c = make("other", "c");
     const frameworks = join(workDir, "slaves", "S0", "frameworks");
     assert.deepEqual(await Promise.all([a, b].map((one) => sandboxes.remove(one))), [1, 2]);
     assert.deepEqual(readdirSync(join(frameworks, "F", "executors")), ["other"]);
@@ -160,7 +162,8 @@ describe("the sandboxes of executors that have ended", () => {
   });
 
   it("are a link only where a task put one in the place of its sandbox", async () => {
-    const [sandbox, other] = [make("e", "a"), make("other", "b")];
+    const sandbox = make("e", "a");
+    const other = make("other", "b");
     rmSync(sandbox.path, { recursive: true });
     symlinkSync(other.path, sandbox.path);
     assert.equal(await sandboxes.remove(sandbox), 2);

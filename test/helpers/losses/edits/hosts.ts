@@ -9,7 +9,8 @@ const host = (name: string, n: number, ...roles: string[]): object => ({
 });
 
 const main = host("main", 1, "master", "zookeeper", "marathon");
-const [first, second] = [host("first", 2, "agent", "zookeeper"), host("second", 3, "agent", "zookeeper")];
+const first = host("first", 2, "agent", "zookeeper");
+const second = host("second", 3, "agent", "zookeeper");
 const third = host("third", 4, "agent", "zookeeper");
 const fourth = host("fourth", 5, "agent", "zookeeper");
 

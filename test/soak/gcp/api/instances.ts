@@ -33,7 +33,8 @@ export async function createInstance(project: Project, path: string, asked: Inst
   if (exhaustedZones.includes(nameOf(parentOf(parentOf(path))))) throw stockOut(parentOf(parentOf(path)));
   if (cpusInUse(project) + cpusOf(asked.machineType) > cpuQuota)
     throw quotaExceeded("CPUS", cpuQuota, region);
-  const [[card], [boot]] = [asked.networkInterfaces, asked.disks];
+  const [card] = asked.networkInterfaces;
+  const [boot] = asked.disks;
   for (const { email } of asked.serviceAccounts ?? [])
     project.get(`${path.split("/zones/")[0] ?? ""}/serviceAccounts/${email}`);
   const { network } = project.get(card?.subnetwork ?? "");
@@ -43,7 +44,8 @@ export async function createInstance(project: Project, path: string, asked: Inst
   const { networkIP = `10.201.0.${100 + project.machines.size}`, accessConfigs = [] } = card;
   const port = { internal: networkIP, tags: asked.tags.items ?? [], isPrivate: accessConfigs.length === 0 };
   const machine = new Machine(asked.name, vpc, port, project.preload);
-  const [zone, disk] = [linkTo(parentOf(parentOf(path))), diskOf(path)];
+  const zone = linkTo(parentOf(parentOf(path)));
+  const disk = diskOf(path);
   const { initializeParams, ...attached } = boot;
   const {
     sourceImage,

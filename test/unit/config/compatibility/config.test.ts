@@ -17,7 +17,7 @@ describe("compatibility check of a cluster", () => {
   it("rejects an incompatible cluster with an error that explains how to fix it", () => {
     const expected = {
       message: /^agents of Mesos 0\.28\.3 are ignored by masters of 1\.3\.0$/,
-      cure: /^use agents 1\.0\.4 or newer, or masters 1\.0\.4, or allow: \[agent-ignored\]$/,
+      remedy: /^use agents 1\.0\.4 or newer, or masters 1\.0\.4, or allow: \[agent-ignored\]$/,
     };
     assertRefused(cluster, clusterFile(OLD), { path: "cluster.agents[0].version", ...expected });
     assertRefused(stack, stackFile(OLD), { path: "mesos-matrix:cluster.agents[0].version", ...expected });
@@ -32,7 +32,7 @@ describe("compatibility check of a cluster", () => {
 
   it("points to the cluster-wide Mesos version if that setting causes the error", () => {
     const shared = 'mesos: { version: «"0.22.1", image: simulator }\nmasters: { version: "0.25.0" }';
-    const find = { message: /cannot find the leader/, cure: /agent-cannot-find-leader/ };
+    const find = { message: /cannot find the leader/, remedy: /agent-cannot-find-leader/ };
     assertRefused(cluster, clusterFile(shared), { path: "cluster.mesos.version", ...find });
     const short = 'mesos: «"0.22.1"\nmasters: { version: "0.25.0" }';
     assertRefused(cluster, clusterFile(short), { path: "cluster.mesos", ...find });
@@ -51,12 +51,12 @@ describe("compatibility check of a cluster", () => {
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nmasters: { count: «2 }'), {
       path: "cluster.masters.count",
       message: /2 masters tolerate no more failures than 1/,
-      cure: /write 1 or 3, or allow: \[masters-even\]/,
+      remedy: /write 1 or 3, or allow: \[masters-even\]/,
     });
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nzookeeper: { count: «4 }'), {
       path: "cluster.zookeeper.count",
       message: /4 ZooKeeper servers tolerate no more failures than 3/,
-      cure: /write 3 or 5, or allow: \[zookeeper-even\]/,
+      remedy: /write 3 or 5, or allow: \[zookeeper-even\]/,
     });
   });
 
@@ -84,11 +84,11 @@ describe('the "allow" key', () => {
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nallow: [«agent-ignore]'), {
       path: "cluster.allow[0]",
       message: /"agent-ignore" is not a rule/,
-      cure: /did you mean agent-ignored\?/,
+      remedy: /did you mean agent-ignored\?/,
     });
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nallow: «agent-ignored'), {
       message: /must be a list of rules/,
-      cure: /write allow: \[agent-ignored\]/,
+      remedy: /write allow: \[agent-ignored\]/,
     });
   });
 

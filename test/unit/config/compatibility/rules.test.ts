@@ -92,18 +92,18 @@ const clusterd: ImageSource = { kind: "clusterd" };
  * rule should report, and `silent` lists similar clusters that must not trigger it.
  */
 const scenes: Readonly<
-  Record<string, { speaks: Scene; at: string; cure: RegExp; silent: readonly Scene[] }>
+  Record<string, { speaks: Scene; at: string; remedy: RegExp; silent: readonly Scene[] }>
 > = {
   "agent-ignored": {
     speaks: skew("0.28.3", "1.2.1"),
     at: "agents[0].version",
-    cure: /agents 1\.0\.4 or newer, or masters 1\.0\.4/,
+    remedy: /agents 1\.0\.4 or newer, or masters 1\.0\.4/,
     silent: [skew("1.0.0-rc1", "1.11.0"), skew("0.28.3", "1.2.0"), skew("1.0.0", "master")],
   },
   "private-ranges-routed": {
     speaks: { spec: clusterSpec(), host: { coveringRoute: "the route 10.0.0.0/8" } },
     at: "target",
-    cure: /subnet/,
+    remedy: /subnet/,
     silent: [
       { spec: clusterSpec() },
       {
@@ -115,13 +115,13 @@ const scenes: Readonly<
   "firewall-unmanaged": {
     speaks: { spec: clusterSpec({ target: sshTarget({ firewall: false }) }) },
     at: "target.firewall",
-    cure: /firewall: managed/,
+    remedy: /firewall: managed/,
     silent: [{ spec: clusterSpec({ target: sshTarget() }) }, { spec: clusterSpec() }],
   },
   "container-ports-open": {
     speaks: { spec: clusterSpec({ target: sshTarget({ firewall: false }), containers }) },
     at: "target.firewall",
-    cure: /DOCKER-USER/,
+    remedy: /DOCKER-USER/,
     silent: [
       { spec: clusterSpec({ target: sshTarget(), containers }) },
       { spec: clusterSpec({ target: sshTarget({ firewall: false }) }) },
@@ -131,25 +131,25 @@ const scenes: Readonly<
   "agent-cannot-find-leader": {
     speaks: skew("0.22.2", "0.24.0-rc1"),
     at: "agents[0].version",
-    cure: /agents 0\.23\.1 or newer, or masters 0\.23\.1/,
+    remedy: /agents 0\.23\.1 or newer, or masters 0\.23\.1/,
     silent: [skew("0.22.2", "0.23.1"), skew("0.23.0", "0.24.0"), skew("0.25.0", "0.22.0")],
   },
   "agent-never-supported": {
     speaks: skew("0.28.3", "1.1.0"),
     at: "agents[0].version",
-    cure: /masters 1\.0\.4/,
+    remedy: /masters 1\.0\.4/,
     silent: [skew("0.28.3", "1.0.4"), skew("0.28.3", "1.2.1"), skew("1.0.4", "1.1.0")],
   },
   "agent-newer-than-master": {
     speaks: skew("1.8.0", "1.8.0-rc3"),
     at: "agents[0].version",
-    cure: /agents 1\.8\.0-rc3, or masters 1\.8\.0/,
+    remedy: /agents 1\.8\.0-rc3, or masters 1\.8\.0/,
     silent: [skew("1.8.0-rc3", "1.8.0"), skew("1.8.0", "1.8.0")],
   },
   "agent-minors-behind": {
     speaks: skew("0.26.2", "0.28.0"),
     at: "agents[0].version",
-    cure: /the minor release before/,
+    remedy: /the minor release before/,
     silent: [
       skew("0.27.3", "0.28.0"),
       skew("0.28.3", "1.0.0"),
@@ -160,7 +160,7 @@ const scenes: Readonly<
   "old-agent-fast-pings": {
     speaks: skew("0.22.2", "0.23.0", { timings: "fast" }),
     at: "agents[0].version",
-    cure: /timings: default/,
+    remedy: /timings: default/,
     silent: [
       skew("0.22.2", "0.23.0"),
       skew("0.23.0", "0.23.0", { timings: "fast" }),
@@ -170,19 +170,19 @@ const scenes: Readonly<
   "masters-even": {
     speaks: { spec: clusterSpec({ masters: masters({ count: 4 }) }) },
     at: "masters.count",
-    cure: /write 3 or 5/,
+    remedy: /write 3 or 5/,
     silent: [1, 3, 5].map((count) => ({ spec: clusterSpec({ masters: masters({ count }) }) })),
   },
   "zookeeper-even": {
     speaks: { spec: clusterSpec({ zookeeper: { count: 2, version: undefined } }) },
     at: "zookeeper.count",
-    cure: /write 1 or 3/,
+    remedy: /write 1 or 3/,
     silent: [1, 3, 5].map((count) => ({ spec: clusterSpec({ zookeeper: { count, version: undefined } }) })),
   },
   "zookeeper-beyond-client": {
     speaks: { spec: clusterSpec({ zookeeper: { count: 1, version: "3.9.5" } }) },
     at: "zookeeper.version",
-    cure: /3\.6 or older/,
+    remedy: /3\.6 or older/,
     silent: [
       { spec: clusterSpec({ zookeeper: { count: 1, version: "3.6.4" } }) },
       { spec: clusterSpec({ zookeeper: { count: 1, version: undefined } }) },
@@ -191,13 +191,13 @@ const scenes: Readonly<
   "zookeeper-line-unknown": {
     speaks: { spec: clusterSpec({ zookeeper: { count: 1, version: "3.3.6" } }) },
     at: "zookeeper.version",
-    cure: /3\.6/,
+    remedy: /3\.6/,
     silent: [{ spec: clusterSpec({ zookeeper: { count: 1, version: "3.4.14" } }) }],
   },
   "zookeeper-not-built": {
     speaks: { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5.1", image: { kind: "apache" } } }) },
     at: "zookeeper.version",
-    cure: /write "3\.5\.10"/,
+    remedy: /write "3\.5\.10"/,
     silent: [
       { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5.1" } }) },
       { spec: clusterSpec({ zookeeper: { count: 1, version: "3.5", image: { kind: "apache" } } }) },
@@ -207,7 +207,7 @@ const scenes: Readonly<
   "env-no-flag": {
     speaks: oneGroup({ env: { MESOS_ISOLATOR: "cgroups/cpu" } }),
     at: "agents[0].env.MESOS_ISOLATOR",
-    cure: /did you mean MESOS_ISOLATION\?/,
+    remedy: /did you mean MESOS_ISOLATION\?/,
     silent: [
       oneGroup({ env: { MESOS_ISOLATION: "posix/cpu" } }),
       oneGroup({
@@ -218,7 +218,7 @@ const scenes: Readonly<
   "env-bad-value": {
     speaks: oneGroup({ env: { MESOS_PORT: "tcp://10.0.0.1:5051" } }),
     at: "agents[0].env.MESOS_PORT",
-    cure: /write it like 3/,
+    remedy: /write it like 3/,
     silent: [
       oneGroup({ env: { MESOS_PORT: "5052", MESOS_RECOVERY_TIMEOUT: "1.5mins", MESOS_STRICT: "" } }),
       oneGroup({ env: { MESOS_FETCHER_CACHE_SIZE: "2GB", MESOS_LOGBUFSECS: "file:///etc/seconds" } }),
@@ -227,7 +227,7 @@ const scenes: Readonly<
   "env-registry-strict": {
     speaks: mastersEnv("1.0.0-rc1", { MESOS_REGISTRY_STRICT: "true" }),
     at: "masters.env.MESOS_REGISTRY_STRICT",
-    cure: /remove it/,
+    remedy: /remove it/,
     silent: [
       mastersEnv("0.28.3", { MESOS_REGISTRY_STRICT: "true" }),
       mastersEnv("1.0.0", { MESOS_REGISTRY_STRICT: "false" }),
@@ -236,7 +236,7 @@ const scenes: Readonly<
   "env-advertised-address": {
     speaks: mastersEnv("1.11.0", { LIBPROCESS_ADVERTISE_IP: "192.0.2.10" }),
     at: "masters.env.LIBPROCESS_ADVERTISE_IP",
-    cure: /remove it/,
+    remedy: /remove it/,
     silent: [
       mastersEnv("0.23.1", { LIBPROCESS_ADVERTISE_IP: "192.0.2.10" }),
       mastersEnv("1.11.0", { LIBPROCESS_IP: "192.0.2.10", ADVERTISE_IP: "192.0.2.10" }),
@@ -245,7 +245,7 @@ const scenes: Readonly<
   "env-advertise-too-early": {
     speaks: oneGroup({ version: "0.23.1", env: { LIBPROCESS_ADVERTISE_IP: "10.0.0.1" } }),
     at: "agents[0].env.LIBPROCESS_ADVERTISE_IP",
-    cure: /remove it/,
+    remedy: /remove it/,
     silent: [
       oneGroup({ version: "0.24.0-rc1", env: { LIBPROCESS_ADVERTISE_IP: "10.0.0.1" } }),
       oneGroup({ version: "0.23.1", env: { LIBPROCESS_IP: "10.0.0.1" } }),
@@ -254,7 +254,7 @@ const scenes: Readonly<
   "image-unknown": {
     speaks: images("1.8.0", mesosphere),
     at: "masters.image",
-    cure: /use .*1\.7\.1.* from mesosphere/,
+    remedy: /use .*1\.7\.1.* from mesosphere/,
     silent: [
       images("1.7.1", mesosphere),
       images("1.8.0", { kind: "mesos" }),
@@ -264,7 +264,7 @@ const scenes: Readonly<
   "image-of-branch": {
     speaks: images("1.8.0", { kind: "mesos" }),
     at: "masters.image",
-    cure: /version: "1\.8\.2", image: \{ custom: \{ repository: mesos\/mesos-centos, tag: "1\.8\.x"/,
+    remedy: /version: "1\.8\.2", image: \{ custom: \{ repository: mesos\/mesos-centos, tag: "1\.8\.x"/,
     silent: [images("master", { kind: "mesos" }), images("1.7.1", mesosphere)],
   },
   "image-tag-misspelt": {
@@ -274,13 +274,13 @@ const scenes: Readonly<
       tag: "1.0.11.0.1-2.0.93.ubuntu1404",
     }),
     at: "masters.image",
-    cure: /write 1\.0\.1-2\.0\.93\.ubuntu1404/,
+    remedy: /write 1\.0\.1-2\.0\.93\.ubuntu1404/,
     silent: [images("1.0.1", mesosphere)],
   },
   "image-without-docker-client": {
     speaks: images("0.28.2", mesosphere, {}, docker),
     at: "agents[0].image",
-    cure: /1\.0\.0 or newer/,
+    remedy: /1\.0\.0 or newer/,
     silent: [images("1.0.0", mesosphere, {}, docker), images("0.28.2", mesosphere)],
   },
   "simulator-mixed": {
@@ -288,19 +288,19 @@ const scenes: Readonly<
       spec: clusterSpec({ agents: [agentGroup(), agentGroup({ image: mesosphere, version: "1.7.1" })] }),
     },
     at: "agents[1].image",
-    cure: /one image source for both/,
+    remedy: /one image source for both/,
     silent: [{ spec: clusterSpec() }, images("1.7.1", mesosphere)],
   },
   "apache-no-library": {
     speaks: images("1.3.0", apache),
     at: "masters.version",
-    cure: /use 1\.4\.3, .* get 1\.3\.0 from mesosphere, your own image .* simulator/,
+    remedy: /use 1\.4\.3, .* get 1\.3\.0 from mesosphere, your own image .* simulator/,
     silent: [images("1.4.3", apache), images("1.3.0", mesosphere)],
   },
   "apache-flag": {
     speaks: images("1.11.0", apache, {}, { authorizer: "com_example_Authorizer" }),
     at: "agents[0].flags.authorizer",
-    cure: /remove the flag, write local or use an image/,
+    remedy: /remove the flag, write local or use an image/,
     silent: [
       images("1.11.0", apache, {}, { authorizer: "local" }),
       images("1.11.0", apache, {}, { authenticate_http_executors: "true" }),
@@ -310,14 +310,14 @@ const scenes: Readonly<
   "libmesos-no-library": {
     speaks: { spec: clusterSpec({ libmesos: "1.3.0" }) },
     at: "libmesos",
-    cure: /write libmesos: "1\.4\.3"/,
+    remedy: /write libmesos: "1\.4\.3"/,
     silent: [skew("1.3.0", "1.3.0"), skew("1.3.0", "1.3.0", { libmesos: "1.4.3" })],
   },
   ...securityScenes,
   "apache-emulated": {
     speaks: images("1.11.0", apache, { architecture: "aarch64" }),
     at: "masters.image",
-    cure: /an x86-64 machine/,
+    remedy: /an x86-64 machine/,
     silent: [
       images("1.11.0", apache, { architecture: "x86_64" }),
       images("1.11.0", { kind: "simulator" }, { architecture: "aarch64" }),
@@ -326,19 +326,19 @@ const scenes: Readonly<
   "clusterd-no-package": {
     speaks: images("1.11.0", clusterd),
     at: "masters.version",
-    cure: /use 1\.11\.0-0\.9\.0, or get 1\.11\.0 from mesos, apache or your own image/,
+    remedy: /use 1\.11\.0-0\.9\.0, or get 1\.11\.0 from mesos, apache or your own image/,
     silent: [images("1.11.0-0.2.0", clusterd), images("1.11.0", apache)],
   },
   "clusterd-processor": {
     speaks: images("1.11.0-0.9.0", clusterd, { architecture: "riscv64" }),
     at: "masters.image",
-    cure: /x86-64 or arm64/,
+    remedy: /x86-64 or arm64/,
     silent: ["x86_64", "aarch64"].map((architecture) => images("1.11.0-0.9.0", clusterd, { architecture })),
   },
   "clusterd-arm64-unknown": {
     speaks: images("1.11.0-0.6.0", clusterd, { architecture: "aarch64" }),
     at: "masters.version",
-    cure: /use 1\.11\.0-0\.7\.0 or newer/,
+    remedy: /use 1\.11\.0-0\.7\.0 or newer/,
     silent: [
       images("1.11.0-0.6.0", clusterd, { architecture: "x86_64" }),
       images("1.11.0-0.7.0", clusterd, { architecture: "aarch64" }),
@@ -347,7 +347,7 @@ const scenes: Readonly<
   "docker-cgroup-v2": {
     speaks: oneGroup({ flags: oversubscribing }, { cgroup: "v2" }),
     at: "agents[0]",
-    cure: /cgroup v1/,
+    remedy: /cgroup v1/,
     silent: [
       oneGroup({ flags: docker }, { cgroup: "v2" }),
       oneGroup({ flags: oversubscribing }, { cgroup: "v1" }),
@@ -361,7 +361,7 @@ const scenes: Readonly<
   "hybrid-cgroups": {
     speaks: ofClusterd(docker, { hybridCgroups: true }),
     at: "agents[0]",
-    cure: /only one cgroup version/,
+    remedy: /only one cgroup version/,
     silent: [
       ofClusterd(docker, { cgroup: "v1", hybridCgroups: false }),
       ofClusterd(docker, { hybridCgroups: true }, "1.11.0-0.5.0"),
@@ -371,7 +371,7 @@ const scenes: Readonly<
   "launcher-and-cgroups": {
     speaks: ofClusterd({ launcher: "linux" }, { cgroup: "v1" }),
     at: "agents[0]",
-    cure: /add cgroups\/cpu/,
+    remedy: /add cgroups\/cpu/,
     silent: [
       ofClusterd({ launcher: "linux", agent_subsystems: "cpu" }, { cgroup: "v2" }),
       ofClusterd({ launcher: "linux", isolation: "cgroups/cpu" }, { cgroup: "v1" }),
@@ -381,7 +381,7 @@ const scenes: Readonly<
   "docker-needs-cgroup-v1": {
     speaks: oneGroup({ env: { MESOS_CONTAINERIZERS: "mesos, docker", MESOS_ISOLATION: "cgroups/mem" } }),
     at: "agents[0]",
-    cure: /\/sys\/fs\/cgroup\/cpu/,
+    remedy: /\/sys\/fs\/cgroup\/cpu/,
     silent: [
       oneGroup({ flags: docker }),
       oneGroup({ flags: { ...docker, isolation: "cgroups/mem" } }, { cgroup: "v1" }),
@@ -390,7 +390,7 @@ const scenes: Readonly<
   "isolation-cgroup-v2": {
     speaks: oneGroup({ flags: { isolation: "posix/disk,cgroups/mem" } }, { cgroup: "v2" }),
     at: "agents[0]",
-    cure: /remove it/,
+    remedy: /remove it/,
     silent: [
       oneGroup({ flags: { isolation: "posix/disk,cgroups/mem" } }),
       oneGroup({ flags: { isolation: "cgroups/mem" }, version: "master" }, { cgroup: "v2" }),
@@ -401,7 +401,7 @@ const scenes: Readonly<
   "podman-health-checks": {
     speaks: withHealthCheck(["CMD", "true"], podman(false)),
     at: "containers.db.healthcheck",
-    cure: /systemctl/,
+    remedy: /systemctl/,
     silent: [
       withHealthCheck(["CMD", "true"], podman(true)),
       withHealthCheck(["CMD", "true"], {}),
@@ -412,7 +412,7 @@ const scenes: Readonly<
   "cgroups-read-only": {
     speaks: oneGroup({ image: apache, flags: { isolation: "cgroups/mem" }, mounts: [cgroupMount] }),
     at: "agents[0]",
-    cure: /remove the mount/,
+    remedy: /remove the mount/,
     silent: [
       oneGroup({ image: apache, flags: linux }),
       oneGroup({ image: apache, flags: linux, mounts: [{ ...cgroupMount, readOnly: false }] }),
@@ -422,7 +422,7 @@ const scenes: Readonly<
   "cgroups-root-shared": {
     speaks: oneGroup({ image: apache, flags: { ...linux, cgroups_root: "a" } }),
     at: "agents[0]",
-    cure: /remove cgroups_root/,
+    remedy: /remove cgroups_root/,
     silent: [
       oneGroup({ image: apache, flags: linux }),
       oneGroup({ image: apache, flags: { cgroups_root: "a" } }),
@@ -435,13 +435,13 @@ const scenes: Readonly<
   "cgroups-root-given": {
     speaks: oneGroup({ image: apache, count: 1, flags: linux, env: { MESOS_CGROUPS_ROOT: "a" } }),
     at: "agents[0]",
-    cure: /each agent gets its own/,
+    remedy: /each agent gets its own/,
     silent: [oneGroup({ image: apache, count: 1, flags: linux })],
   },
   "cni-on-host-network": {
     speaks: portsAt([{ image: apache, flags: { ...linux, ...cni } }]),
     at: "agents[0]",
-    cure: /subnet of its own/,
+    remedy: /subnet of its own/,
     silent: [
       oneGroup({ image: apache, flags: { ...linux, ...cni } }),
       portsAt([{ image: apache, flags: linux }]),
@@ -450,7 +450,7 @@ const scenes: Readonly<
   "isolator-not-in-image": {
     speaks: oneGroup({ image: apache, flags: { isolation: "posix/cpu,posix/rlimit" } }),
     at: "agents[0]",
-    cure: /write posix\/rlimits/,
+    remedy: /write posix\/rlimits/,
     silent: [
       oneGroup({ image: mesosphere, version: "1.7.1", flags: { isolation: "org_example,network/ports" } }),
       oneGroup({ image: apache, flags: { isolation: "linux/seccomp,environment_secret" } }),
@@ -460,7 +460,7 @@ const scenes: Readonly<
   "isolator-needs-machine": {
     speaks: oneGroup({ image: apache, flags: { isolation: "gpu/nvidia" } }),
     at: "agents[0]",
-    cure: /remove it/,
+    remedy: /remove it/,
     silent: [
       oneGroup({ flags: { isolation: "gpu/nvidia" } }),
       oneGroup({ image: apache, flags: { containerizers: "docker", isolation: "gpu/nvidia" } }),
@@ -469,7 +469,7 @@ const scenes: Readonly<
   "isolator-posix-launcher": {
     speaks: oneGroup({ image: apache, flags: cni }),
     at: "agents[0]",
-    cure: /launcher: linux/,
+    remedy: /launcher: linux/,
     silent: [
       oneGroup({ image: apache, flags: { ...linux, ...cni } }),
       oneGroup({ image: apache, flags: { isolation: "cgroups/mem,posix/rlimits,network/cni" } }),
@@ -480,7 +480,7 @@ const scenes: Readonly<
   "isolator-incomplete": {
     speaks: oneGroup({ image: apache, version: "1.9.0", flags: { ...linux, isolation: "namespaces/ipc" } }),
     at: "agents[0]",
-    cure: /add filesystem\/linux to isolation/,
+    remedy: /add filesystem\/linux to isolation/,
     silent: [
       oneGroup({ image: apache, version: "1.8.1", flags: { ...linux, isolation: "namespaces/ipc" } }),
       oneGroup({ image: apache, flags: { ...linux, ...cni, isolation: "namespaces/ipc,filesystem/linux" } }),
@@ -489,19 +489,19 @@ const scenes: Readonly<
   "image-providers-posix-launcher": {
     speaks: oneGroup({ image: apache, flags: { ...docker, image_providers: "docker" } }),
     at: "agents[0]",
-    cure: /launcher: linux/,
+    remedy: /launcher: linux/,
     silent: [oneGroup({ image: apache, flags: { ...docker, image_providers: "docker", launcher: "linux" } })],
   },
   "ready-task-too-old": {
     speaks: skew("0.23.1", "0.23.1", { readyTask: true }),
     at: "readyTask",
-    cure: /remove readyTask/,
+    remedy: /remove readyTask/,
     silent: [skew("0.23.1", "0.23.1"), skew("0.23.1", "0.24.1", { readyTask: true })],
   },
   "isolator-kernel-too-new": {
     speaks: oneGroup({ image: apache, flags: { isolation: "linux/seccomp" } }, { kernel: "5.10.0-28" }),
     at: "agents[0]",
-    cure: /older kernel/,
+    remedy: /older kernel/,
     silent: [
       oneGroup({ image: apache, flags: { isolation: "linux/capabilities" } }, { kernel: "5.4.0-150" }),
       oneGroup(
@@ -514,13 +514,13 @@ const scenes: Readonly<
   "isolator-needs-old-kernel": {
     speaks: oneGroup({ image: apache, flags: { isolation: "linux/capabilities" } }),
     at: "agents[0]",
-    cure: /older kernel/,
+    remedy: /older kernel/,
     silent: [oneGroup({ image: apache, flags: { isolation: "linux/capabilities" } }, { kernel: "4.19.0" })],
   },
   "isolator-too-new": {
     speaks: oneGroup({ version: "1.0.4", flags: { isolation: "posix/cpu, volume/image" } }),
     at: "agents[0]",
-    cure: /agents of 1\.1\.0 or newer/,
+    remedy: /agents of 1\.1\.0 or newer/,
     silent: [
       oneGroup({ version: "1.1.0-rc1", flags: { isolation: "volume/image" } }),
       oneGroup({ version: "1.0.4", flags: { isolation: "posix/cpu,org_example_isolator,network/cni" } }),
@@ -529,7 +529,7 @@ const scenes: Readonly<
   "docker-client-too-new": {
     speaks: oneGroup({ version: "0.22.1", flags: { ...docker, docker: "/usr/bin/docker" } }),
     at: "agents[0]",
-    cure: /0\.22\.2/,
+    remedy: /0\.22\.2/,
     silent: [
       oneGroup({ version: "0.22.2", flags: { ...docker, docker: "/usr/bin/docker" } }),
       oneGroup({ version: "0.22.1", flags: docker }),
@@ -538,7 +538,7 @@ const scenes: Readonly<
   "docker-client-too-old": {
     speaks: images("1.7.1", mesosphere, { oldestApi: "1.44" }, docker),
     at: "agents[0]",
-    cure: /DOCKER_MIN_API_VERSION=1\.24/,
+    remedy: /DOCKER_MIN_API_VERSION=1\.24/,
     silent: [
       images("1.7.1", mesosphere, { engine: "29.0.1", oldestApi: "1.24" }, docker),
       images("1.7.1", mesosphere, { oldestApi: "1.44" }),
@@ -549,7 +549,7 @@ const scenes: Readonly<
   "docker-orphans": {
     speaks: oneGroup({ version: "0.22.2", flags: docker, count: 2 }),
     at: "agents[0]",
-    cure: /run one agent/,
+    remedy: /run one agent/,
     silent: [
       oneGroup({ version: "0.22.2", flags: docker, count: 1 }),
       portsAt([{ version: "0.22.2", flags: docker, count: 2 }], 2),
@@ -559,7 +559,7 @@ const scenes: Readonly<
   "docker-orphans-default": {
     speaks: oneGroup({ flags: { ...docker, docker_kill_orphans: "true" }, count: 2 }),
     at: "agents[0]",
-    cure: /remove the flag docker_kill_orphans/,
+    remedy: /remove the flag docker_kill_orphans/,
     silent: [
       oneGroup({ flags: { ...docker, docker_kill_orphans: "false" }, count: 2 }),
       oneGroup({ flags: { ...docker, docker_kill_orphans: "true" }, count: 1 }),
@@ -572,7 +572,7 @@ const scenes: Readonly<
       { count: 1, resources: "ports(web):[31099-31200]" },
     ]),
     at: "agents[1].resources",
-    cure: /its own ports/,
+    remedy: /its own ports/,
     silent: [
       // No ports conflict here, because each agent of a local cluster has its own IP address.
       oneGroup({ count: 3, resources: "ports:[31000-31099]" }),
@@ -587,7 +587,7 @@ const scenes: Readonly<
   "resources-exceed-host": {
     speaks: oneGroup({ count: 3, resources: "cpus:1;cpus(web):1;mem:512" }, { cpus: 4, memory: 16000 }),
     at: "agents",
-    cure: /offer less/,
+    remedy: /offer less/,
     silent: [
       oneGroup({ count: 2, resources: "cpus:2;mem:512" }, { cpus: 4, memory: 1024 }),
       oneGroup({ count: 99 }),
@@ -596,7 +596,7 @@ const scenes: Readonly<
   "resources-all-twice": {
     speaks: oneGroup({ count: 2, resources: undefined }),
     at: "agents[0]",
-    cure: /resources: "cpus:1;mem:512"/,
+    remedy: /resources: "cpus:1;mem:512"/,
     silent: [oneGroup({ count: 1, resources: undefined }), oneGroup({ count: 2 })],
   },
   ...serviceScenes,
@@ -620,7 +620,7 @@ describe("the compatibility rule set", () => {
       const note = notesFor(scene.speaks).find(({ rule }) => rule === id);
       assert.ok(note !== undefined, "the rule is triggered");
       assert.equal(note.path, scene.at);
-      assert.match(note.cure, scene.cure);
+      assert.match(note.cure, scene.remedy);
       assert.deepEqual(longSentences(noteLine(note)), []);
       assert.equal(noteLine(note).split("\n")[2], `  details: mesos-matrix explain ${id}`);
       assert.match(note.cure, new RegExp(`(?:, or|\\? Or) allow: \\[${id}\\]$`));
@@ -652,11 +652,11 @@ describe("the compatibility rule set", () => {
 
   it("rejects an unknown rule id and suggests the closest one", () => {
     assert.match(
-      ruleIdRule("agents-newer-than-masters")?.cure ?? "",
+      ruleIdRule("agents-newer-than-masters")?.remedy ?? "",
       /did you mean agent-newer-than-master\?/,
     );
     assert.equal(ruleIdRule("marathon-master-too-old"), undefined);
-    assert.match(ruleIdRule("x")?.cure ?? "", /the id that a refusal names/);
+    assert.match(ruleIdRule("x")?.remedy ?? "", /the id that a refusal names/);
   });
 
   it("suggests a fix that depends on why a MESOS_* variable matches no flag", () => {
@@ -690,7 +690,10 @@ describe("version compatibility between services", () => {
 
   it("refuses Mesos versions that are too old or too new for the Marathon version", () => {
     assert.deepEqual(ids(marathonMesos("1.4.0", "1.0.4")), ["marathon-master-too-old"]);
-    assert.match(marathonMesos("1.4.0", "1.0.4")[0]?.cure ?? "", /Mesos 1\.1\.0 or newer, or Marathon 1\.3/);
+    assert.match(
+      marathonMesos("1.4.0", "1.0.4")[0]?.remedy ?? "",
+      /Mesos 1\.1\.0 or newer, or Marathon 1\.3/,
+    );
     assert.deepEqual(ids(marathonMesos("1.4.0", "1.2.0")), []);
     assert.deepEqual(ids(marathonMesos("1.11.24", "1.4.3")), ["marathon-master-too-old"]);
     assert.deepEqual(ids(marathonMesos("1.11.24", "1.8.1")), ["marathon-below-recommended"]);
@@ -712,7 +715,7 @@ describe("version compatibility between services", () => {
   it("refuses Mesos versions that lack the state endpoint needed by Mesos-DNS", () => {
     const published = { version: "0.6.0", image: { kind: "mesosphere" } };
     assert.deepEqual(ids(mesosDnsMesos(published, "1.8.0-rc1")), ["mesos-dns-no-state"]);
-    assert.match(mesosDnsMesos(published, "1.8.0")[0]?.cure ?? "", /"0\.6\.0" without an image/);
+    assert.match(mesosDnsMesos(published, "1.8.0")[0]?.remedy ?? "", /"0\.6\.0" without an image/);
     assert.deepEqual(ids(mesosDnsMesos({ version: "0.6.0" }, "1.8.0-rc1")), []);
     assert.deepEqual(ids(mesosDnsMesos({ version: "0.5.2" }, "1.8.0-rc1")), ["mesos-dns-no-state"]);
     assert.deepEqual(ids(mesosDnsMesos({ version: "v0.6.0" }, "1.7.3")), []);

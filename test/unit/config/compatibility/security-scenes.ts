@@ -44,7 +44,7 @@ export const securityScenes = {
   "security-too-old": {
     speaks: real({ authentication: true }, { version: "0.28.3" }),
     at: "authentication",
-    cure: /Mesos 1\.0\.0 or newer/,
+    remedy: /Mesos 1\.0\.0 or newer/,
     silent: [
       real({ tls: true, authentication: true }, { version: "1.0.0" }),
       real({}, { version: "0.28.3" }),
@@ -53,7 +53,7 @@ export const securityScenes = {
   "security-set-twice": {
     speaks: real({ authentication: true }, { flags: { credential: { file: "agent.txt" } } }),
     at: "agents[0].flags.credential",
-    cure: /remove authentication/,
+    remedy: /remove authentication/,
     silent: [
       real({ tls: true }, { flags: { credential: { file: "agent.txt" } } }),
       real({ tls: true }, { masters: { LIBPROCESS_SSL_REQUIRE_CERT: "true" } }),
@@ -64,13 +64,13 @@ export const securityScenes = {
   "tls-simulator": {
     speaks: { spec: clusterSpec({ tls: true }) },
     at: "tls",
-    cure: /image: apache/,
+    remedy: /image: apache/,
     silent: [real({ tls: true }), { spec: clusterSpec({ authentication: true }) }],
   },
   "tls-mixed": {
     speaks: real({}, { masters: on }),
     at: "masters.env.LIBPROCESS_SSL_ENABLED",
-    cure: /for agents\[0\] too/,
+    remedy: /for agents\[0\] too/,
     silent: [
       real({}, { masters: on, agents: on }),
       real({}, { masters: { ...on, LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "1" } }),
@@ -80,13 +80,13 @@ export const securityScenes = {
   "tls-executor-variables": {
     speaks: real({ tls: true }, variables({ file: "variables.json" })),
     at: "agents[0].flags.executor_environment_variables",
-    cure: /the JSON itself/,
+    remedy: /the JSON itself/,
     silent: [real({ tls: true }, variables('{"A":"b"}')), real({}, variables({ file: "variables.json" }))],
   },
   "tls-verification-stays-on": {
     speaks: real({ tls: true }, { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" } }),
     at: "agents[0].env.LIBPROCESS_SSL_VERIFY_SERVER_CERT",
-    cure: /LIBPROCESS_SSL_VERIFY_CERT: "false"/,
+    remedy: /LIBPROCESS_SSL_VERIFY_CERT: "false"/,
     silent: [
       real({ tls: true }, { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "true" } }),
       real(
@@ -102,7 +102,7 @@ export const securityScenes = {
       { version: "1.8.1", masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true" } },
     ),
     at: "masters.env.LIBPROCESS_SSL_REQUIRE_CLIENT_CERT",
-    cure: /write LIBPROCESS_SSL_REQUIRE_CERT/,
+    remedy: /write LIBPROCESS_SSL_REQUIRE_CERT/,
     silent: [
       real({ tls: true }, { version: "1.10.0", masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true" } }),
       real({ tls: true }, { version: "1.8.1", masters: { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "false" } }),
@@ -118,7 +118,7 @@ export const securityScenes = {
   "marathon-not-secured": {
     speaks: withMarathon("1.1.5", { tls: true }),
     at: "marathon",
-    cure: /Marathon 1\.3 or newer/,
+    remedy: /Marathon 1\.3 or newer/,
     silent: [
       withMarathon("1.3.0", { tls: true, authentication: true }),
       withMarathon("1.1.5", { authentication: true }),
@@ -127,7 +127,7 @@ export const securityScenes = {
   "mesos-dns-not-secured": {
     speaks: withDns("0.5.2", { authentication: true }),
     at: "mesosDns",
-    cure: /use Mesos-DNS 0\.6\.0/,
+    remedy: /use Mesos-DNS 0\.6\.0/,
     silent: [withDns("0.6.0", { tls: true, authentication: true }), withDns("0.5.2", {})],
   },
 };

@@ -54,13 +54,13 @@ export const serviceScenes = {
   "marathon-not-authenticated": {
     speaks: withPassword({}),
     at: "marathon",
-    cure: /mesos_authentication_principal: NAME/,
+    remedy: /mesos_authentication_principal: NAME/,
     silent: [withPassword({ mesos_authentication_principal: "marathon" }), simulated("simulator")],
   },
   "app-without-docker": {
     speaks: withApp({ container: { type: "DOCKER", docker: { image: "nginx" } } }),
     at: "apps[0].container",
-    cure: /containerizers: "docker,mesos"/,
+    remedy: /containerizers: "docker,mesos"/,
     silent: [
       withApp({ container: { type: "DOCKER" } }, { flags: { containerizers: "docker,mesos" } }),
       withApp({ container: { type: "MESOS", docker: { image: "nginx" } } }),
@@ -69,13 +69,13 @@ export const serviceScenes = {
   "app-field-misspelt": {
     speaks: withApp({ replicas: 2 }),
     at: "apps[0].replicas",
-    cure: /rename it to instances/,
+    remedy: /rename it to instances/,
     silent: [withApp({ instances: 1, gpus: 0, ports: [0], user: "root", uris: [] })],
   },
   "app-never-fits": {
     speaks: withApp({ mem: 4096 }),
     at: "apps[0].mem",
-    cure: /write mem: 512 or less/,
+    remedy: /write mem: 512 or less/,
     silent: [
       withApp({ mem: 512, cpus: 1 }),
       withApp({ mem: 4096 }, { resources: undefined }),
@@ -88,7 +88,7 @@ export const serviceScenes = {
   "app-constraint-unmet": {
     speaks: withApp({ ...small, instances: 2, constraints: [["hostname", "UNIQUE"]] }, { count: 1 }),
     at: "apps[0].constraints[0]",
-    cure: /write instances: 1, or add agents,/,
+    remedy: /write instances: 1, or add agents,/,
     silent: [
       withApp({ ...small, instances: 2, constraints: [["hostname", "UNIQUE"]] }, { count: 2 }),
       withApp({ ...small, instances: 2, constraints: [["hostname", "MAX_PER", "2"]] }, { count: 1 }),
@@ -101,7 +101,7 @@ export const serviceScenes = {
   "app-port-not-offered": {
     speaks: withApp({ ...small, container: { portMappings: [{ containerPort: 6379, hostPort: 6379 }] } }),
     at: "apps[0].container.portMappings[0].hostPort",
-    cure: /ports:\[6379-6379,31000-32000\]/,
+    remedy: /ports:\[6379-6379,31000-32000\]/,
     silent: [
       withApp({ ...small, portDefinitions: [{ port: 10000 }] }),
       withApp({ ...small, ports: [0, 31005], requirePorts: true }),
@@ -111,7 +111,7 @@ export const serviceScenes = {
   "app-role-not-offered": {
     speaks: withApp({ ...small, acceptedResourceRoles: ["slave_public"] }),
     at: "apps[0].acceptedResourceRoles",
-    cure: /write acceptedResourceRoles: \["\*"\]/,
+    remedy: /write acceptedResourceRoles: \["\*"\]/,
     silent: [
       withApp({ ...small, acceptedResourceRoles: ["*", "web"] }),
       withApp({ ...small, acceptedResourceRoles: ["web"] }, { resources: "cpus(web):1;mem:512" }),
@@ -122,7 +122,7 @@ export const serviceScenes = {
   "app-on-balancer-port": {
     speaks: withApp({ ...served, portDefinitions: [{ port: 10000 }, { port: 80 }] }),
     at: "apps[0].portDefinitions[1].port",
-    cure: /another port such as 10080/,
+    remedy: /another port such as 10080/,
     silent: [
       withApp({ ...served, portDefinitions: [{ port: 8080 }], ports: [0] }),
       withApp({ portDefinitions: [{ port: 80 }] }),
@@ -132,67 +132,67 @@ export const serviceScenes = {
   "marathon-unknown": {
     speaks: marathonAt("1.2.0", "1.5.0"),
     at: "marathon.version",
-    cure: /a known line/,
+    remedy: /a known line/,
     silent: [marathonAt("1.3.0", "1.5.0"), at("1.5.0", {})],
   },
   "marathon-image-broken": {
     speaks: marathonAt("1.6.322", "1.5.0"),
     at: "marathon.version",
-    cure: /another release of 1\.6/,
+    remedy: /another release of 1\.6/,
     silent: [marathonAt("1.6.322", "1.5.0", "simulator"), marathonAt("1.6.352", "1.5.0")],
   },
   "marathon-master-too-old": {
     speaks: marathonAt("1.8.222", "1.4.3"),
     at: "marathon.version",
-    cure: /Mesos 1\.5\.0 or newer/,
+    remedy: /Mesos 1\.5\.0 or newer/,
     silent: [marathonAt("1.8.222", "1.5.0"), marathonAt("1.6.549", "1.4.3")],
   },
   "marathon-cannot-find-leader": {
     speaks: marathonAt("0.8.2", "0.24.0"),
     at: "marathon.version",
-    cure: /0\.23\.1 or older/,
+    remedy: /0\.23\.1 or older/,
     silent: [marathonAt("0.8.2", "0.23.1"), marathonAt("0.11.1", "0.24.0")],
   },
   "marathon-below-recommended": {
     speaks: marathonAt("1.4.0", "1.1.0"),
     at: "marathon.version",
-    cure: /Mesos 1\.2\.0 or newer/,
+    remedy: /Mesos 1\.2\.0 or newer/,
     silent: [marathonAt("1.4.0", "1.2.0")],
   },
   "marathon-untested": {
     speaks: marathonAt("1.1.5", "1.0.0"),
     at: "marathon.version",
-    cure: /Marathon 1\.3 or newer/,
+    remedy: /Marathon 1\.3 or newer/,
     silent: [marathonAt("1.1.5", "0.28.3"), marathonAt("1.3.0", "1.0.0")],
   },
   "marathon-simulated-masters": {
     speaks: simulated("mesosphere"),
     at: "marathon.image",
-    cure: /image: simulator/,
+    remedy: /image: simulator/,
     silent: [simulated("simulator"), marathonAt("1.8.222", "1.8.0")],
   },
   "marathon-simulated-old-masters": {
     speaks: marathonAt("0.8.2", "0.23.1", "simulator"),
     at: "marathon.image",
-    cure: /0\.24\.2 or newer/,
+    remedy: /0\.24\.2 or newer/,
     silent: [marathonAt("0.8.2", "0.23.1"), marathonAt("0.11.0", "0.24.0-rc1", "simulator")],
   },
   "mesos-dns-no-state": {
     speaks: dnsAt("0.5.2", "1.8.0-rc1"),
     at: "mesosDns.version",
-    cure: /"0\.6\.0"/,
+    remedy: /"0\.6\.0"/,
     silent: [dnsAt("0.5.2", "1.7.3"), dnsAt("0.6.0", "1.8.0"), dnsAt("0.7.0-rc2", "1.8.0")],
   },
   "mesos-dns-unknown": {
     speaks: dnsAt("0.7.0", "1.8.0"),
     at: "mesosDns.version",
-    cure: /"0\.6\.0"/,
+    remedy: /"0\.6\.0"/,
     silent: [dnsAt("0.5.2", "1.7.0")],
   },
   "load-balancer-no-events": {
     speaks: lbAt("0.10.1", "marathon-lb", "events"),
     at: "loadBalancer.mode",
-    cure: /or poll/,
+    remedy: /or poll/,
     silent: [
       lbAt("0.10.1", "marathon-lb", "poll"),
       lbAt("0.11.0", "marathon-lb", "events"),

@@ -17,7 +17,8 @@ function ties({ findings }: RecordComparison): string[] {
 }
 
 function blamed(failed: Script, passed: Script, failure = ""): string {
-  const [here, there] = [failed.teardown(), passed.teardown()];
+  const here = failed.teardown();
+  const there = passed.teardown();
   return ties(explainFailure({ exchange: here, failure }, { exchange: there })).join("\n") || "nothing";
 }
 
@@ -25,10 +26,8 @@ describe("looking backwards from a failure", () => {
   const refused = (script: Script, status: number): Script => script.call("UPDATE_FRAMEWORK", {}, status);
 
   it("blames nothing if the framework got past every difference, and still lists them", () => {
-    const [failed, passed] = [
-      refused(old(), 400).start("web"),
-      refused(recent(), 200).start("web").start("db"),
-    ];
+    const failed = refused(old(), 400).start("web");
+    const passed = refused(recent(), 200).start("web").start("db");
     const { outcome, findings } = explainFailure({ exchange: failed.end() }, { exchange: passed.end() });
     assert.equal(outcome, "minor");
     assert.match(findings.map(({ text }) => text).join("\n"), /UPDATE_FRAMEWORK with 400[^]*TASK_STARTING/);
@@ -130,7 +129,8 @@ describe("looking backwards from a failure", () => {
 
   it("does not single out one of many fields, unless the failure names it in any client's spelling", () => {
     const full = { one: 1, two: 2, three: 3, four: 4, drain_info: 5 };
-    const [failed, passed] = [() => old().get("/custom", 200, {}), () => recent().get("/custom", 200, full)];
+    const failed = () => old().get("/custom", 200, {});
+    const passed = () => recent().get("/custom", 200, full);
     assert.equal(blamed(failed(), passed(), "one or two checks failed"), "nothing");
     for (const failure of ["KeyError: 'drain_info'", "hasDrainInfo() is false", "s.DrainInfo is nil"])
       assert.match(blamed(failed(), passed(), failure), /lacked drain_info, and differed in 4 more/);
@@ -141,7 +141,8 @@ describe("looking backwards from a failure", () => {
       Object.fromEntries(
         Array.from({ length }, (_, i) => [prefix + "x".repeat(i % 20) + "y".repeat(i / 20), 1]),
       );
-    const [added, removed] = [fields("added_", 200), fields("removed_", 5)];
+    const added = fields("added_", 200);
+    const removed = fields("removed_", 5);
     const { findings, omitted } = listChanges(
       { exchange: recent().get("/custom", 200, added).end() },
       { exchange: old().get("/custom", 200, removed).end() },
@@ -162,10 +163,8 @@ describe("looking backwards from a failure", () => {
   it("blames a dropped field only if the test then looked for it", () => {
     const task = { name: "web", limits: { cpus: { value: 2 } } };
     assert.equal(blamed(old().start(task), recent().start(task)), "nothing");
-    const [failed, passed] = [
-      old().start(task).get("/task", 200, {}),
-      recent().start(task).get("/task", 200, { limits: {} }),
-    ];
+    const failed = old().start(task).get("/task", 200, {});
+    const passed = recent().start(task).get("/task", 200, { limits: {} });
     assert.match(blamed(failed, passed), /launched "web" with TaskInfo.limits, which 1.4.3 does not know/);
   });
 });
@@ -393,7 +392,8 @@ describe("a lead about an answer", () => {
     const attempt = (script: Script, body: Json): RecordedRun => ({
       exchange: script.get("/x", 200, body).end(),
     });
-    const [passed, earlier] = [attempt(old(), { a: 1, b: 1 }), attempt(recent(), { a: "1", b: 1 })];
+    const passed = attempt(old(), { a: 1, b: 1 });
+    const earlier = attempt(recent(), { a: "1", b: 1 });
     assert.match(
       ties(explainFailure(attempt(recent(), { a: 1 }), passed, [earlier])).join(),
       /^stopped: .* lacked b$/,

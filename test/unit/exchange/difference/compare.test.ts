@@ -67,7 +67,8 @@ describe("the difference that explains a failure", () => {
   });
 
   it("is a new or missing state that the test's failure names, although a driver acknowledged every update", () => {
-    const [newer, older] = [recent().start("web").teardown(), old().start("web").teardown()];
+    const newer = recent().start("web").teardown();
+    const older = old().start("web").teardown();
     assert.match(
       first(newer, older, "expected:<TASK_RUNNING> but was:<TASK_STARTING>"),
       /^found: Mesos sent TASK_STARTING /,

@@ -144,7 +144,8 @@ describe("the alignment of two records", () => {
   it("has every message once, and puts only messages of the same type side by side", () => {
     fc.assert(
       fc.property(plans, chances, chances, (plan, one, other) => {
-        const [failed, passed] = [play(plan, one), play(plan, other, "1.4.3")];
+        const failed = play(plan, one);
+        const passed = play(plan, other, "1.4.3");
         const rows = alignExchanges(failed, passed);
         assert.deepEqual(
           rows.flatMap((row) => row.failed ?? []),

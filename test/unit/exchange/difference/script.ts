@@ -154,7 +154,8 @@ export class Script {
   }
 
   #add(message: Pick<Message, "kind" | "type"> & Partial<Message>): number {
-    const [id, at] = [this.messages.length + 1, new Date(this.#now++).toISOString()];
+    const id = this.messages.length + 1;
+    const at = new Date(this.#now++).toISOString();
     this.messages.push({ id, at, master: "master-1", connection: 1, protocol: "json", ...message });
     return id;
   }

@@ -26,7 +26,8 @@ export type TlsSide = 0 | 1;
 export type Opener = (record: Buffer) => Buffer | undefined;
 
 export const headerSize = 5;
-const [tagSize, blockSize] = [16, 16];
+const tagSize = 16;
+const blockSize = 16;
 const digestSizes = { sha1: 20, sha256: 32, sha384: 48 };
 
 /** Room for the counter blocks of the longest record that a header can announce. */
@@ -52,13 +53,16 @@ export function suiteOf(id: number): Suite | undefined {
 export function openers12(agreement: Negotiated, masterSecret: Buffer): readonly [Opener, Opener] {
   const { suite, clientRandom, serverRandom } = agreement;
   const ivSize = suite.mac !== undefined ? 0 : suite.cipher.endsWith("gcm") ? 4 : 12;
-  const [macSize, keySize] = [suite.mac === undefined ? 0 : digestSizes[suite.mac], keySizeOf(suite)];
+  const macSize = suite.mac === undefined ? 0 : digestSizes[suite.mac];
+  const keySize = keySizeOf(suite);
   const seed = Buffer.concat([Buffer.from("key expansion"), serverRandom, clientRandom]);
   const block = expand(suite.hash, masterSecret, seed, 2 * (macSize + keySize + ivSize));
   const opener = (side: TlsSide): Opener => {
     const part = (start: number, size: number): Buffer =>
       block.subarray(2 * start + side * size, 2 * start + (side + 1) * size);
-    const [macKey, key, iv] = [part(0, macSize), part(macSize, keySize), part(macSize + keySize, ivSize)];
+    const macKey = part(0, macSize);
+    const key = part(macSize, keySize);
+    const iv = part(macSize + keySize, ivSize);
     let sequence = 0;
     if (suite.mac !== undefined) return (record) => openCbc(agreement, key, macKey, sequence++, record);
     const verifying: Opener = (record) => openAead12(suite, key, iv, sequence++, record);
@@ -69,7 +73,8 @@ export function openers12(agreement: Negotiated, masterSecret: Buffer): readonly
 
 /** The result of a TLS 1.3 opener ends with the record's real type, and any padding. */
 export function opener13(suite: Suite, secret: Buffer): Opener {
-  const [key, iv] = [derive(suite, secret, "key", keySizeOf(suite)), derive(suite, secret, "iv", 12)];
+  const key = derive(suite, secret, "key", keySizeOf(suite));
+  const iv = derive(suite, secret, "iv", 12);
   let sequence = 0;
   return (record) =>
     openAead(
@@ -119,11 +124,9 @@ function verifyingOnce(verifying: Opener, key: Buffer, salt: Buffer): Opener {
 function openCounted(blocks: Cipheriv, salt: Buffer, record: Buffer): Buffer {
   const start = headerSize + 8;
   const size = Math.max(record.length - start - tagSize, 0);
-  const [fixed, high, low] = [
-    salt.readInt32BE(0),
-    record.readInt32BE(headerSize),
-    record.readInt32BE(headerSize + 4),
-  ];
+  const fixed = salt.readInt32BE(0);
+  const high = record.readInt32BE(headerSize);
+  const low = record.readInt32BE(headerSize + 4);
   let end = 0;
   for (; end < size; end += blockSize) {
     counters.setInt32(end, fixed);

@@ -11,7 +11,8 @@ export interface ServerHello {
   readonly encryptsThenMacs: boolean;
 }
 
-const [randomAt, sessionIdAt] = [headerSize + 6, headerSize + 38];
+const randomAt = headerSize + 6;
+const sessionIdAt = headerSize + 38;
 const extensions = { encryptThenMac: 22, supportedVersions: 43 };
 
 const alerts: Readonly<Record<number, string>> = {

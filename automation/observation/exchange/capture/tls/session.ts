@@ -84,7 +84,9 @@ export class TlsSession implements Waiter {
 
   /** @param fromStart whether the connection's TCP handshake was captured */
   constructor(plain: PlainConnection, keys: KeyRing, fromStart: boolean) {
-    [this.#plain, this.#keys, this.#fromStart] = [plain, keys, fromStart];
+    this.#plain = plain;
+    this.#keys = keys;
+    this.#fromStart = fromStart;
     const reader = (side: TlsSide): Reader => ({
       data: (bytes, at) => this.#data(side, bytes, at),
       lost: () => this.#lost(side),

@@ -118,7 +118,8 @@ export function agentMetrics(state: AgentState, now: number): Record<string, num
     ),
     ...Object.fromEntries(
       ["cpus", "mem", "disk", "gpus"].flatMap((name) => {
-        const [of, taken] = [scalar(total, name), scalar(used, name)];
+        const of = scalar(total, name);
+        const taken = scalar(used, name);
         return [
           [`slave/${name}_total`, of],
           [`slave/${name}_used`, taken],

@@ -107,7 +107,8 @@ export function configError(tag: string, { role, guarantees, limits }: QuotaConf
 }
 
 /** An exabyte in megabytes, and a trillion of anything else. */
-const [MOST_BYTES, MOST] = [1024 ** 4, 1000 ** 4];
+const MOST_BYTES = 1024 ** 4;
+const MOST = 1000 ** 4;
 
 function tooLarge(quantities: Quantities): string | undefined {
   for (const [name, value] of Object.entries(quantities)) {

@@ -45,7 +45,8 @@ export function rescindForQuota(step: Step, { role, guarantees, limits }: QuotaC
   const { state } = step;
   const { consumed, offered } = roleResources(state, holdings(state), role);
   let has = sumAmounts([consumed, offered]);
-  const [most, promised] = [readAmounts(limits), readAmounts(guarantees)];
+  const most = readAmounts(limits);
+  const promised = readAmounts(guarantees);
   const offers = [...state.offers.values()];
   for (const offer of offers.filter((one) => isWithin(one.role, role))) {
     if (allows(most, has)) break;

@@ -28,10 +28,8 @@ export function reserverProblem({ tag, principal }: Asker, named: string | undef
   if (!operationHas("reservesWithoutPrincipal", tag)) {
     return `The reserved resource's principal '${named ?? ""}' does not match the principal '${principal ?? ""}'`;
   }
-  const [attempt, but] = [
-    "A reserve operation was attempted",
-    "but there is a reserved resource in the request",
-  ];
+  const attempt = "A reserve operation was attempted";
+  const but = "but there is a reserved resource in the request";
   if (principal === undefined) {
     return operationHas("reservesForOthers", tag)
       ? undefined

@@ -119,7 +119,8 @@ function resourceMetrics(state: MasterState): Record<string, number> {
   const used = sum(agents.map((agent) => usedOn(agent)));
   return Object.fromEntries(
     ["cpus", "mem", "disk", "gpus"].flatMap((name): [string, number][] => {
-      const [of, taken] = [scalar(total, name), scalar(used, name)];
+      const of = scalar(total, name);
+      const taken = scalar(used, name);
       return [
         [`master/${name}_total`, of],
         [`master/${name}_used`, taken],

@@ -12,7 +12,8 @@ export function oldStats(state: MasterState, { leads, now }: MasterVitals): Json
   const total = sum(agents.map(totalOf));
   const used = sum(agents.map((agent) => usedOn(agent)));
   const resources = ["cpus", "mem", "disk"].flatMap((name): [string, number][] => {
-    const [of, taken] = [scalar(total, name), scalar(used, name)];
+    const of = scalar(total, name);
+    const taken = scalar(used, name);
     if (of === 0) return [];
     return [
       [`${name}_total`, of],
