@@ -11,7 +11,6 @@ import {
   type Job,
   type UpJob,
 } from "./worker/protocol";
-import type { Namesake } from "../core/inventory/sighting";
 import type { UpOutcome } from "../core/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { checkedApiVariable } from "../core/engine/docker";
@@ -20,6 +19,7 @@ import { type Removal, removeCluster, type RemoveOptions } from "./clusters/remo
 import { outcomeOf } from "./runs/cell/judge";
 import { ClusterHeldError, holdCluster, workFor } from "../core/inventory/holds/hold";
 import { identityOf } from "../core/plan/identity";
+import type { Namesake } from "../core/inventory/namesakes";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
 

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseCredentials } from "../core/mesos/flags/credentials";
 import { sslSetting } from "../core/mesos/flags/ssl";
-import { flagFilePath } from "../core/plan/containers/user-flags";
 import { schemeOf } from "../core/plan/scheme";
 import type { ClusterPlan, UploadPlan } from "../core/plan/types";
 import { contentOf } from "./container";
 import type { ClusterInfrastructure } from "./infrastructure";
+import { flagFilePath } from "../core/plan/node-paths";
 
 /** A credential in Mesos' own form. */
 export interface Login {

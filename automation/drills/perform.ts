@@ -2,7 +2,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/config/drills/drill-spec";
 import { momentText, stepText } from "../../core/config/drills/message-moment";
 import { PreconditionError } from "../../core/base/errors";
-import { leaderProxyOf } from "../../core/plan/containers/leader-proxy";
 import { withoutResidents } from "../../core/plan/drills/earlier";
 import { faultsOf, schedulerAppOf, schedulerOf } from "../../core/plan/drills/faults";
 import { faultText, undoText } from "../../core/plan/drills/wording";
@@ -25,6 +24,7 @@ import { killApp } from "./scheduler-app";
 import { hasPidFile, killScheduler } from "./scheduler-process";
 import type { StepOutcome } from "./step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
+import { leaderProxyOf } from "../../core/plan/node-settings";
 
 export interface PerformOptions extends Pick<DrillSubject, "needsFramework" | "testSeconds"> {
   /** Aborting this signal undoes the fault and rejects the drill's promise. */

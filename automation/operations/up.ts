@@ -11,7 +11,7 @@ import { deletionsOf } from "../../core/plan/guards/deletions";
 import { prepareLibmesos } from "../../core/checks/libmesos";
 import type { StageOptions } from "../clusters/update/in-stages";
 import { proveAgain } from "../clusters/update/prove-again";
-import { changeRecord, type GivenCluster } from "../../core/inventory/cluster-record";
+import { changeRecord } from "../../core/inventory/cluster-record";
 import { unchangedStack, localPlan } from "../../core/inventory/deployed";
 import { same } from "../../core/base/same";
 import { clusterNotes } from "../../core/plan/notes";
@@ -31,6 +31,7 @@ import { deployedUnlessAbandoned } from "./abandoned";
 import type { Endpoints } from "../clusters/access/endpoints";
 import type { Caller } from "./caller";
 import type { Ownership } from "../../core/plan/inputs";
+import type { GivenCluster } from "../../core/inventory/record-kinds";
 
 export interface UpRequest {
   /** Where the spec came from, so that `upgrade` can read it again. Undefined for a script's settings. */

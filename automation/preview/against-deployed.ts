@@ -1,5 +1,4 @@
 import type { Stack } from "@pulumi/pulumi/automation";
-import type { Review } from "../../core/config/compatibility/review";
 import { stackOfFile } from "../../core/config/load";
 import type { ClusterSpec } from "../../core/config/spec";
 import type { Change, PlanChanges } from "../../core/plan/changes/types";
@@ -26,6 +25,7 @@ import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 import { crowdingNotes } from "../../core/plan/hosts/crowding";
+import type { Review } from "../../core/config/compatibility/rule";
 
 /** A proposed cluster compared with an earlier one. */
 export interface ClusterComparison {

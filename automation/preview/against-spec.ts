@@ -1,6 +1,6 @@
 import { advise } from "../../core/base/advice";
 import { withLocatedFiles } from "../../core/config/files-beside";
-import { type Review, reviewCluster } from "../../core/config/compatibility/review";
+import { reviewCluster } from "../../core/config/compatibility/review";
 import type { ClusterSpec, RuleNote } from "../../core/config/spec";
 import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
 import { withImpact } from "../../core/plan/changes/losses/impacts";
@@ -22,6 +22,7 @@ import { ttlNote } from "../../core/plan/notes";
 import type { ClusterComparison } from "./against-deployed";
 import type { FileChange } from "./file-changes";
 import { usesOfCluster } from "./named-files";
+import type { Review } from "../../core/config/compatibility/rule";
 
 /**
  * Compares two configs without querying Docker, a registry or Pulumi. The result includes a note that says what

@@ -1,13 +1,13 @@
 import { hasPrivateValue } from "../../core/config/compose/private-values";
-import { noteLine } from "../../core/config/compatibility/review";
 import type { CellSpec, ClusterSpec, ContainerSpec, MatrixSpec } from "../../core/config/spec";
 import { changedValues, howChanged } from "../../core/plan/changes/changed-values";
 import { clip, list } from "../../core/base/text";
-import { sectionOf } from "../../core/plan/containers/user-containers";
 import { SecretFilter } from "../../core/plan/hidden/filter";
-import { hideInJson } from "../../core/plan/hidden/in-json";
+import { redactJson } from "../../core/plan/hidden/in-json";
 import type { FileChange } from "./file-changes";
 import type { CellChange, MatrixPreview } from "./report";
+import { noteLine } from "../../core/config/compatibility/rule";
+import { sectionOf } from "../../core/plan/logical-names";
 
 /** The files whose contents changed, by the name of the cell that uses them. */
 export type MatrixFileChanges = ReadonlyMap<string, readonly FileChange[]>;
@@ -25,7 +25,7 @@ export function compareMatrices(
   });
   for (const { test, cells } of before === undefined ? [] : [before, after]) {
     filter.publish(cells.map(({ displayName }) => displayName));
-    hideInJson([test, ...cells.map(({ cluster }) => cluster)], filter);
+    redactJson([test, ...cells.map(({ cluster }) => cluster)], filter);
   }
   const test =
     before === undefined

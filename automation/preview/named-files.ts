@@ -10,7 +10,7 @@ import { credentialsIn } from "../../core/mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../core/plan/contents";
 import type { AnyImageSource } from "../../core/images/sources/user-image";
 import { isUrl } from "./side";
-import { sectionOf } from "../../core/plan/containers/user-containers";
+import { sectionOf } from "../../core/plan/logical-names";
 
 /** One use of a local file, a folder or a secret, whose contents are not part of the spec. */
 export interface FileUse {

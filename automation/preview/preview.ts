@@ -10,7 +10,6 @@ import {
   withFiles,
 } from "../../core/config/load";
 import { stemOf } from "../../core/config/cluster-file";
-import { noteLine } from "../../core/config/compatibility/review";
 import { ConfigError, fileError, formatProblem } from "../../core/config/problems/problem";
 import type { ClusterSpec } from "../../core/config/spec";
 import { PreconditionError } from "../../core/base/errors";
@@ -29,6 +28,7 @@ import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
 import { parsedAmong } from "./side";
 import { describesCluster, ownProject } from "./stack-source";
+import { noteLine } from "../../core/config/compatibility/rule";
 
 export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */

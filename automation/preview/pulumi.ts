@@ -1,10 +1,11 @@
 import type { EngineEvent, Stack, StepEventMetadata } from "@pulumi/pulumi/automation";
-import type { Operation, ResourceKind } from "../../core/plan/changes/types";
+import type { Operation } from "../../core/plan/changes/types";
 import {
   clusterType,
   COMMAND,
   kindOf,
   ownerOf,
+  type ResourceKind,
   resourceName,
   typeAndName,
 } from "../../core/plan/logical-names";

@@ -1,4 +1,3 @@
-import { noteLine, refusedCell } from "../../core/config/compatibility/review";
 import type { MatrixSpec, RunOnSpec } from "../../core/config/spec";
 import { count, joinRemedy, plural, printableLines } from "../../core/base/text";
 import type { RunnerOptions } from "./run-options";
@@ -20,6 +19,7 @@ import { billingNote } from "../../core/plan/hosts/gcp";
 import { type MachineSize, sizeOfMachineType } from "../../core/plan/hosts/machine-types";
 import { machinePools } from "../../core/plan/hosts/pools";
 import { cloudHosts, type Demand, measureHost, mostAtOnce, poolFor, spreadCapacity } from "./run-on/capacity";
+import { noteLine, refusedCell } from "../../core/config/compatibility/rule";
 
 /** The result of `run --dry-run`. */
 export interface PlannedRun {

@@ -1,5 +1,6 @@
-import type { Judged, LineBatch, Phase } from "../worker/protocol";
+import type { LineBatch, Phase } from "../worker/protocol";
 import type { CellResult } from "../report/report-types.generated";
+import type { Judged } from "../report/judged-cell";
 
 /**
  * What `onEvent` receives. Its `kind` is one of:

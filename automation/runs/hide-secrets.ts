@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage } from "../../core/base/errors";
 import type { SecretFilter } from "../../core/plan/hidden/filter";
-import { hideInJson } from "../../core/plan/hidden/in-json";
+import { redactJson } from "../../core/plan/hidden/in-json";
 import { jsonIn } from "../../core/plan/hidden/values";
 import { exchangeFile } from "../observation/exchange/message";
 import { mapTexts } from "../report/free-text";
@@ -26,7 +26,7 @@ const jsonFile = /^(?:cluster|containers|(?:state|metrics)\/[^/]+)\.json$/;
  * Filters a run's files and results for the values that other cells and later attempts have revealed.
  * @returns the results that have changed
  */
-export function hideInRun(
+export function redactRun(
   out: string,
   results: readonly CellResult[],
   filter: SecretFilter,
@@ -37,15 +37,15 @@ export function hideInRun(
   // A run's only attempt has already been filtered for all that is known.
   const isOnly = !hadBaselines && results.length === 1 && results[0]?.attempts.length === 0;
   try {
-    hideInLog(path.join(out, "build.log"), filter);
+    redactLog(path.join(out, "build.log"), filter);
   } catch {
     // Most runs have no build.
   }
   return results.flatMap((result) => {
     const folder = path.join(out, result.name);
-    const unfiltered = isOnly ? [] : hideInFolder(folder, filter, junit);
+    const unfiltered = isOnly ? [] : redactFolder(folder, filter, junit);
     const warnings = [...warningsOf(result), ...warningsWith("unfiltered-file", unfiltered)];
-    const clean = hideInResult(
+    const clean = redactResult(
       unfiltered.length === 0 ? result : { ...result, ...warningFields(warnings) },
       filter,
     );
@@ -58,7 +58,7 @@ export function hideInRun(
  * files. Returns a warning for each file that could not be filtered.
  * @param junit the glob of the JUnit files
  */
-export function hideInFolder(folder: string, filter: SecretFilter, junit?: string): string[] {
+export function redactFolder(folder: string, filter: SecretFilter, junit?: string): string[] {
   const files = filesBelow(folder);
   const attempts = new Set(files.map((file) => /^attempt-\d+\//.exec(file)?.[0] ?? ""));
   const results = new Set(
@@ -73,7 +73,7 @@ export function hideInFolder(folder: string, filter: SecretFilter, junit?: strin
     const full = path.join(folder, file);
     try {
       if (results.has(file)) rewriteFile(full, (bytes) => inJunit(bytes, filter), true);
-      else if (textFile.test(name)) hideInLog(full, filter);
+      else if (textFile.test(name)) redactLog(full, filter);
       else if (wordedFile.test(name))
         rewriteFile(full, (bytes) => Buffer.from(filter.sentence(bytes.toString())));
       else if (jsonFile.test(name)) rewriteFile(full, (bytes) => inJsonFile(bytes, filter), true);
@@ -87,14 +87,14 @@ export function hideInFolder(folder: string, filter: SecretFilter, junit?: strin
 }
 
 /** @throws Error if the file cannot be read or written */
-export function hideInLog(file: string, filter: SecretFilter): void {
+export function redactLog(file: string, filter: SecretFilter): void {
   rewriteFile(file, (bytes) => inText(bytes, filter));
 }
 
 const cellSchema = runReportSchema.shape.cells.element;
 
 /** Filters the fields of a cell's result that the report's schema marks as free text. */
-export function hideInResult<T extends Partial<CellResult>>(result: T, filter: SecretFilter): T {
+export function redactResult<T extends Partial<CellResult>>(result: T, filter: SecretFilter): T {
   const found = new Set<string>();
   const named = mapTexts(cellSchema, result, (text, kind) => {
     if (kind !== "case name") return text;
@@ -113,16 +113,16 @@ export function hideInResult<T extends Partial<CellResult>>(result: T, filter: S
  * sentence no longer shows which words it quotes, so a secret that is an ordinary word has to be hidden before that.
  */
 export function judgeAndWord(facts: AttemptFacts, policy: VerdictPolicy, filter: SecretFilter): Judgement {
-  const shown = hideInFacts(facts, filter);
+  const shown = redactFacts(facts, filter);
   return {
     facts: shown,
     judged: { ...judgeAttempt(facts, policy), reason: judgeAttempt(shown, policy).reason },
   };
 }
 
-function hideInFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
+function redactFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
   const { up, test, containers, upgrade, drill, ownCrash } = facts;
-  const { tests, unreadJunit } = hideInResult(
+  const { tests, unreadJunit } = redactResult(
     { tests: test?.tests ?? null, unreadJunit: test?.unread ?? [] },
     filter,
   );
@@ -162,7 +162,7 @@ function inClaims(drill: DrillResult, filter: SecretFilter): DrillResult {
   return { ...drill, claims: drill.claims.map((claim) => ({ ...claim, message: inMessage(claim.message) })) };
 }
 
-export function hideInProgress(progress: Progress, filter: SecretFilter): Progress {
+export function redactProgress(progress: Progress, filter: SecretFilter): Progress {
   const { text, output } = progress;
   if (output === undefined) return { ...progress, text: filter.sentence(text) };
   const lines = output.lines.map((line) => filter.text(line));
@@ -191,7 +191,7 @@ function inJsonFile(bytes: Buffer, filter: SecretFilter): Buffer {
   if (!filter.finds(text)) return bytes;
   const value = jsonIn(text);
   if (value === undefined) return inText(bytes, filter);
-  return Buffer.from(JSON.stringify(hideInJson(value, filter), null, text.includes("\n") ? 2 : 0));
+  return Buffer.from(JSON.stringify(redactJson(value, filter), null, text.includes("\n") ? 2 : 0));
 }
 
 function inRecord(bytes: Buffer, filter: SecretFilter): Buffer {
@@ -206,7 +206,7 @@ function inRecord(bytes: Buffer, filter: SecretFilter): Buffer {
       if (typeof value === "string") message[key] = filter.known(value);
     }
     for (const key of ["headers", "body"])
-      if (key in message) message[key] = hideInJson(message[key], filter);
+      if (key in message) message[key] = redactJson(message[key], filter);
     // The type of a call or an event is one of Mesos' words, but that of a request has its path.
     if (typeof message.type === "string" && message.type.includes("/"))
       message.type = filter.known(message.type);

@@ -1,6 +1,6 @@
 import type { CellSpec } from "../../core/config/spec";
-import type { Expectation, Judged } from "../worker/protocol";
-import type { StoredCell } from "./results/differences";
+import type { Expectation } from "../observation/claims/outcome/claim";
+import type { Judged, StoredCell } from "../report/judged-cell";
 
 /** A cell of the matrix, with what a run has added to it. */
 export interface RunCell extends CellSpec {

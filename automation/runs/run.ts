@@ -21,7 +21,7 @@ import { scheduleCells, testSlots, type SchedulerWork } from "./scheduling/sched
 import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-runs";
 import { baselineCells, planCells, type Baselines } from "./baselines/cells";
 import { coverageNote } from "./baselines/coverage";
-import { hideInRun } from "./hide-secrets";
+import { redactRun } from "./hide-secrets";
 import { endFinishedDaemons } from "./finished-daemons";
 import { sum } from "../../core/base/collections";
 import { allWhenSettled } from "../../core/base/wait";
@@ -171,7 +171,7 @@ async function tidyUp(run: PreparedRun): Promise<void> {
   await allWhenSettled(closing);
   const hadBaselines = run.records.length > 1;
   for (const record of run.records) {
-    for (const changed of hideInRun(record.out, record.results(), run.filter, run.test.junit, hadBaselines))
+    for (const changed of redactRun(record.out, record.results(), run.filter, run.test.junit, hadBaselines))
       record.add(changed);
     if (record !== run.record) record.end();
   }

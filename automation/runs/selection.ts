@@ -1,4 +1,3 @@
-import { stepAxis, withoutStep } from "../../core/config/axes/axis-names";
 import { meantBy } from "../../core/config/problems/other-words";
 import { ConfigError, optionError } from "../../core/config/problems/problem";
 import type { ClusterSpec, CellSpec, MatrixSpec } from "../../core/config/spec";
@@ -8,6 +7,7 @@ import type { RunReport } from "../report/report-types.generated";
 import { mayRunAgain } from "./results/verdicts";
 import type { RunCell } from "./planned-cells";
 import { isInShard, type Shard } from "./shard";
+import { stepAxis, withoutStep } from "../../core/config/drills/drill-spec";
 
 /** Which cells of a matrix to run. */
 export interface Selection {

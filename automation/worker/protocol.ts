@@ -5,17 +5,18 @@ import type { ClusterChange } from "../../core/plan/cluster-change";
 import type { Learned } from "../../core/plan/hidden/filter";
 import type { PlanInputs } from "../../core/plan/inputs";
 import type { TestLibmesos } from "../../core/plan/test-libmesos";
-import type { ExpectedOutcome } from "../observation/claims/outcome/claim";
+import type { Expectation } from "../observation/claims/outcome/claim";
 import type { StackOfCluster } from "../../core/inventory/find-stack";
 import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
 import type { PoolOrder } from "../../core/hosts/gcp/hosts-order";
 import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
-import type { Build, CellResult } from "../report/report-types.generated";
+import type { Build } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
 import type { ConnectedMachine } from "../../core/engine/remote/selection";
 import type { Copy } from "../../core/images/copies/volumes";
+import type { Judged } from "../report/judged-cell";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
 export interface CellJob {
@@ -49,17 +50,6 @@ export interface CellJob {
   readonly isBaseline?: true | undefined;
   readonly isSecondBaseline?: true | undefined;
   readonly expected?: Expectation | undefined;
-}
-
-/** The part of a baseline's result that a drill at a message is compared with. */
-export interface Expectation {
-  readonly outcome: ExpectedOutcome;
-  /** Set if a sweep chose the message, and not the user. */
-  readonly isSwept?: true;
-  /** Set if that sweep leaves out launches or kills. */
-  readonly isPartial?: true;
-  /** How long the test took. */
-  readonly seconds?: number | undefined;
 }
 
 /** An upgrade of a running cluster to another release. */
@@ -152,9 +142,6 @@ export interface VerdictPolicy extends Pick<
   /** The rules that the cell's cluster waives. */
   readonly allow?: readonly string[];
 }
-
-/** A verdict, with its reason and exit code. */
-export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode" | "untested" | "unverified">;
 
 /** How an attempt at a cell ended. */
 export type CellOutcome = JudgedAttempt & Cleanup;

@@ -11,7 +11,6 @@ import {
   type Assignment,
   type FromWorker,
   type Job,
-  type Judged,
   type JudgedAttempt,
   type Phase,
   type Preload,
@@ -21,6 +20,7 @@ import {
   type ToWorker,
 } from "./protocol";
 import { selectForProcess } from "../../core/engine/remote/selection";
+import type { Judged } from "../report/judged-cell";
 
 export interface JobContext {
   /** The id of the process that started the worker. */

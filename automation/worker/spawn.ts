@@ -10,19 +10,19 @@ import {
 } from "../../core/system/leftover-processes";
 import { ownProcess } from "../../core/system/process-name";
 import {
-  stackNameOf,
   type Answers,
   type FromWorker,
   type Job,
-  type Judged,
   type JudgedAttempt,
   type Preload,
   type Progress,
+  stackNameOf,
   type ToWorker,
 } from "./protocol";
 import { stateDir } from "../../core/system/paths";
 import { stateVariable } from "../../core/system/child-process";
 import { onThisMachine, selectedMachine } from "../../core/engine/remote/selection";
+import type { Judged } from "../report/judged-cell";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;

@@ -3,13 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../core/engine/helper-command";
 import type { ScriptOrder } from "../../core/engine/ssh/script-main";
 import { sshHostType } from "../../core/engine/ssh/stored-login";
-import { firewallVariables, type FirewallPlan } from "../../core/plan/hosts/firewall";
+import { firewallVariables } from "../../core/plan/hosts/firewall";
 import { checkVariables, prepareVariables } from "../../core/plan/hosts/preparation";
-import type { HostNeeds } from "../../core/plan/hosts/needs";
 import { aliasesFromParent } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine, RemoteShell } from "./connection";
 import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
+import type { FirewallPlan, HostNeeds } from "../../core/plan/types";
 
 export interface SshHostArgs {
   /** The host's name in messages. */

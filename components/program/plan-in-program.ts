@@ -9,7 +9,6 @@ import { killUntrackedProcesses } from "../../core/change/forgotten-processes";
 import { restoreImages } from "../../core/change/restore-images";
 import { failingNodes } from "../../core/checks/failing-nodes";
 import { inspectRemoval } from "../../core/checks/holdings";
-import { noteLine } from "../../core/config/compatibility/review";
 import type { ClusterSpec } from "../../core/config/spec";
 import { openPortsOf } from "../../core/hosts/open-ports";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
@@ -21,13 +20,12 @@ import { recordProgramPlan, recordProgramRegistry } from "../../core/inventory/p
 import { recordOwnPlace } from "../../core/inventory/program-stack";
 import { unconfirmedDangers } from "../../core/plan/changes/dangers";
 import { renamingInStack } from "../../core/plan/changes/removal";
-import type { ClusterChange, Deployed } from "../../core/plan/cluster-change";
+import type { ClusterChange, Deployed, Snapshot } from "../../core/plan/cluster-change";
 import { clusterInputs } from "../../core/plan/cluster-inputs";
 import { crowdingNotes } from "../../core/plan/hosts/crowding";
 import { LABEL } from "../../core/plan/labels";
 import { recovered, recoveryRefusal } from "../../core/plan/lost-plan";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
-import type { Snapshot } from "../../core/plan/recovered-plan";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
@@ -35,6 +33,7 @@ import type { ProgramUpdate } from "../update-start";
 import { displacedClusters, noteCluster } from "./declared-clusters";
 import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
+import { noteLine } from "../../core/config/compatibility/rule";
 
 /**
  * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable

@@ -1,10 +1,9 @@
 import { appDefinitions } from "../config/services/app-definition";
 import { withHosts } from "../engine/hosts";
-import { marathonFrameworkName } from "../plan/containers/marathon";
 import type { ClusterPlan } from "../plan/types";
 import { observe } from "../readiness/observe";
 import { waitUntil } from "../base/wait";
-import { dnsSettings } from "../plan/node-settings";
+import { dnsSettings, marathonFrameworkName } from "../plan/node-settings";
 
 /** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
 const defaultRefresh = 60;

@@ -5,7 +5,6 @@ import { AppError, tryRequest, type AppClient } from "../apps/requests";
 import { abandonedApps } from "../plan/abandoned-apps";
 import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
 import { type AppSecrets, needsPassword, secretNamesOf, withSecrets } from "../plan/containers/app-secrets";
-import { flagFilePath } from "../plan/containers/user-flags";
 import { contentsOf } from "../plan/contents";
 import type { AppPlan } from "../plan/types";
 import { withHosts } from "../engine/hosts";
@@ -14,6 +13,7 @@ import { remainingPlan } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
 import { readContents } from "../system/secrets";
+import { flagFilePath } from "../plan/node-paths";
 
 type OnProgress = (line: string) => void;
 

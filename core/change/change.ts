@@ -12,7 +12,6 @@ import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
 import { openFilesLimit } from "../checks/open-files";
 import { keyLogs } from "../checks/preloads";
 import { chooseSubnet } from "../checks/subnet";
-import type { Review } from "../config/compatibility/review";
 import { inspectPath } from "../config/load";
 import { withMountedPaths } from "../config/mounted-paths";
 import type { ClusterSpec } from "../config/spec";
@@ -29,12 +28,10 @@ import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
 import { withoutIdResets } from "../plan/agent-identity";
 import { assessChange } from "../plan/assessment";
 import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
-import { logsKeys } from "../plan/containers/key-log";
 import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "../plan/draft";
 import { localHost, sshHostPlan } from "../plan/host-choice";
 import { barredHosts } from "../plan/host-setups";
 import { imageOf, type PlanInputs } from "../plan/inputs";
-import { keptNotes } from "../plan/kept/update";
 import { keptImages, lacksResolver } from "../plan/kept/withheld-features";
 import { LABEL } from "../plan/labels";
 import { changingPrograms } from "../plan/living-containers";
@@ -51,6 +48,9 @@ import { checkCertificates } from "../system/certificates";
 import { inspectEffects, readInStack } from "./effects";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { selectedMachine } from "../engine/remote/selection";
+import type { Review } from "../config/compatibility/rule";
+import { keptNotes } from "../plan/notes";
+import { logsKeys } from "../plan/node-settings";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */

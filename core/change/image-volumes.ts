@@ -5,11 +5,11 @@ import { inspectContainers } from "../engine/docker-queries";
 import { linkOf, withHosts } from "../engine/hosts";
 import { remainingPlan } from "../inventory/deployed";
 import type { ClusterChange } from "../plan/cluster-change";
-import { successorVolume } from "../plan/kept/image-volumes";
 import { LABEL } from "../plan/labels";
 import { logicalName } from "../plan/logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../plan/types";
 import type { StepOptions } from "./step";
+import { successorVolume } from "../plan/volume-names";
 
 const copySeconds = 7200;
 

@@ -9,10 +9,9 @@ import { observe, observeContainers } from "../readiness/observe";
 import { waitFor } from "../base/wait";
 import { latestAgent, uselessIdIn } from "../mesos/agent-recovery";
 import { inspectContainers } from "../engine/docker-queries";
-import { leaderAmong } from "../readiness/judge";
 import { askNode } from "../readiness/ask";
 import type { ListedAgents } from "../readiness/gone-agents";
-import type { NodeObservation } from "../readiness/observation";
+import { leaderAmong, type NodeObservation } from "../readiness/observation";
 import { electionWait, type StepOptions } from "./step";
 
 /** An agent that shuts its tasks down logs a few lines for each. */

@@ -3,11 +3,11 @@ import * as os from "node:os";
 import type { HostFacts } from "../config/compatibility/rule";
 import type { ClusterSpec } from "../config/spec";
 import { NoEngineError } from "../engine/docker";
-import { wantsDockerProxy } from "../plan/containers/docker-tasks";
 import type { Role } from "../plan/types";
 import { engineFacts } from "./engine-review";
 import { availableMemory } from "../system/available-memory";
 import { sum } from "../base/collections";
+import { wantsDockerProxy } from "../config/compatibility/settings";
 
 /** The resources that a cell needs while it has a cluster. */
 export interface Needs {

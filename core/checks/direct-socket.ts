@@ -1,8 +1,9 @@
 import { LABEL } from "../plan/labels";
 import type { ClusterSpec } from "../config/spec";
-import { engineSocket, proxyFolder, wantsDockerProxy } from "../plan/containers/docker-tasks";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
 import { renewalRemedy } from "../plan/kept/withheld-features";
+import { engineSocket, proxyFolder } from "../plan/node-paths";
+import { wantsDockerProxy } from "../config/compatibility/settings";
 
 /**
  * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { release } from "node:os";
-import { noteLine, reviewCluster, type Review } from "../config/compatibility/review";
+import { reviewCluster } from "../config/compatibility/review";
 import { upgradedCell, withUpgradeReview } from "../config/test-upgrade";
-import type { HostFacts } from "../config/compatibility/rule";
+import { type HostFacts, noteLine, type Review } from "../config/compatibility/rule";
 import { usesDocker } from "../config/compatibility/settings";
 import type { DrillSpec } from "../config/drills/drill-spec";
 import type { CellSpec, ClusterSpec } from "../config/spec";

@@ -3,11 +3,11 @@ import { DockerError, runAsRoot } from "../engine/docker";
 import { listContainers } from "../engine/docker-queries";
 import { linkOf, withHosts } from "../engine/hosts";
 import type { ClusterObject } from "../inventory/engine-labels";
-import { type FormerVolume, lossesOnFormerHost } from "../plan/changes/losses/former-host";
 import type { Loss } from "../plan/changes/losses/types";
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { imageWithShell } from "../engine/shell-image";
+import { type FormerVolume, lossesOnFormerHost } from "../plan/changes/losses/findings";
 
 /** Prints a volume's top entries, and the folders of Mesos' persistent volumes in it. */
 const listing = "cd /volume && ls -A | head -n 20 && { ls -d volumes/roles/*/* 2>/dev/null || true; }";

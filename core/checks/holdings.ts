@@ -1,5 +1,4 @@
 // Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
-import { shareCgroupRoot } from "../plan/kept/agent-rights";
 import { errorMessage } from "../base/errors";
 import { HostError } from "../engine/ssh/link";
 import { remainingPlan } from "../inventory/deployed";
@@ -8,8 +7,7 @@ import { flagOf } from "../plan/node-settings";
 import { fitsIn, type Resource } from "../plan/agent-resources";
 import { type Findings, withFindings } from "../plan/changes/losses/findings";
 import type { Holding, Loss } from "../plan/changes/losses/types";
-import { changesMesos } from "../plan/changes/owners";
-import type { Change } from "../plan/changes/types";
+import { type Change, changesMesos } from "../plan/changes/types";
 import { count } from "../base/text";
 import type { Deployed } from "../plan/cluster-change";
 import type { ClusterPlan } from "../plan/types";
@@ -20,6 +18,7 @@ import { requireNoHiddenReservations } from "./hidden-reservations";
 import { withImageVolumes } from "./image-volumes";
 import { whyOf } from "../plan/changes/losses/nodes";
 import { isPidOf } from "../readiness/operator-state";
+import { shareCgroupRoot } from "../plan/containers/agent-rights";
 
 /** An agent in a master's `/slaves`. */
 interface ListedAgent {

@@ -3,9 +3,9 @@ import { anonymousVolumes, firstEntry } from "../engine/container-files";
 import { together, withImpact } from "../plan/changes/losses/impacts";
 import type { Held, Impact, Loss } from "../plan/changes/losses/types";
 import type { Change } from "../plan/changes/types";
-import { successorVolume } from "../plan/kept/image-volumes";
 import type { ClusterPlan } from "../plan/types";
 import { inEachContainer } from "./on-engines";
+import { successorVolume } from "../plan/volume-names";
 
 /** Adds each anonymous volume of a container that ends: as kept if its successor takes it over, or else as lost. */
 export async function withImageVolumes(

@@ -8,11 +8,13 @@ import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { same } from "../base/same";
 import { list } from "../base/text";
-import { withEarlierLibmesos } from "../plan/kept/libmesos";
 import type { TestLibmesos } from "../plan/test-libmesos";
-import type { ClusterPlan } from "../plan/types";
+import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../plan/types";
 import { isDefaultBridgeRouted } from "./engine-access";
 import { selectedMachine } from "../engine/remote/selection";
+import { asCreated } from "../plan/living-containers";
+import { mastersVersion } from "../plan/cluster";
+import { libmesosMountPoint } from "../plan/node-paths";
 
 type Environment = Readonly<Record<string, unknown>>;
 
@@ -172,4 +174,39 @@ async function requireRouteToScheduler(
 ): Promise<void> {
   if (target.kind !== "local") throw tunnelsOnlyError(target.kind);
   if (image === undefined && !(await isDefaultBridgeRouted({ registry }, work))) throw relayOnlyError();
+}
+
+/**
+ * Lets the user's containers keep the libmesos that they were created with, if they would otherwise be replaced only to
+ * mount another. We cannot tell a scheduler from a database, so all of them have the library, and an old driver works
+ * with new masters. A container that is replaced for another reason gets the current library.
+ * @param plan a plan whose library follows the masters' version
+ * @param isAvailable whether an earlier library's folder can still be mounted
+ */
+export function withEarlierLibmesos(
+  plan: ClusterPlan,
+  before: ClusterPlan,
+  isAvailable: (folder: string) => boolean,
+): ClusterPlan {
+  // A new library without new masters means that the user has stopped naming a release.
+  if (plan.libmesos !== before.libmesos && mastersVersion(plan) === mastersVersion(before)) return plan;
+  const containers = plan.containers.map((now) => {
+    const old = before.containers.find(({ key }) => key === now.key);
+    const library = libraryOf(now);
+    const earlier = old && libraryOf(old);
+    if (old === undefined || library === undefined || earlier === undefined) return now;
+    // Take only the path from the stored plan. Its keys are in another order, which would change a label's hash.
+    const { source } = earlier;
+    const kept = {
+      ...now,
+      hostMounts: now.hostMounts.map((one) => (one === library ? { ...one, source } : one)),
+    };
+    return same(asCreated(kept), asCreated(old)) && isAvailable(source) ? kept : now;
+  });
+  return { ...plan, containers };
+}
+
+function libraryOf({ role, hostMounts }: ContainerPlan): HostMountPlan | undefined {
+  const isLibrary = ({ path }: HostMountPlan): boolean => path === libmesosMountPoint;
+  return role === "user" ? hostMounts.find(isLibrary) : undefined;
 }

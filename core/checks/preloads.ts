@@ -3,12 +3,13 @@ import { inspectImages } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { needsCgroupView } from "../plan/containers/cgroup-view";
-import { sectionsWithTls } from "../plan/containers/key-log";
-import { deployedLibrary, otherPreloads, type Preloaded } from "../plan/containers/preload";
+import { deployedLibrary, otherPreloads } from "../plan/containers/preload";
 import { imageOf, type PlanInputs, type PreloadInputs, type ResolvedImage } from "../plan/inputs";
 import type { ClusterPlan } from "../plan/types";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { preloadLibrary } from "../images/sources/preload";
+import { sectionsWithTls } from "../config/compatibility/settings";
+import type { Preloaded } from "../plan/node-paths";
 
 /** A library for each config section that needs it. */
 export type Preloads = Readonly<Record<string, PreloadInputs>>;

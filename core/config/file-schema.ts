@@ -417,3 +417,6 @@ function cellPerValue(written: unknown): string | undefined {
     [],
   );
 }
+
+/** Tells a path from other text, such as a version, which is a mistake that the schema explains. */
+export const clusterPath = /[/]|[.](?:ya?ml|json)$/;

@@ -3,8 +3,7 @@ import { everyFlagName, type MesosRole } from "../mesos/flags/flags";
 import { allVersions } from "../mesos/versions";
 import { composeKeysForEditors } from "./compose/request";
 import { containerSchema, containersSchema } from "./containers/container-schema";
-import { clusterFileSchema, matrixFileSchema } from "./file-schema";
-import { clusterPath } from "./named-cluster";
+import { clusterFileSchema, clusterPath, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "./one-meaning";
 import { docOf, hintOf } from "./problems/hints";
 

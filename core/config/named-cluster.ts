@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isMapping, valueAt } from "../base/json";
 import type { Locate } from "./files-beside";
-import { clusterFileSchema, clusterFrame } from "./file-schema";
+import { clusterFileSchema, clusterFrame, clusterPath } from "./file-schema";
 import { withCoercedValues } from "./one-meaning";
 import { type Fault, type Finding, formatPath, type Path, type View, viewAt } from "./problems/fault";
 import { ConfigError } from "./problems/problem";
@@ -73,9 +73,6 @@ export function stackSettings(
   if (faults.length > 0) throw new ConfigError(written.source.problems(faults, 1));
   return { written, view: viewAt(cluster, [], withoutEncrypted(cluster.value, sealed)), secrets };
 }
-
-/** Tells a path from other text, such as a version, which is a mistake that the schema explains. */
-export const clusterPath = /[/]|[.](?:ya?ml|json)$/;
 
 /** Returns the path that a matrix has as its `cluster`, if any. */
 export function clusterFileOf(matrix: View): string | undefined {

@@ -1,4 +1,4 @@
-import { absoluteId, duplicateIdFindings } from "./services/apps";
+import { duplicateIdFindings } from "./services/apps";
 import { mapVariables } from "./services/app-env";
 import { appSpecs } from "./services/exported-apps";
 import type { ClusterInput } from "./cluster-schema";
@@ -9,6 +9,7 @@ import { mesosDnsFaults } from "./services/mesos-dns-config";
 import type { AppSpec, ClusterSpec, JsonObject, MarathonSpec } from "./spec";
 import { buildEnv, buildFlags } from "./flags/spec-values";
 import { isMapping, valueAt } from "../base/json";
+import { absoluteId } from "./services/app-definition";
 
 const APPS_TIMEOUT = 300;
 

@@ -2,11 +2,11 @@ import { apacheLibrary, apacheVersions } from "../mesos/images/apache";
 import { isVersion } from "../mesos/versions";
 import type { UpgradeBuildInput } from "./inferred.generated";
 import { buildImage } from "./images/image-source";
-import type { Review } from "./compatibility/review";
 import { type Fault, type Finding, show, type View } from "./problems/fault";
 import type { CellSpec, ClusterSpec, MastersSpec, RuleNote, UpgradeTarget } from "./spec";
 import { targetName } from "./upgrade-target";
 import { plural } from "../base/text";
+import type { Review } from "./compatibility/rule";
 
 /** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {

@@ -3,13 +3,13 @@ import { text } from "node:stream/consumers";
 import { parseCredentials } from "../mesos/flags/credentials";
 import type { ReadinessNode } from "../plan/types";
 import { flagOfVariable } from "../mesos/flags/variables";
-import { flagFilePath } from "../plan/containers/user-flags";
 import { docker } from "./docker";
 import type { HostLink } from "./hosts";
 import { type HttpAnswer, httpGet, requestOptionsOf, type Route, type TlsAgents } from "./http-get";
 import { type IncomingMessage, request } from "node:http";
 import { ownUserAgent } from "../plan/own-requests";
 import { inspectContainers } from "./docker-queries";
+import { flagFilePath } from "../plan/node-paths";
 
 /** The master or agent that a request goes to. */
 export interface Asked {

@@ -15,11 +15,11 @@ export async function quoteLines(node: ReadinessNode, count: number, engine?: st
     if (!(error instanceof DockerError)) throw error;
     return [`(not available: ${error.message.replaceAll("\n", "; ")})`];
   }
-  return hideSecretsOf(node, lines, engine);
+  return redactSecretsOf(node, lines, engine);
 }
 
 /** Hides a node's secrets in lines that it wrote. */
-export async function hideSecretsOf(
+export async function redactSecretsOf(
   { container, secretFiles = [] }: ReadinessNode,
   lines: readonly string[],
   engine?: string,

@@ -11,9 +11,9 @@ import type {
   DockerVersion,
   DockerVolume,
 } from "./docker-types";
-import type { Labels } from "../plan/containers/container";
 import { httpGet } from "./http-get";
 import { dockerState, PodmanClientError, withShortNames, runsOnPodman } from "./podman";
+import type { Labels } from "../plan/labels";
 
 export type QueryOptions = Pick<DockerOptions, "engine" | "signal" | "timeout">;
 

@@ -1,4 +1,4 @@
-import type { Labels } from "../plan/containers/container";
+import type { Labels } from "../plan/labels";
 
 // The parts of the Docker Engine API's responses that we read. Source: moby/moby api/swagger.yaml.
 

@@ -4,9 +4,9 @@ import { asRoot, script, sshPort } from "./script";
 import { ifReachable, withLink } from "../engine/hosts";
 import { HostError, type SshLink } from "../engine/ssh/link";
 import type { CommandResult } from "../engine/ssh/session";
-import { type FirewallPlan, firewallVariables } from "../plan/hosts/firewall";
+import { firewallVariables } from "../plan/hosts/firewall";
 import { withStdin } from "../base/shell";
-import type { ClusterPlan, SshHostPlan } from "../plan/types";
+import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../plan/types";
 import { isSameHost } from "../plan/logical-names";
 import { sshHostsOf } from "../plan/hosts/moves";
 

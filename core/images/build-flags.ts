@@ -6,10 +6,9 @@ import { show } from "../config/problems/fault";
 import type { ClusterSpec } from "../config/spec";
 import { docker, DockerError, NoEngineError, type WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
-import { programIn } from "../plan/containers/keeper";
-import { agentProgram, masterProgram } from "../plan/containers/flags";
 import { flagOwners, hasFlag, type FlagOwner } from "../plan/containers/user-flags";
 import { imageOf, type PlanInputs } from "../plan/inputs";
+import { agentProgram, masterProgram, programIn } from "../plan/node-paths";
 
 type Images = PlanInputs["images"];
 

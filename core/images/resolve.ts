@@ -15,8 +15,6 @@ import { isOnHosts } from "./on-hosts";
 import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
 import { jsonIn } from "../plan/hidden/values";
 import { requireEmulation } from "./sources/apache/apache";
-import { usesTaskImage } from "../plan/containers/apps";
-import { wantsDockerProxy } from "../plan/containers/docker-tasks";
 import { withSoftware } from "./sources/agent-software";
 import { carrierImage } from "./sources/carrier";
 import { dockerProxyImage, leaderProxyImage, resolverImage, taskImage } from "./sources/helper-images";
@@ -35,9 +33,11 @@ import { mesosImage } from "./sources/mesos";
 import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
 import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
-import { sectionOf } from "../plan/containers/user-containers";
 import { nonEmpty } from "../base/json";
 import { imageFor, withDeclaredVolumes } from "./sources/container-image";
+import { usesTaskImage } from "../config/services/app-definition";
+import { wantsDockerProxy } from "../config/compatibility/settings";
+import { sectionOf } from "../plan/logical-names";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */

@@ -4,9 +4,10 @@ import { backendAt, defaultBackend, isPrivate, pointerTo } from "../pulumi/backe
 import type { Unknown } from "../pulumi/stack-state";
 import { readRecord } from "./cluster-record";
 import { findCluster, hasSilentHost, stackOf } from "./find-cluster";
-import { hasCluster, type StackOfCluster } from "./find-stack";
+import type { StackOfCluster } from "./find-stack";
 import { type Decision, judgeConfirmed } from "./garbage";
 import { type KnownCluster, knownOf } from "./known-clusters";
+import { hasCluster } from "../pulumi/state";
 
 export interface Confirmed extends Decision {
   readonly kind: "judged";

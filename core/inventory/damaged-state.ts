@@ -7,7 +7,7 @@ import { onHosts } from "./all-engines";
 import { listObjects } from "./engine-labels";
 import { hasMachines, type StackOfCluster } from "./find-stack";
 import { recordedHosts } from "./host-record";
-import { withoutStateCommand } from "./sighting";
+import { withoutStateCommand } from "./namesakes";
 
 type Found = Omit<StackOfCluster, "kind">;
 

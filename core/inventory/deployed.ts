@@ -6,19 +6,18 @@ import { PreconditionError } from "../base/errors";
 import { HostError } from "../engine/ssh/host-error";
 import { withReplacements } from "../plan/applied-plan";
 import { same } from "../base/same";
-import type { Deployed } from "../plan/cluster-change";
+import type { Deployed, Snapshot } from "../plan/cluster-change";
 import { generatedType } from "../plan/generated";
 import { unseenText } from "../plan/guards/unseen";
 import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
 import { ownershipIn, withIdentity } from "../plan/identity";
 import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../plan/logical-names";
-import type { Snapshot } from "../plan/recovered-plan";
 import type { ClusterPlan } from "../plan/types";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { OwnResource } from "../pulumi/program-state";
 import { privateState, requireKnown } from "../pulumi/stack-state";
-import type { StackState } from "../pulumi/state";
-import { isPool, recordedPlan } from "./cluster-record";
+import { hostsWithResources, type StackState } from "../pulumi/state";
+import { recordedPlan } from "./cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
 import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack";
 import { requireRestorable } from "./damaged-state";
@@ -26,7 +25,7 @@ import { located } from "./host-addresses";
 import { noteStoredHosts } from "./host-record";
 import { snapshotIn } from "./remains";
 import { snapshotInState } from "./stack-remains";
-import { hostsWithResources, isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
+import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
 import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
   deployedApps,
@@ -40,6 +39,7 @@ import {
 import { readWarm } from "./warm-record";
 import { localHost } from "../plan/host-choice";
 import { requireFreeName } from "./name-reservation";
+import { isPool } from "./record-kinds";
 
 /**
  * Selects which Pulumi stack to read:

@@ -11,16 +11,18 @@ import { shellWord } from "../base/shell";
 import { warnOf } from "../pulumi/backend-search";
 import type { Unknown } from "../pulumi/stack-state";
 import { unseenText, type UnseenStack } from "../plan/guards/unseen";
-import { type FindOptions, useStackOf, fromRecord, hasCluster, type StackOfCluster } from "./find-stack";
+import { type FindOptions, fromRecord, type StackOfCluster, useStackOf } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "./host-record";
 import { labelledClusters } from "./labelled-clusters";
 import { programPlan } from "./program-record";
-import { lookFor, namesakeText, type FoundObjects } from "./sighting";
+import { type FoundObjects, lookFor } from "./sighting";
 import { plural, printable } from "../base/text";
 import { localHost } from "../plan/host-choice";
-import { isPool } from "./cluster-record";
 import type { ClusterPlan, SshHostPlan } from "../plan/types";
 import { hostId, isSameHost } from "../plan/logical-names";
+import { isPool } from "./record-kinds";
+import { namesakeText } from "./namesakes";
+import { hasCluster } from "../pulumi/state";
 
 export interface ClusterFacts extends Omit<StackOfCluster, "kind">, FoundObjects {
   readonly name: string;

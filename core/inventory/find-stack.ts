@@ -16,14 +16,8 @@ import { type Located, locateStack } from "../pulumi/locate-stack";
 import type { ProgramStack } from "../pulumi/stack-folder";
 import { fullName, givenFullName, isService } from "../pulumi/stack-name";
 import type { Unknown } from "../pulumi/stack-state";
-import { project, type StackState, type StateResource } from "../pulumi/state";
-import {
-  type ClusterRecord,
-  readRecord,
-  type RecordedPlan,
-  recordedPlan,
-  recordStack,
-} from "./cluster-record";
+import { hasCluster, project, type StackState } from "../pulumi/state";
+import { readRecord, type RecordedPlan, recordedPlan, recordStack } from "./cluster-record";
 import { noteStoredHosts, recordedHosts } from "./host-record";
 import { findInPrograms } from "./program-stack";
 import { reconcile, type Stored } from "./reconcile";
@@ -31,6 +25,7 @@ import { clusterIn, storedIdentity, type StoredIdentity } from "./stored-identit
 import { plansIn } from "./stored-plans";
 import { shellWord } from "../base/shell";
 import { orUndefined } from "../base/errors";
+import type { ClusterRecord } from "./record-kinds";
 
 export interface FindOptions {
   /** Whether the caller creates the cluster if it is absent. Its backend need not exist yet. */
@@ -273,14 +268,6 @@ function unseenStack(record: ClusterRecord, url: string, read: Read | undefined)
 
 function hasIdentityOf({ identities }: OwnIds, record: ClusterRecord): boolean {
   return identities.includes(identityOf(record.ownership));
-}
-
-/** Whether a stack has anything besides what `pulumi destroy` or a refused update leaves. */
-export function hasCluster({ state, copy }: Pick<StackOfCluster, "state" | "copy">): boolean {
-  // A stack for `hostsFrom` may consist of nothing but its output.
-  const counts = ({ type, outputs }: StateResource): boolean =>
-    !/^(?:pulumi|mesos):/.test(type) || (outputs?.plan ?? outputs?.hosts) !== undefined;
-  return copy !== undefined || (state?.resources ?? []).some(counts);
 }
 
 /** A cloud network or service account may exist before the first machine is recorded, so the target counts too. */

@@ -3,14 +3,13 @@ import { nameRule } from "../config/fields/name";
 import { list } from "../base/text";
 import type { CloudGroup } from "../plan/hosts/gcp-groups";
 import { isCreatedBy } from "../plan/hosts/gcp-stamp";
-import type { ClusterRecord } from "./cluster-record";
 import type { KnownCluster } from "./known-clusters";
 import { purposeText, type Holder } from "./holds/purpose";
 import type { Unknown } from "../pulumi/stack-state";
-import { withoutStateCommand } from "./sighting";
-import { isBusy } from "./warm-record";
 import { holderText } from "../system/lock-file";
 import { livenessOf, pidOf, type Liveness } from "../system/process-name";
+import { type ClusterRecord, isBusy } from "./record-kinds";
+import { withoutStateCommand } from "./namesakes";
 
 /** Whether to remove a cluster, and why. */
 export interface Decision {

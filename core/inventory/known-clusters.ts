@@ -2,7 +2,7 @@ import { namesNoEngine, otherEngineOf, selectedEngine } from "./own-engine";
 import { mesosKind, type MesosKind } from "../plan/mesos-kind";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { stackNames } from "../pulumi/stack-folder";
-import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
+import { readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { holdersOf } from "./holds/hold";
 import type { FoundCluster } from "./find-cluster";
@@ -13,6 +13,7 @@ import type { Holder } from "./holds/purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
 import { NoEngineError } from "../engine/docker";
 import { selectedMachine } from "../engine/remote/selection";
+import { type ClusterRecord, isPool } from "./record-kinds";
 
 /** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
 export interface KnownCluster extends Identity {

@@ -8,9 +8,10 @@ import { extendedExpiry } from "./expiry";
 import { holdCluster } from "./holds/hold";
 import { findCluster, usable } from "./find-cluster";
 import { inventory, type KnownCluster, knownOf } from "./known-clusters";
-import { changeRecord, isPool, readRecord } from "./cluster-record";
+import { changeRecord, readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { warnOf } from "../pulumi/backend-search";
+import { isPool } from "./record-kinds";
 
 /**
  * Records a new expiry as a lease, which is an empty volume with the cluster's labels. A volume is used

@@ -10,11 +10,12 @@ import type { ClusterPlan, HostPlan } from "../plan/types";
 import { livenessOf, ownProcess } from "../system/process-name";
 import { type HostEngine, onHosts } from "./all-engines";
 import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
-import { type Namesake, namesakesAmong, namesakeText, withoutStateCommand } from "./sighting";
+import { namesakesAmong } from "./sighting";
 import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
 import { after } from "./expiry";
 import { hostId } from "../plan/logical-names";
 import { sshHostsOf } from "../plan/hosts/moves";
+import { type Namesake, namesakeText, withoutStateCommand } from "./namesakes";
 
 /** How long other machines respect a reservation, such as the one that a failed `pulumi up` leaves. */
 const reservationSeconds = 3600;

@@ -3,9 +3,9 @@
 import { createHash } from "node:crypto";
 import { same } from "../base/same";
 import type { Deployed } from "../plan/cluster-change";
-import { COMMAND, hostOfResource, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
+import { COMMAND, ownerOf, typeAndName } from "../plan/logical-names";
 import type { ClusterPlan } from "../plan/types";
-import type { StackState, StateResource } from "../pulumi/state";
+import { hostsWithResources, type StackState, type StateResource } from "../pulumi/state";
 import type { RecordedPlan } from "./cluster-record";
 import { checkState, withRecreated } from "./state-check";
 import { inheritedApps, plansIn } from "./stored-plans";
@@ -72,16 +72,4 @@ export function untrackedApps(
   const names = new Set(own.map(({ urn }) => typeAndName(urn)[1]));
   const apps = (plan?.apps ?? []).filter(({ key }) => !names.has(COMMAND.app(key)));
   return apps.length === 0 ? {} : { untrackedApps: apps };
-}
-
-export function hostsWithResources(
-  cluster: string | undefined,
-  resources: readonly Pick<StateResource, "urn" | "outputs">[] = [],
-): Pick<Deployed, "hosts" | "containerHosts"> {
-  const own = resources.filter(({ urn }) => (ownerOf(urn) ?? cluster) === cluster);
-  const hosts = [...new Set(own.flatMap(({ urn }) => hostOfResource(urn) ?? []))];
-  const containers = own
-    .filter(({ urn }) => kindOf(...typeAndName(urn)) === "container")
-    .map(({ urn, outputs }): [string, string] => [String(outputs?.id), hostOfResource(urn) ?? ""]);
-  return hosts.length === 0 ? {} : { hosts, containerHosts: Object.fromEntries(containers) };
 }

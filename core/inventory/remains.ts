@@ -4,10 +4,10 @@ import { valueAt } from "../base/json";
 import type { AppSecrets } from "../plan/containers/app-secrets";
 import { LABEL } from "../plan/labels";
 import { COMMAND, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
-import type { Snapshot, StoredContainer } from "../plan/recovered-plan";
 import type { ReadinessPlan, Role } from "../plan/types";
 import type { StateResource } from "../pulumi/state";
 import { deployedApps, updatesIn } from "./stored-plans";
+import type { Snapshot, StoredContainer } from "../plan/cluster-change";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
 

@@ -1,10 +1,10 @@
 // Reads a cluster's resources from a stack that another process changes. A program reads its own with `readSnapshot`.
 import { isMapping } from "../base/json";
-import type { Snapshot } from "../plan/recovered-plan";
 import { backendOf, nameInPulumi } from "../pulumi/backend-choice";
 import { exportWithSecrets, readStack, requireKnown } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { snapshotIn } from "./remains";
+import type { Snapshot } from "../plan/cluster-change";
 
 /** The key with which Pulumi marks a secret, among other special values. */
 const signature = "4dabf18193072939515e22adb298388d";

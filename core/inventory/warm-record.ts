@@ -10,12 +10,7 @@ import { namesIn, tryReadJson } from "../system/try-read";
 import { nameRule } from "../config/fields/name";
 import { lastingAddress, type RemoteMachine, selectedMachine } from "../engine/remote/selection";
 import { clientAddress } from "../engine/docker-address";
-
-/**
- * The lifecycle state of a warm (reusable) cluster. It is `in-use` during a test, and then moves through
- * `used` and `resetting` to `ready`. A process must hold the cluster to change the state.
- */
-export type WarmState = "in-use" | "used" | "resetting" | "ready";
+import { isBusy, type WarmState } from "./record-kinds";
 
 /** The local record of a warm cluster, which `run --reuse` keeps running between runs. */
 export interface WarmRecord {
@@ -106,11 +101,6 @@ export function warmStatus(name: string): WarmStatus | undefined {
   if (claim?.purpose === "test") return { state: "in-use", idleUntil, claim };
   const abandoned = claim === undefined && state === record.state && isBusy(state);
   return { state: abandoned ? "dirty" : state, idleUntil, claim };
-}
-
-/** Whether the state means that a process is changing the cluster, or died while doing so. */
-export function isBusy(state: WarmState): boolean {
-  return state === "in-use" || state === "resetting";
 }
 
 function fileOf(name: string): string {

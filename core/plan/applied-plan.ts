@@ -3,8 +3,9 @@ import { same } from "../base/same";
 import type { ResourceOperation } from "./changes/types";
 import { asCreated, asRecreated } from "./living-containers";
 import { logicalName } from "./logical-names";
-import { asStored, type Snapshot } from "./recovered-plan";
+import { asStored } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, ReadinessNode } from "./types";
+import type { Snapshot } from "./cluster-change";
 
 /** The type of the Pulumi component that keeps a program's plan. Changing it would lose that plan. */
 export const storedPlanType = "mesos:cluster:StoredPlan";

@@ -1,11 +1,11 @@
-import type { Review } from "../config/compatibility/review";
 import type { Danger } from "../mesos/dangers";
 import type { PlanChanges } from "./changes/types";
 import type { OwnIds } from "./identity";
 import type { Identity, Ownership } from "./inputs";
-import type { AppPlan, ClusterPlan, SshHostPlan } from "./types";
+import type { AppPlan, ClusterPlan, ContainerPlan, ReadinessPlan, Role, SshHostPlan } from "./types";
 import { readdressedHosts } from "./hosts/moves";
 import type { ClusterSpec } from "../config/spec";
+import type { Review } from "../config/compatibility/rule";
 
 /** What is known about an existing cluster. Only `core/inventory/deployed.ts` creates values of this type. */
 export interface Deployed {
@@ -118,4 +118,47 @@ export interface EngineTraits {
   readonly onPodman?: boolean | undefined;
   /** The engine's default log driver. Default: json-file, as on a new installation. */
   readonly logDriver?: string | undefined;
+}
+
+/** What a stack's resources still show of a cluster whose plan is missing. Maps are keyed by resource name. */
+export interface Snapshot {
+  readonly containers: ReadonlyMap<string, StoredContainer>;
+  /** The volumes' names on the engine. */
+  readonly volumes: ReadonlyMap<string, string>;
+  /** The apps as they were last deployed. A plan is stored before its apps are. */
+  readonly apps: readonly AppPlan[];
+  /** The values of the apps' secrets, by the names that the plan uses for them. */
+  readonly appSecrets: ReadonlyMap<string, string>;
+  /** The labels of the network and the volumes. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** What the last successful readiness check required. Pulumi deletes the check when it replaces a container. */
+  readonly readiness: ReadinessPlan | undefined;
+  /** Whether a Pulumi program has begun an update that did not finish. */
+  readonly isUnfinished?: boolean;
+  /** False if the cluster's first update did not finish. */
+  readonly wasReady: boolean;
+}
+
+/** The settings with which a container was created. */
+export interface StoredContainer extends Pick<
+  ContainerPlan,
+  | "image"
+  | "entrypoint"
+  | "argv"
+  | "labels"
+  | "env"
+  | "mounts"
+  | "hostMounts"
+  | "capabilities"
+  | "hostProcesses"
+  | "hostCgroups"
+> {
+  readonly id: string | undefined;
+  readonly role: Role;
+  /** Undefined if the container has no address of its own. */
+  readonly address: string | undefined;
+  readonly extraHosts: Readonly<Record<string, string>>;
+  readonly nameservers: readonly string[];
+  /** The uploaded files' contents by path. They may be secrets. */
+  readonly uploads: ReadonlyMap<string, string>;
 }

@@ -1,7 +1,7 @@
 import { hasLeaderAddress } from "../config/leader-address";
 import { zookeeperPathOf } from "../config/fields/zookeeper-path";
-import { zookeeperPathIn } from "./node-settings";
-import { LABEL } from "./labels";
+import { leaderProxyOf, zookeeperPathIn } from "./node-settings";
+import { LABEL, type Labels } from "./labels";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
 import { logicalName, networkName, workDirKey } from "./logical-names";
 import { Addresses } from "./subnet";
@@ -12,12 +12,11 @@ import { withDiskVolumes } from "./containers/disks";
 import { planDockerProxy } from "./containers/docker-proxy";
 import { dockerTasks } from "./containers/docker-tasks";
 import { containerEnvironment, nodeVariables } from "./containers/environment";
-import { agentArgv, agentProgram, masterArgv, masterProgram, workDir } from "./containers/flags";
+import { agentArgv, masterArgv, workDir } from "./containers/flags";
 import { withOwnHostname } from "./containers/hostnames";
-import { keeperProgram, programIn } from "./containers/keeper";
 import { withKeyLog } from "./containers/key-log";
 import { imageOf, type Ownership, type PlanInputs, type ResolvedImage } from "./inputs";
-import { knowingLeader, leaderProxyOf, planLeaderProxy } from "./containers/leader-proxy";
+import { knowingLeader, planLeaderProxy } from "./containers/leader-proxy";
 import { planLoadBalancer } from "./containers/load-balancer";
 import { planMesosDns } from "./containers/mesos-dns";
 import { planMarathons } from "./containers/marathon";
@@ -28,14 +27,7 @@ import { machineDescription } from "./hosts/gcp";
 import { localHost, sshHostPlan } from "./host-choice";
 import { hostSetups } from "./host-setups";
 import { nodeKey, placesOf, type NodePlace, type Places } from "./addresses-and-ports";
-import {
-  common,
-  type Labels,
-  type Planned,
-  published,
-  readinessNode,
-  volumePlan,
-} from "./containers/container";
+import { common, type Planned, published, readinessNode, volumePlan } from "./containers/container";
 import type { ClusterPlan, ContainerPlan, HostMountPlan, HostPlan, NetworkPlan } from "./types";
 import { flagOwners, userFlags, type UserFlags } from "./containers/user-flags";
 import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from "./containers/zookeeper";
@@ -46,6 +38,7 @@ import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
 import { shortDigest } from "../base/short-digest";
 import { crowdedRoles } from "./hosts/crowding";
 import { numbers } from "../base/collections";
+import { agentProgram, keeperProgram, masterProgram, programIn } from "./node-paths";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
 export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {

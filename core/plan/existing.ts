@@ -2,13 +2,12 @@
 // starting point, because a failed update leaves resources that it lacks.
 import { same } from "../base/same";
 import { emptyPlan } from "./changes/changes";
-import type { Deployed } from "./cluster-change";
+import type { Deployed, Snapshot } from "./cluster-change";
 import { type InStack, withStoredContents } from "./stored-contents";
 import { onlyOn } from "./hosts/moves";
 import { byResource, findLeftovers, withLeftovers, withStoredSettings } from "./leftovers";
 import { asCreated, changingPrograms, creationSettings } from "./living-containers";
 import { hostId, logicalName } from "./logical-names";
-import type { Snapshot } from "./recovered-plan";
 import type { AppPlan, ClusterPlan, ContainerPlan, VolumePlan } from "./types";
 
 export interface Existing {

@@ -1,6 +1,6 @@
-import { resolverNetwork } from "./containers/resolver";
 import type { ClusterPlan } from "./types";
 import { bridgeOf } from "./user-container-addresses";
+import { resolverNetwork } from "./subnet";
 
 /** A Docker network on an SSH host. */
 export interface HostNetwork {

@@ -2,7 +2,7 @@ import { LABEL } from "./labels";
 import { portRanges, type Range } from "../config/compatibility/port-ranges";
 import { agentSetting } from "../config/compatibility/settings";
 import type { ClusterSpec } from "../config/spec";
-import { type BarredHost, chainOf } from "./hosts/firewall";
+import { chainOf } from "./hosts/firewall";
 import { servicePortRanges } from "./hosts/service-ports";
 import { portsFrom } from "./ports";
 import { hostNeeds } from "./hosts/needs";
@@ -10,6 +10,7 @@ import type { ClusterPlan, ContainerPlan, HostPlan, HostSetupPlan } from "./type
 import { hostTag } from "./identity";
 import { isMade, onlyOn, sshHostsOf } from "./hosts/moves";
 import { hostId } from "./logical-names";
+import type { BarredHost } from "./inputs";
 
 /** Plans the setup of every SSH host. A host is set up before any of the cluster's containers run on it. */
 export function hostSetups(

@@ -1,6 +1,6 @@
 import type { MountSpec, Placement, SshLogin } from "../config/spec";
 import type { Right } from "../mesos/rights";
-import type { BarredHost } from "./hosts/firewall";
+import type { Range } from "../config/compatibility/port-ranges";
 
 /** An image that has been resolved from its source in the spec and is now present on the Docker engine. */
 export interface ResolvedImage {
@@ -182,4 +182,10 @@ export function imageOf(images: PlanInputs["images"], owner: string): ResolvedIm
   const image = images[owner];
   if (image === undefined) throw new Error(`no image was resolved for ${owner}`);
   return image;
+}
+
+/** A former host, and the ports of the nodes that it had. */
+export interface BarredHost {
+  readonly ip: string;
+  readonly ports: readonly Range[];
 }

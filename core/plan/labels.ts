@@ -28,3 +28,6 @@ export const LABEL = {
 
 /** The role of a volume in which a cluster on another machine has its own copy of a mounted file or folder. */
 export const copyRole = "copy";
+
+/** The labels on everything that belongs to the cluster. */
+export type Labels = Readonly<Record<string, string>>;

@@ -4,8 +4,9 @@ import { differences } from "./changes/differences";
 import { asCreated } from "./living-containers";
 import { hostId, hostSuffix, logicalName } from "./logical-names";
 import { flagOf } from "./node-settings";
-import { asStored, inOrderOf, type Snapshot, type StoredContainer } from "./recovered-plan";
+import { asStored, inOrderOf } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, HostPlan, ReadinessNode, VolumePlan } from "./types";
+import type { Snapshot, StoredContainer } from "./cluster-change";
 
 /** A container or a volume of the state that the applied plan lacks. */
 interface Leftover {

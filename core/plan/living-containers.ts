@@ -1,11 +1,11 @@
 import { refusesId } from "./agent-identity";
-import { withEarlierAddresses } from "./kept/addresses";
-import { keeperProgram, waiting } from "./containers/keeper";
 import { firstMembers, joiningList } from "./containers/zookeeper-members";
 import { movesBetween, readdressedHosts, successionOf } from "./hosts/moves";
 import { LABEL } from "./labels";
 import { same } from "../base/same";
 import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
+import { differences } from "./changes/differences";
+import { keeperProgram, waiting } from "./node-paths";
 
 /**
  * Marks the existing containers that need not be replaced. If only the Mesos release or flags change, Mesos is
@@ -169,4 +169,26 @@ function reuseInPlace(container: ContainerPlan, made: MadeWith, old: ContainerPl
     labels: { ...labels, [LABEL.image]: undefined },
   });
   return same(rest(container, container), rest(old, made)) ? { ...container, madeWith: made } : container;
+}
+
+const addressLists = ["MESOS_MATRIX_MASTER", "MESOS_MATRIX_MASTERS", "MESOS_MATRIX_ZK"];
+
+/** Returns a container with the addresses that it was created with, if nothing else differs and those still work. */
+export function withEarlierAddresses(now: ContainerPlan, old: ContainerPlan): ContainerPlan {
+  const changed = addressLists.filter((name) => now.env[name] !== old.env[name]);
+  if (changed.length === 0) return now;
+  const current = addressLists.flatMap((name) => addressesIn(now.env[name]));
+  if (!changed.every((name) => addressesIn(old.env[name]).some((one) => current.includes(one)))) return now;
+  const earlier = Object.fromEntries(changed.map((name) => [name, old.env[name] ?? ""]));
+  const kept = { ...now, env: { ...now.env, ...earlier } };
+  return differences(old, kept).length === 0 ? kept : now;
+}
+
+/** Whether a container's variables have other addresses of the cluster's nodes than before. */
+export function getsOtherAddresses(old: ContainerPlan, now: ContainerPlan): boolean {
+  return addressLists.some((name) => now.env[name] !== old.env[name]);
+}
+
+function addressesIn(value = ""): string[] {
+  return value.match(/\d+(?:\.\d+){3}:\d+/g) ?? [];
 }

@@ -1,4 +1,3 @@
-import type { ResourceKind } from "./changes/types";
 import type { ClusterPlan, HostPlan, SshHostPlan } from "./types";
 
 /** Identifies a host for as long as it is in the cluster, whatever its address becomes. */
@@ -128,4 +127,15 @@ export function belongsTo(
 /** The name of a cluster's Docker network. It must never change, because running clusters are looked up by it. */
 export function networkName(cluster: string): string {
   return `${cluster}-net`;
+}
+
+/**
+ * The kinds of resource in a plan. `retirement` stops containers that are no longer planned, `readiness` waits for the
+ * cluster, and `tasks` removes an agent's tasks when the agent is removed.
+ */
+export type ResourceKind = "container" | "volume" | "network" | "retirement" | "readiness" | "tasks" | "app";
+
+/** The name of a container's section in the config, which is also the key of its image. */
+export function sectionOf(container: string): string {
+  return `containers.${container}`;
 }

@@ -1,9 +1,9 @@
 import { advise } from "../base/advice";
 import { printableLines } from "../base/text";
 import type { DangerId } from "../mesos/dangers";
-import type { ClusterChange, Deployed } from "./cluster-change";
+import type { ClusterChange, Deployed, Snapshot } from "./cluster-change";
 import { logicalName } from "./logical-names";
-import { recoveredPlan, type Snapshot } from "./recovered-plan";
+import { recoveredPlan } from "./recovered-plan";
 import type { ClusterPlan, Role } from "./types";
 import { ownershipIn } from "./identity";
 

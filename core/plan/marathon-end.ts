@@ -1,6 +1,6 @@
 import { type MarathonKind, whyStateIsUnreadable } from "../mesos/services/marathon-state";
-import { hasSimulatedMarathon } from "./containers/marathon";
 import type { ClusterPlan } from "./types";
+import { hasSimulatedMarathon } from "./node-settings";
 
 /** An update that ends Marathon's framework with its tasks, and erases its state. */
 export interface MarathonEnd {

@@ -2,6 +2,7 @@
 // copy in the plan would change every stack, and could disagree with a node that was held back or rebuilt from the state.
 import { defaultZookeeperPath, pathOfUrl } from "../config/fields/zookeeper-path";
 import type { ClusterPlan, ContainerPlan, Role } from "./types";
+import { preloadFolder } from "./node-paths";
 
 type Nodes = Pick<ClusterPlan, "containers">;
 
@@ -57,4 +58,51 @@ function fileOf(node: ContainerPlan | undefined, wanted: string): string | undef
   const file = node?.uploads.find(({ path }) => path === wanted);
   if (file === undefined || "content" in file) return file?.content;
   return "generated" in file && file.generated.kind === "text" ? file.generated.template : "{}";
+}
+
+export function leaderProxyOf({ containers }: Pick<ClusterPlan, "containers">): ContainerPlan | undefined {
+  return containers.find(({ role }) => role === "leader-proxy");
+}
+
+/** The znode below which Marathon keeps its state. */
+export const marathonPath = "/marathon";
+
+export const simulatedMarathonProgram = "marathon";
+
+/** A real image may have the same entrypoint, so that counts only in a plan whose images were not resolved. */
+export function hasSimulatedMarathon({ images: { marathon: image }, containers }: ClusterPlan): boolean {
+  if (image?.source !== "unresolved") return image?.env.SIMULATED_MARATHON !== undefined;
+  return containers.some(
+    ({ role, entrypoint }) => role === "marathon" && entrypoint[0] === simulatedMarathonProgram,
+  );
+}
+
+/** Returns the name under which a planned Marathon registers with Mesos. */
+export function marathonFrameworkName(marathon: ContainerPlan | undefined): string {
+  return (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";
+}
+
+export const patchedMesosDnsProgram = "/mesos-dns-patched";
+
+export function runsPatchedMesosDns({ entrypoint }: ContainerPlan): boolean {
+  return entrypoint[0] === patchedMesosDnsProgram;
+}
+
+/** The discard port, to which images/preload/key-log.c sends. */
+export const keyLogPort = 9;
+
+export const keyLogVariable = "MESOS_MATRIX_KEY_LOG";
+
+/** Returns the address to which a node sends its session keys, if it does. */
+export function keyLogAddress({ containers }: ClusterPlan, key: string): string | undefined {
+  return containers.find((one) => one.key === key)?.env[keyLogVariable];
+}
+
+export function logsKeys({ env }: ContainerPlan): boolean {
+  return keyLogVariable in env;
+}
+
+/** Whether a container preloads the cgroup-view library. */
+export function hasCgroupView({ uploads }: ContainerPlan): boolean {
+  return uploads.some(({ path }) => path.startsWith(`${preloadFolder("cgroup-view")}/`));
 }

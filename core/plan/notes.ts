@@ -1,5 +1,5 @@
 import { advise } from "../base/advice";
-import { noteLine, reviewCluster } from "../config/compatibility/review";
+import { reviewCluster } from "../config/compatibility/review";
 import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";
 import { sharedFolderWarnings } from "../config/containers/shared-folders";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../config/spec";
@@ -16,6 +16,12 @@ import { planCluster } from "./cluster";
 import { needsCgroupView } from "./containers/cgroup-view";
 import { editedPlan } from "./edited-plan";
 import { unresolvedInputs } from "./sample-inputs";
+import { noteLine } from "../config/compatibility/rule";
+import { earlierAgentNotes } from "./kept/agent-rights";
+import { taskNetworkNotes, unwrappedAgentNotes } from "./kept/container-settings";
+import type { PlanInputs } from "./inputs";
+import type { ClusterPlan } from "./types";
+import { certificateNotes } from "./kept/certificate-names";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
@@ -152,4 +158,14 @@ function upgradeWarnings(cell: CellSpec): string[] {
         `${start} replaces the agents with Docker tasks if their host has only cgroup v2, which ends the tasks there`,
       ]
     : [];
+}
+
+/** Warns about what a planned cluster lacks because it keeps its containers, and says how to renew them. */
+export function keptNotes(spec: ClusterSpec, inputs: PlanInputs, plan: ClusterPlan): string[] {
+  return [
+    ...earlierAgentNotes({ spec, plan }, inputs),
+    ...unwrappedAgentNotes(plan),
+    ...taskNetworkNotes(plan),
+    ...certificateNotes(plan),
+  ];
 }

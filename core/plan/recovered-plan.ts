@@ -3,59 +3,9 @@ import { isIdReset } from "./agent-identity";
 import { same } from "../base/same";
 import { LABEL } from "./labels";
 import { logicalName } from "./logical-names";
-import type {
-  AppPlan,
-  ClusterPlan,
-  ContainerPlan,
-  ReadinessNode,
-  ReadinessPlan,
-  Role,
-  UploadPlan,
-} from "./types";
-import { secretVariableFile } from "./containers/user-containers";
-
-/** What a stack's resources still show of a cluster whose plan is missing. Maps are keyed by resource name. */
-export interface Snapshot {
-  readonly containers: ReadonlyMap<string, StoredContainer>;
-  /** The volumes' names on the engine. */
-  readonly volumes: ReadonlyMap<string, string>;
-  /** The apps as they were last deployed. A plan is stored before its apps are. */
-  readonly apps: readonly AppPlan[];
-  /** The values of the apps' secrets, by the names that the plan uses for them. */
-  readonly appSecrets: ReadonlyMap<string, string>;
-  /** The labels of the network and the volumes. */
-  readonly labels: Readonly<Record<string, string>>;
-  /** What the last successful readiness check required. Pulumi deletes the check when it replaces a container. */
-  readonly readiness: ReadinessPlan | undefined;
-  /** Whether a Pulumi program has begun an update that did not finish. */
-  readonly isUnfinished?: boolean;
-  /** False if the cluster's first update did not finish. */
-  readonly wasReady: boolean;
-}
-
-/** The settings with which a container was created. */
-export interface StoredContainer extends Pick<
-  ContainerPlan,
-  | "image"
-  | "entrypoint"
-  | "argv"
-  | "labels"
-  | "env"
-  | "mounts"
-  | "hostMounts"
-  | "capabilities"
-  | "hostProcesses"
-  | "hostCgroups"
-> {
-  readonly id: string | undefined;
-  readonly role: Role;
-  /** Undefined if the container has no address of its own. */
-  readonly address: string | undefined;
-  readonly extraHosts: Readonly<Record<string, string>>;
-  readonly nameservers: readonly string[];
-  /** The uploaded files' contents by path. They may be secrets. */
-  readonly uploads: ReadonlyMap<string, string>;
-}
+import type { ClusterPlan, ContainerPlan, ReadinessNode, UploadPlan } from "./types";
+import { secretVariableFile } from "./node-paths";
+import type { Snapshot, StoredContainer } from "./cluster-change";
 
 /**
  * Rebuilds a running cluster's plan. It starts from the plan for a new cluster with the wanted settings, and puts in

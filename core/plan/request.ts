@@ -2,7 +2,7 @@
 import { zookeeperPathOf } from "../config/fields/zookeeper-path";
 import type { ClusterSpec } from "../config/spec";
 import type { HeldBack } from "./changes/stages";
-import type { Deployed } from "./cluster-change";
+import type { Deployed, Snapshot } from "./cluster-change";
 import { withLeaderDecided } from "./containers/leader-proxy";
 import { existingCluster } from "./existing";
 import { withDeployedHosts } from "./hosts/placement";
@@ -10,7 +10,6 @@ import { type OwnIds, ownIdsWith, withIdentity } from "./identity";
 import type { Ownership } from "./inputs";
 import { composeMesosRefusal } from "./kept/compose-mesos";
 import { keepingWithoutLeader, keepingWithoutNames } from "./kept/withheld-features";
-import type { Snapshot } from "./recovered-plan";
 import { type InStack, withStoredContents } from "./stored-contents";
 import { pathChangeRefusal } from "./zookeeper-path";
 

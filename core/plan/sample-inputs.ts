@@ -8,13 +8,13 @@ import { javaEnvironment } from "../mesos/images/java";
 import type { MesosRole } from "../mesos/flags/flags";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
 import type { PlanInputs, RemoteInputs, ResolvedImage } from "./inputs";
-import { usesTaskImage } from "./containers/apps";
-import { wantsDockerProxy } from "./containers/docker-tasks";
 import { hostsOf } from "./host-choice";
 import { onEmptyHosts } from "./ports";
 import type { ClusterPlan } from "./types";
 import { subnetBits } from "./subnet";
-import { sectionOf } from "./containers/user-containers";
+import { usesTaskImage } from "../config/services/app-definition";
+import { wantsDockerProxy } from "../config/compatibility/settings";
+import { sectionOf } from "./logical-names";
 
 /** A placeholder for the free subnet that is chosen when the cluster is created. */
 const sampleSubnet = "10.192.0.0/20";

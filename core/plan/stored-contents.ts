@@ -2,8 +2,8 @@
 // change into a difference between two plans, which then goes through the same rules as any other.
 import { withRenamedSecrets } from "./containers/app-secrets";
 import { logicalName } from "./logical-names";
-import type { Snapshot } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
+import type { Snapshot } from "./cluster-change";
 
 /** A cluster's resources in its stack, and the contents to compare them with. */
 export interface InStack {

@@ -1,3 +1,5 @@
+import { shortDigest } from "../base/short-digest";
+
 /**
  * The prefix length of a cluster's subnet: 16 blocks of 256 addresses. ZooKeeper and the masters use the first block.
  */
@@ -84,4 +86,15 @@ export function ipNumber(address: string): number {
 /** Converts a number to a dotted IPv4 address. */
 export function ipText(value: number): string {
   return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join(".");
+}
+
+/**
+ * Returns the empty Docker network that gives a cluster's resolver an address of its own on a host. Containers on any of
+ * the host's networks reach its gateway, and other machines do not, because it is link-local. It is one of 8,192 subnets
+ * below those of the clouds' metadata servers. If two clusters' names lead to the same subnet, Docker refuses the second
+ * network. The host's firewall must let containers reach the gateway on port 53.
+ */
+export function resolverNetwork(cluster: string): { readonly subnet: string; readonly gateway: string } {
+  const base = ipNumber("169.254.32.0") + (Number.parseInt(shortDigest(cluster), 16) % 8192) * 4;
+  return { subnet: `${ipText(base)}/30`, gateway: ipText(base + 1) };
 }

@@ -1,10 +1,9 @@
 import type { JsonObject, SshLogin } from "../config/spec";
-import type { ResolvedImage } from "./inputs";
-import type { FirewallPlan } from "./hosts/firewall";
-import type { HostNeeds } from "./hosts/needs";
+import type { BarredHost, ResolvedImage } from "./inputs";
 import type { ContainerSettings } from "../config/inferred.generated";
 import type { LogLimits } from "../config/containers/logging";
 import type { Condition, HealthcheckSpec } from "../config/containers/container-spec";
+import type { Range } from "../config/compatibility/port-ranges";
 
 /**
  * Everything that is decided about a cluster before anything starts. It is plain, printable data and contains
@@ -374,4 +373,30 @@ export interface ProgramPlan {
   readonly words: readonly string[];
   /** The folder in the container that the release's libmesos is copied to. The folder survives container restarts. */
   readonly folder: string;
+}
+
+/** The ports to close on one host, and the peers that may still reach them. */
+export interface FirewallPlan {
+  /** Key of the host. */
+  readonly host: string;
+  /** The prefix of the cluster's iptables chain names. */
+  readonly chain: string;
+  /** IPv4 addresses of the cluster's hosts. */
+  readonly peers: readonly string[];
+  /**
+   * The ports of the cluster's containers and the ports that its agents offer. They are closed for both TCP and UDP.
+   */
+  readonly ports: readonly Range[];
+  /** The TCP ports on which the load balancer may serve apps. Set only on its host, and with `firewall: strict`. */
+  readonly servicePorts?: readonly Range[];
+  /** The hosts that were forgotten, whose nodes may still run. Absent if there are none. */
+  readonly barred?: readonly BarredHost[];
+}
+
+/** What a cluster requires of every host, besides ssh. */
+export interface HostNeeds {
+  /** Whether any part of the cluster requires cgroup v1. */
+  readonly cgroupV1: boolean;
+  /** The first major Docker version that cannot run the images. Undefined if any version works. */
+  readonly engineBelow: number | undefined;
 }

@@ -1,5 +1,6 @@
 import type { Guard } from "../plan/guards/removal";
-import { typeAndName } from "../plan/logical-names";
+import { hostOfResource, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
+import type { Deployed } from "../plan/cluster-change";
 
 /** The project name in Pulumi.yaml, shared by the stacks of `pulumi up` and of the CLI. */
 export const project = "mesos-matrix";
@@ -66,4 +67,30 @@ export function dockerIdsIn(state?: StackState): string[] {
 export function dockerUrnsIn({ resources = [] }: StackState = {}): Map<string, string> {
   const objects = resources.filter(({ type }) => type.startsWith("docker:"));
   return new Map(objects.map(({ outputs, urn }) => [String(outputs?.id), urn]));
+}
+
+export function hostsWithResources(
+  cluster: string | undefined,
+  resources: readonly Pick<StateResource, "urn" | "outputs">[] = [],
+): Pick<Deployed, "hosts" | "containerHosts"> {
+  const own = resources.filter(({ urn }) => (ownerOf(urn) ?? cluster) === cluster);
+  const hosts = [...new Set(own.flatMap(({ urn }) => hostOfResource(urn) ?? []))];
+  const containers = own
+    .filter(({ urn }) => kindOf(...typeAndName(urn)) === "container")
+    .map(({ urn, outputs }): [string, string] => [String(outputs?.id), hostOfResource(urn) ?? ""]);
+  return hosts.length === 0 ? {} : { hosts, containerHosts: Object.fromEntries(containers) };
+}
+
+/** Whether a stack has anything besides what `pulumi destroy` or a refused update leaves. */
+export function hasCluster({
+  state,
+  copy,
+}: {
+  readonly state?: StackState | undefined;
+  readonly copy?: object | undefined;
+}): boolean {
+  // A stack for `hostsFrom` may consist of nothing but its output.
+  const counts = ({ type, outputs }: StateResource): boolean =>
+    !/^(?:pulumi|mesos):/.test(type) || (outputs?.plan ?? outputs?.hosts) !== undefined;
+  return copy !== undefined || (state?.resources ?? []).some(counts);
 }

@@ -4,8 +4,7 @@ import { type Asked, getAsUser, postAsUser } from "../engine/authorized-get";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import type { HttpAnswer } from "../engine/http-get";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
-import { leaderAmong } from "./judge";
-import type { NodeObservation } from "./observation";
+import { leaderAmong, type NodeObservation } from "./observation";
 import { describeStatus, failureReason, observe, observeContainers } from "./observe";
 import type { OperatorState } from "./operator-state";
 

@@ -3,9 +3,9 @@ import { docker } from "../engine/docker";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { askNode, findLeader, queryTarget } from "./ask";
-import { leaderAmong } from "./judge";
 import { observe } from "./observe";
 import { waitFor } from "../base/wait";
+import { leaderAmong } from "./observation";
 
 /** An agent in a master's `/slaves`. One that has not come back since a failover has no `pid`. */
 interface ListedAgent {

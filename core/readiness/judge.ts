@@ -4,7 +4,7 @@ import { count } from "../base/text";
 import type { ReadinessNode } from "../plan/types";
 import { versionMismatch } from "./reported-version";
 import { unmetMarathonConditions } from "./marathon";
-import type { NodeObservation, Missing } from "./observation";
+import { isElected, leaderAmong, type Missing, type NodeObservation } from "./observation";
 
 export interface ReadinessJudgement {
   readonly missing: readonly Missing[];
@@ -116,19 +116,9 @@ export function judge(all: readonly NodeObservation[]): ReadinessJudgement {
   };
 }
 
-/** Returns the leading master. Undefined unless exactly one master reports that it is elected. */
-export function leaderAmong(seen: readonly NodeObservation[]): NodeObservation | undefined {
-  const elected = seen.filter(isElected);
-  return elected.length === 1 ? elected[0] : undefined;
-}
-
 /** Whether a master counts towards the registry's quorum. A new one does so only once it has caught up. */
 export function isVoting({ node, healthy, metrics }: NodeObservation): boolean {
   return healthy && (!needsRegistrar(node) || metrics["registrar/log/recovered"] === 1);
-}
-
-function isElected({ metrics }: NodeObservation): boolean {
-  return metrics["master/elected"] === 1;
 }
 
 function down({ node, container }: NodeObservation): Missing {

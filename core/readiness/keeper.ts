@@ -1,8 +1,8 @@
 import { docker } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
-import { keeperProgram } from "../plan/containers/keeper";
 import type { ReadinessNode } from "../plan/types";
 import { commandBeforeIdle, type Choice, idleCommand } from "./rollout-steps";
+import { keeperProgram } from "../plan/node-paths";
 
 /**
  * The file in which the container's supervisor (images/mesos/keeper.cpp) records the pid of the Mesos process.

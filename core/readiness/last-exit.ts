@@ -1,4 +1,4 @@
-import { hideSecretsOf } from "../engine/container-log";
+import { redactSecretsOf } from "../engine/container-log";
 import { byTime, docker, stamp } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
 import type { ReadinessNode } from "../plan/types";
@@ -40,6 +40,6 @@ export async function lastExit(
     lines.findLast((one) => fatal.test(one)) ??
     lines.findLast((one) => one.startsWith("*** SIG")) ??
     lines.at(-1);
-  const [line] = found === undefined ? [] : await hideSecretsOf(node, [found], engine);
+  const [line] = found === undefined ? [] : await redactSecretsOf(node, [found], engine);
   return { at: iso(ended).replace(/\.\d+/, ""), line };
 }

@@ -53,3 +53,13 @@ export interface Unready {
   readonly seconds: number;
   readonly remedy?: string;
 }
+
+/** Returns the leading master. Undefined unless exactly one master reports that it is elected. */
+export function leaderAmong(seen: readonly NodeObservation[]): NodeObservation | undefined {
+  const elected = seen.filter(isElected);
+  return elected.length === 1 ? elected[0] : undefined;
+}
+
+export function isElected({ metrics }: NodeObservation): boolean {
+  return metrics["master/elected"] === 1;
+}

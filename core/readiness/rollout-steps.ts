@@ -1,6 +1,6 @@
 import { majorityOf } from "../mesos/majority";
-import { waiting } from "../plan/containers/keeper";
 import type { ReadinessNode } from "../plan/types";
+import { waiting } from "../plan/node-paths";
 
 /**
  * A command for the supervisor process in a Mesos container. The first item is the directory that contains libmesos, or

@@ -1,10 +1,10 @@
 import { errorMessage } from "../base/errors";
-import { leaderStatusPath } from "../plan/containers/leader-status";
 import type { ReadinessNode } from "../plan/types";
 import { countAddresses, type DnsRoute } from "./dns";
 import type { ContainerState } from "../engine/container-state";
 import type { HostLink } from "../engine/hosts";
 import { httpGet, type Route } from "../engine/http-get";
+import { leaderStatusPath } from "../plan/node-paths";
 
 /** A service's unmet readiness conditions; empty if it is ready. */
 export async function unmetConditions(

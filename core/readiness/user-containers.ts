@@ -1,6 +1,6 @@
 // Pulumi only creates the user's containers. They are started here, because that must wait for Mesos, for each other,
 // and in a cell for the recording.
-import { hideSecretsOf } from "../engine/container-log";
+import { redactSecretsOf } from "../engine/container-log";
 import { docker, DockerError } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
@@ -135,7 +135,7 @@ async function lastCheckOf(culprit: NodeObservation | undefined, links: HostLink
   const check = culprit?.container?.status === "running" ? culprit.container.health?.last : undefined;
   if (culprit === undefined || check === undefined) return [];
   const { node } = culprit;
-  const [output = ""] = await hideSecretsOf(node, [check.output], linkOf(links, node.host).engine);
+  const [output = ""] = await redactSecretsOf(node, [check.output], linkOf(links, node.host).engine);
   const text = output.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
   const result = `it last exited with code ${check.exitCode}${text === "" ? "" : `: ${text}`}`;
   const name = `the health check of ${node.key}`;

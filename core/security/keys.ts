@@ -1,10 +1,9 @@
 import { sslSetting } from "../mesos/flags/ssl";
-import { tokenKeyFile } from "../plan/containers/security";
-import { flagFilePath } from "../plan/containers/user-flags";
 import { usesTls } from "../plan/scheme";
 import type { ClusterPlan } from "../plan/types";
 import { generatedSecrets } from "../system/secrets";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "./passwords";
+import { flagFilePath, tokenKeyFile } from "../plan/node-paths";
 
 /**
  * Reads what to hide in a test's output: the masters' TLS key, the key that signs the executors' tokens, and the

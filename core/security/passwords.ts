@@ -2,11 +2,11 @@ import { randomBytes } from "node:crypto";
 import { fileText } from "../engine/container-log";
 import { linkOf, withHosts } from "../engine/hosts";
 import { parseCredentials } from "../mesos/flags/credentials";
-import { flagFilePath } from "../plan/containers/user-flags";
 import { principals } from "../plan/generated";
 import type { PreparedCluster } from "../plan/cluster-change";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { located } from "../inventory/host-addresses";
+import { flagFilePath } from "../plan/node-paths";
 
 type Passwords = Readonly<Record<string, string>>;
 

@@ -7,7 +7,6 @@ import * as path from "node:path";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { plannedCluster } from "../../components/cluster";
 import { planCluster } from "../../core/plan/cluster";
-import { engineSocket } from "../../core/plan/containers/docker-tasks";
 import { graphOf } from "../helpers/resource-graph";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
@@ -17,6 +16,7 @@ import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
+import { engineSocket } from "../../core/plan/node-paths";
 
 /**
  * The kinds of external call that these tests count. Each call is logged as a line that starts with its kind.

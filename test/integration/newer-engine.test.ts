@@ -4,11 +4,11 @@ import { once } from "node:events";
 import * as path from "node:path";
 import { packageRoot } from "../../core/system/paths";
 import { localBase } from "../../core/images/debian-base";
-import { engineSocket } from "../../core/plan/containers/docker-tasks";
 import { cli, Scratch, uniqueName } from "../helpers/harness";
 import { engine29 } from "../helpers/engine-29";
 import { TestScheduler } from "../helpers/scheduler";
 import { until } from "../helpers/until";
+import { engineSocket } from "../../core/plan/node-paths";
 
 interface Printed {
   readonly leader: { readonly published: string };

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { readSource } from "../../../core/config/yaml/source";
-import { noteLine, refusedCell, reviewCluster } from "../../../core/config/compatibility/review";
+import { reviewCluster } from "../../../core/config/compatibility/review";
 import { loadAnyFile, readConfigText, requireReadableByPulumi, stackKey } from "../../../core/config/load";
 import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/config/spec";
 import { count, printableLines } from "../../../core/base/text";
@@ -27,6 +27,7 @@ import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
 import { machinesOf, parseOnOption, runOnNotes } from "../../../core/config/targets/run-on";
 import { setByUser, tunnelsOnlyError } from "../../../core/checks/libmesos";
 import { ConfigError } from "../../../core/config/problems/problem";
+import { noteLine, refusedCell } from "../../../core/config/compatibility/rule";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with

@@ -8,7 +8,6 @@ import type { RecordComparison } from "../../observation/exchange/difference/res
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { confirmingAttempts, lastAttempt, recordOf } from "../../runs/results/differences";
 import { dataFile, readRunReport, runFolders } from "../../runs/results/run-folder";
-import { isPass } from "../../runs/results/verdicts";
 import { confoundersOf } from "../../report/confounders";
 import {
   changeLines,
@@ -22,6 +21,7 @@ import { escapedJson } from "../../report/formats/json";
 import type { CellResult } from "../../report/run-report";
 import { standingOf } from "../../report/summary";
 import { print } from "../messages";
+import { isPass } from "../../report/judged-cell";
 
 export interface CompareCommandOptions {
   readonly out: string;

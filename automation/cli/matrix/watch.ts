@@ -1,5 +1,4 @@
 import * as path from "node:path";
-import { withoutStep } from "../../../core/config/axes/axis-names";
 import { loadMatrixFile } from "../../../core/config/load";
 import type { MatrixSpec } from "../../../core/config/spec";
 import { expectedFailure } from "../../../core/engine/failure";
@@ -17,6 +16,7 @@ import { printReport } from "./report";
 import { keysHint, listenToKeys } from "./watch-keys";
 import { gapNote, fileList, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
 import { runWithProgress } from "../../terminal/run-with-progress";
+import { withoutStep } from "../../../core/config/drills/drill-spec";
 
 /** The options of `mesos-matrix run --watch`. */
 export interface WatchCommand {

@@ -4,7 +4,6 @@ import type { MountSpec } from "../../../core/config/spec";
 import { fileText } from "../../../core/engine/container-log";
 import { linkOf, withHosts } from "../../../core/engine/hosts";
 import { schedulerSslVariables, sslSetting, sslVariables } from "../../../core/mesos/flags/ssl";
-import { flagFilePath } from "../../../core/plan/containers/user-flags";
 import { usesTls } from "../../../core/plan/scheme";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { located } from "../../../core/inventory/host-addresses";
@@ -12,6 +11,7 @@ import { accessFolder } from "../../../core/inventory/program-record";
 import { guardedFolder } from "../../../core/system/temp-folders";
 import type { Endpoints } from "./endpoints";
 import { hasGeneratedLogins, passwordsIn } from "../../../core/security/passwords";
+import { flagFilePath } from "../../../core/plan/node-paths";
 
 type Variables = Readonly<Record<string, string>>;
 type Reader = (file: string) => Promise<string>;

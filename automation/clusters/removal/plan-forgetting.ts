@@ -9,9 +9,9 @@ import { isMade } from "../../../core/plan/hosts/moves";
 import type { SshHostPlan } from "../../../core/plan/types";
 import { hostId, hostOfResource, isSameHost } from "../../../core/plan/logical-names";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import { hostsWithResources } from "../../../core/inventory/reconcile";
-import { type FoundObjects, withoutStateCommand } from "../../../core/inventory/sighting";
-import { dockerIdsIn, guardsIn } from "../../../core/pulumi/state";
+import type { FoundObjects } from "../../../core/inventory/sighting";
+import { dockerIdsIn, guardsIn, hostsWithResources } from "../../../core/pulumi/state";
+import { withoutStateCommand } from "../../../core/inventory/namesakes";
 
 export interface ForgettingFacts {
   readonly name: string;

@@ -2,16 +2,17 @@
 import { advise, type ProgramCluster } from "../../../core/base/advice";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";
-import { hasCluster, type StackOfCluster } from "../../../core/inventory/find-stack";
-import { isPool } from "../../../core/inventory/cluster-record";
-import { namesakeText, type FoundObjects, withoutStateCommand } from "../../../core/inventory/sighting";
+import type { StackOfCluster } from "../../../core/inventory/find-stack";
+import type { FoundObjects } from "../../../core/inventory/sighting";
 import { guardText, type LockFacts } from "../../../core/plan/guards/removal";
 import { unseenText, waysToStack } from "../../../core/plan/guards/unseen";
 import { localHost } from "../../../core/plan/host-choice";
 import type { OwnIds } from "../../../core/plan/identity";
 import { hostId } from "../../../core/plan/logical-names";
 import type { ReadinessNode, SshHostPlan } from "../../../core/plan/types";
-import { dockerUrnsIn, guardsIn } from "../../../core/pulumi/state";
+import { dockerUrnsIn, guardsIn, hasCluster } from "../../../core/pulumi/state";
+import { isPool } from "../../../core/inventory/record-kinds";
+import { namesakeText, withoutStateCommand } from "../../../core/inventory/namesakes";
 
 export interface RemovalRequest {
   readonly found: StackOfCluster;

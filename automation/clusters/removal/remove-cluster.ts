@@ -24,13 +24,7 @@ import { removeRecordedHosts, recordedHosts } from "../../../core/inventory/host
 import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
 import { deleteProgramPlan } from "../../../core/inventory/program-record";
-import {
-  lookFor,
-  type Namesake,
-  namesakeText,
-  noneIfPool,
-  withoutStateCommand,
-} from "../../../core/inventory/sighting";
+import { lookFor, noneIfPool } from "../../../core/inventory/sighting";
 import { changeWarm, deleteWarm, readWarm } from "../../../core/inventory/warm-record";
 import type { LockFacts } from "../../../core/plan/guards/removal";
 import { localHost } from "../../../core/plan/host-choice";
@@ -83,6 +77,7 @@ import {
 } from "./plan-removal";
 import { type ConnectedMachine, onMachine } from "../../../core/engine/remote/selection";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
+import { type Namesake, namesakeText, withoutStateCommand } from "../../../core/inventory/namesakes";
 
 export interface RemoveOptions extends Pick<RemovalRequest, "identity" | "isTemporary" | "forget"> {
   /** Whether to also remove the user's containers that are attached to the cluster's network. */

@@ -6,7 +6,7 @@ import type { SshHostPlan } from "../../../core/plan/types";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
 import { logIn } from "../../../core/hosts/log-in";
 import { readRecord } from "../../../core/inventory/cluster-record";
-import { useStackOf, hasCluster, hasMachines } from "../../../core/inventory/find-stack";
+import { hasMachines, useStackOf } from "../../../core/inventory/find-stack";
 import { recordedHosts } from "../../../core/inventory/host-record";
 import { lookFor } from "../../../core/inventory/sighting";
 import { removeStack } from "../../../core/pulumi/stack-state";
@@ -19,6 +19,7 @@ import {
   holdForUser,
   requireUnguarded,
 } from "./remove-cluster";
+import { hasCluster } from "../../../core/pulumi/state";
 
 /**
  * Removes whatever has a cluster's name, without changing any stack.

@@ -1,4 +1,3 @@
-import { noteLine } from "../../../core/config/compatibility/review";
 import { withHosts } from "../../../core/engine/hosts";
 import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
 import { agentsGoFirst } from "../../../core/mesos/upgrades";
@@ -13,6 +12,7 @@ import { registryRefusal } from "../../../core/readiness/registry-refusal";
 import { rolloutSteps as orderOf } from "../../../core/readiness/rollout-steps";
 import { located } from "../../../core/inventory/host-addresses";
 import { findStages } from "./in-stages";
+import { noteLine } from "../../../core/config/compatibility/rule";
 
 /** An upgrade's ordered steps and its warnings. Each entry is one sentence. */
 export interface UpgradeSteps {

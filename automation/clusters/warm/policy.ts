@@ -1,5 +1,6 @@
 // Pure functions that decide when warm clusters are reset, removed or evicted.
-import { isBusy, type WarmRecord } from "../../../core/inventory/warm-record";
+import type { WarmRecord } from "../../../core/inventory/warm-record";
+import { isBusy } from "../../../core/inventory/record-kinds";
 
 /** How many seconds an unused cluster is kept, unless `--idle-timeout` overrides that. */
 export const defaultIdleTimeout = 30 * 60;

@@ -5,11 +5,12 @@ import { withEarlierWords } from "../../../core/plan/kept/container-settings";
 import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/inventory/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
-import { isBusy, readWarm } from "../../../core/inventory/warm-record";
+import { readWarm } from "../../../core/inventory/warm-record";
 import { isPrecondition } from "../../../core/engine/failure";
 import { resetCluster, type LastTest } from "./reset";
 import { signatureOf } from "./signature";
 import { hasCurrentContents } from "./uploads";
+import { isBusy } from "../../../core/inventory/record-kinds";
 
 /** Plans the cell's cluster as a new cluster with the given name and owner. */
 export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;

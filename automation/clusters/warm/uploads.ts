@@ -1,11 +1,12 @@
 // The plan contains only the names of a cluster's secrets and user files. Their contents are read back from the
 // containers, so that no secret, or even its hash, has to be stored for a warm cluster.
 import { fileText } from "../../../core/engine/container-log";
-import { privateEnvFile, privateVariables } from "../../../core/plan/containers/user-containers";
+import { privateVariables } from "../../../core/plan/containers/user-containers";
 import { contentsOf } from "../../../core/plan/contents";
 import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/types";
 import { readContents } from "../../../core/system/secrets";
+import { privateEnvFile } from "../../../core/plan/node-paths";
 
 /** Whether the containers have the same secrets and files that a new cluster would get now. */
 export async function hasCurrentContents({ spec, plan }: PreparedCluster): Promise<boolean> {

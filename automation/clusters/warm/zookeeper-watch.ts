@@ -7,8 +7,7 @@ import { runsOnPodman } from "../../../core/engine/podman";
 import { clientSocket } from "../../../core/engine/docker-address";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import type { Labels } from "../../../core/plan/containers/container";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL, type Labels } from "../../../core/plan/labels";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { soleZookeeper } from "./empty-zookeeper";
 

@@ -1,8 +1,8 @@
 import { checkedApiVariable } from "../../../core/engine/docker";
-import { keyLogAddress } from "../../../core/plan/containers/key-log";
 import { ownAddresses } from "../../../core/plan/own-requests";
 import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
 import { PipedContainer } from "../../observation/exchange/capture/piped-container";
+import { keyLogAddress } from "../../../core/plan/node-settings";
 
 /** Receives what happens on the sockets. A client's socket has an even number, and the socket to its server the next. */
 export interface SocketEvents {

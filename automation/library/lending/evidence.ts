@@ -10,7 +10,7 @@ import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import { located } from "../../../core/inventory/host-addresses";
-import { hideInFolder } from "../../runs/hide-secrets";
+import { redactFolder } from "../../runs/hide-secrets";
 import { unknownCause } from "../../report/summary";
 import { rewriteFile } from "../../../core/system/rewrite-file";
 import { generatedSecrets, readContents } from "../../../core/system/secrets";
@@ -67,7 +67,7 @@ export async function saveEvidence(
       ...unasked,
       ...unfiltered,
       ...warnings,
-      ...hideInFolder(folder, filter),
+      ...redactFolder(folder, filter),
       ...likely,
       `evidence: ${folder}`,
     ];

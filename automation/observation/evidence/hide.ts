@@ -1,7 +1,7 @@
 import type { DockerContainer } from "../../../core/engine/docker-types";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
-import { hideInArgument } from "../../../core/plan/hidden/in-cluster";
-import { hideInJson } from "../../../core/plan/hidden/in-json";
+import { redactArgument } from "../../../core/plan/hidden/in-cluster";
+import { redactJson } from "../../../core/plan/hidden/in-json";
 import { isDistinctive, jsonIn } from "../../../core/plan/hidden/values";
 import type { ContainerPlan } from "../../../core/plan/types";
 import type { LogLine } from "./evidence";
@@ -11,7 +11,7 @@ import type { Gathered } from "./gather";
 const ofCluster = /^\/zookeeper\/|\/(?:(?:json\.)?info_|log_replicas\/)\d+$/;
 
 /** Filters what was gathered. The state comes first, because it shows which values and which ids the logs may have. */
-export function hideInEvidence(gathered: Gathered, filter: SecretFilter): Gathered {
+export function redactEvidence(gathered: Gathered, filter: SecretFilter): Gathered {
   const { evidence } = gathered;
   const { plan, nodes, tasks, test, testLogs = [], testExceptions = [] } = evidence;
   const answers = new Map([...gathered.answers].map(([file, body]) => [file, inAnswer(body, filter)]));
@@ -60,14 +60,14 @@ export function withoutSecretValues(
   });
   // Docker repeats the arguments in several fields.
   const text = JSON.stringify({ ...container, Config: { ...container.Config, Env } }, (_, value: unknown) =>
-    typeof value === "string" ? hideInArgument(value, filter) : value,
+    typeof value === "string" ? redactArgument(value, filter) : value,
   );
   return JSON.parse(text) as DockerContainer;
 }
 
 function inAnswer(body: string, filter: SecretFilter): string {
   const value = jsonIn(body);
-  return value === undefined ? filter.text(body) : JSON.stringify(hideInJson(value, filter));
+  return value === undefined ? filter.text(body) : JSON.stringify(redactJson(value, filter));
 }
 
 /** A framework's data is opaque. Marathon's znodes, for one, hold its apps with their variables. */

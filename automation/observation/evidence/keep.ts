@@ -16,7 +16,7 @@ import { driverException } from "./driver-exception";
 import { taskFile, type Evidence, type TestEvidence } from "./evidence";
 import { regularFilesIn, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
-import { hideInEvidence } from "./hide";
+import { redactEvidence } from "./hide";
 import { mergeByTime, withoutMiddle, storyOf } from "./story";
 import { exchangeFile, readExchange } from "../exchange/message";
 import { failedTasksIn } from "./failed-tasks";
@@ -56,7 +56,7 @@ export async function keepEvidence(
     ...found,
     evidence: { ...found.evidence, ...(test && inTestLogs(cell)) },
   };
-  const shared = hideInEvidence(gathered, filter);
+  const shared = redactEvidence(gathered, filter);
   const cause = causeOf(gathered.evidence, shared.evidence, filter);
   const story = storyOf(shared.evidence);
   const clean = (file: string, text: string): string => {

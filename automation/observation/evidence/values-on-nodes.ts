@@ -1,6 +1,6 @@
 import type { HostLinks } from "../../../core/engine/hosts";
 import type { SecretFilter } from "../../../core/plan/hidden/filter";
-import { hideInJson } from "../../../core/plan/hidden/in-json";
+import { redactJson } from "../../../core/plan/hidden/in-json";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { type NodeAnswer, askEach, askNode } from "../../../core/readiness/ask";
 import type { NodeObservation } from "../../../core/readiness/observation";
@@ -16,7 +16,7 @@ export async function learnFromNodes(
 ): Promise<string[]> {
   const nodes = readiness.nodes.filter(({ role }) => role === "master" || role === "agent");
   const answers = await askEach(readiness, nodes, (seen, links) => stateOf(seen, links, signal), signal);
-  for (const { value } of answers) hideInJson(value, filter);
+  for (const { value } of answers) redactJson(value, filter);
   // Only the leading master has a state to show.
   const hasMasterState = answers.some(({ node, failure }) => node.role === "master" && failure === undefined);
   const failures = answers.flatMap(({ node, failure = [] }) =>

@@ -1,8 +1,7 @@
 import { withHosts, type HostLinks } from "../../../core/engine/hosts";
 import type { ReadinessPlan } from "../../../core/plan/types";
 import { askNode } from "../../../core/readiness/ask";
-import { leaderAmong } from "../../../core/readiness/judge";
-import type { NodeObservation } from "../../../core/readiness/observation";
+import { leaderAmong, type NodeObservation } from "../../../core/readiness/observation";
 import { observe } from "../../../core/readiness/observe";
 import type { Contact } from "../../report/run-report";
 

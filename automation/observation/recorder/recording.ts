@@ -2,7 +2,6 @@ import { errorMessage } from "../../../core/base/errors";
 import { type HostLinks, linkOf, withHosts } from "../../../core/engine/hosts";
 import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
-import { keyLogAddress } from "../../../core/plan/containers/key-log";
 import { ownAddresses } from "../../../core/plan/own-requests";
 import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
@@ -15,6 +14,7 @@ import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
 import { located } from "../../../core/inventory/host-addresses";
 import { findStandby } from "../../clusters/warm/standby-recorders";
+import { keyLogAddress } from "../../../core/plan/node-settings";
 
 export interface RecordingOptions extends RecordOptions {
   readonly recorder: Recorder;

@@ -1,6 +1,6 @@
-import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
 import type { CellResult } from "../run-report";
 import { groupBy } from "../../../core/base/collections";
+import { drillAxis, stepAxis } from "../../../core/config/drills/drill-spec";
 
 /** A two-dimensional grid of cells. The first axis defines the rows, and the second axis defines the columns. */
 export interface Grid {

@@ -1,4 +1,3 @@
-import { stepAxis, withoutStep } from "../../../core/config/axes/axis-names";
 import { printable, printableLines, withCounts } from "../../../core/base/text";
 import { groupBy } from "../../../core/base/collections";
 import { claimCounts, claimMark, failedClaims, outcomeWord } from "../claims";
@@ -27,6 +26,7 @@ import {
   terminalRemarks,
 } from "../summary";
 import { readableLine } from "../text";
+import { stepAxis, withoutStep } from "../../../core/config/drills/drill-spec";
 
 export interface TableOptions {
   /** The terminal's width. A log has none. */

@@ -1,6 +1,6 @@
 import { addAbortListener } from "node:events";
 import type { Phase, Progress } from "../../worker/protocol";
-import { hideInProgress } from "../hide-secrets";
+import { redactProgress } from "../hide-secrets";
 import type { CellStage } from "../scheduling/next-step";
 import type { RunOnEngine } from "./context";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
@@ -53,7 +53,7 @@ export function followAttempt(
         const needsSpare = overlap !== "none" && removesCluster;
         if (needsSpare && !options.signal.aborted) run.workers.addSpare(turn.queued(), run.room.slots);
       }
-      const shown = hideInProgress(news, run.filter);
+      const shown = redactProgress(news, run.filter);
       const machine = run.machine?.name ?? run.targetHosts.namesOf(about.name);
       if (shown.warning === true) run.note(`${displayName}: ${shown.text}`);
       else

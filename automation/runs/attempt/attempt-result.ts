@@ -1,4 +1,3 @@
-import { noteLine } from "../../../core/config/compatibility/review";
 import type { RuleNote } from "../../../core/config/spec";
 import { mergeByTime } from "../../observation/evidence/story";
 import type { TestOutcome } from "../../observation/evidence/facts";
@@ -12,6 +11,7 @@ import { withCleanup } from "../cell/judge";
 import type { Attempt } from "./context";
 import * as path from "node:path";
 import { regularFilesIn, tail } from "../../observation/evidence/files";
+import { noteLine } from "../../../core/config/compatibility/rule";
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
 export interface Ended {

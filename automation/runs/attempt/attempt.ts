@@ -10,11 +10,11 @@ import { listenToEngine } from "../../observation/evidence/engine-events";
 import type { CellResult } from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
 import { cellSecrets, generatedSecrets } from "../../../core/system/secrets";
-import type { CellOutcome, Judged, JudgedAttempt, Progress } from "../../worker/protocol";
+import type { CellOutcome, JudgedAttempt, Progress } from "../../worker/protocol";
 import { withSignalForwarding } from "../../worker/spawn";
 import { outcomeOf } from "../cell/judge";
 import { endFinishedDaemons } from "../finished-daemons";
-import { hideInResult } from "../hide-secrets";
+import { redactResult } from "../hide-secrets";
 import { CellTimeline, steadyClock } from "../results/timeline";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { LostAttempt, Turn } from "../scheduling/schedule";
@@ -27,7 +27,7 @@ import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
 import { VerdictCheck } from "./lost-machine";
-import { isPass } from "../results/verdicts";
+import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(
@@ -62,7 +62,7 @@ export async function attemptCell(
   if ("lostMachine" in ended) return ended;
   if (queued.cell.isBaseline === true)
     run.baselineFacts.set(queued.about.name, ended.outcome.facts.drill?.baseline);
-  return hideInResult(resultOf(attempt, ended), run.filter);
+  return redactResult(resultOf(attempt, ended), run.filter);
 }
 
 /** Some rules depend on the engine, which is chosen only now if the run has several. */
@@ -154,7 +154,7 @@ async function runInWorker(
         seconds: timeline.soFar().seconds,
         ...clusterFields(run, { checkout: cluster.checkout, hosts: run.targetHosts.namesOf(spec.name) }),
       };
-      ifCounts(verdict, () => turn.announce(hideInResult({ ...verdict, ...about }, run.filter)));
+      ifCounts(verdict, () => turn.announce(redactResult({ ...verdict, ...about }, run.filter)));
     },
     onTurnEnd: (ended) => {
       beforeRemoval = ended;

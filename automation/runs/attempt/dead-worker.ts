@@ -6,7 +6,7 @@ import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import type { CellJob, CellOutcome, JudgedAttempt } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";
 import { outcomeOf } from "../cell/judge";
-import { hideInFolder } from "../hide-secrets";
+import { redactFolder } from "../hide-secrets";
 import type { Attempt } from "./context";
 
 interface Death {
@@ -26,7 +26,7 @@ export async function finishForWorker(
   { died, killed, log, beforeRemoval }: Death,
 ): Promise<CellOutcome> {
   const { plan } = change.after;
-  const warnings = warningsWith("unfiltered-file", hideInFolder(out, filter, test.junit));
+  const warnings = warningsWith("unfiltered-file", redactFolder(out, filter, test.junit));
   if (killed) {
     endLeftoverProcesses(plan.cluster);
     return { ...outcomeOf({ up: { kind: "ready" }, interrupted: true }, policy), warnings };

@@ -1,8 +1,7 @@
 // A machine that dies makes its cells fail, and that may show before its connection ends. So a cell's failure counts
 // only if its machine answers afterwards.
 import type { MachineConnection } from "../../../core/hosts/machines/connection";
-import type { Judged } from "../../worker/protocol";
-import { isPass } from "../results/verdicts";
+import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Decides whether one attempt's verdict says something about its cell. Without a connection, every verdict does. */
 export class VerdictCheck {

@@ -1,12 +1,12 @@
 import { errorMessage } from "../../../core/base/errors";
 import { onMachine } from "../../../core/engine/remote/selection";
-import type { Judged } from "../../worker/protocol";
 import type { Prepared } from "../preparation";
 import { judgeRefused } from "../results/verdicts";
 import type { PreparedMachine } from "../run-on/prepare-machine";
 import { judgeImages, type QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { ChosenCell } from "../selection";
 import type { RunOnEngine } from "./context";
+import type { Judged } from "../../report/judged-cell";
 
 /** Finds a cell's images on one engine, and returns the cell's verdict if it cannot run there. */
 export async function prepareCell(

@@ -5,13 +5,13 @@ import { usesDocker } from "../../../core/config/compatibility/settings";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
 import type { ClusterSpec, TestSpec } from "../../../core/config/spec";
 import { count } from "../../../core/base/text";
-import { hasCgroupView } from "../../../core/plan/containers/cgroup-view";
 import { shellWord } from "../../../core/base/shell";
 import type { PreparedCluster } from "../../../core/plan/cluster-change";
 import { usesTls } from "../../../core/plan/scheme";
 import { ownParts, type Setup } from "../../report/run-report";
 import { packageVersion } from "../../../core/system/paths";
 import { selectedMachine } from "../../../core/engine/remote/selection";
+import { hasCgroupView } from "../../../core/plan/node-settings";
 
 const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
 

@@ -1,7 +1,6 @@
 // The baselines that a drill at a message needs before it, and the cells that a sweep turns into. Pure.
 import { crc32 } from "node:zlib";
-import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
-import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import { drillAxis, type MessageMoment, stepAxis } from "../../../core/config/drills/drill-spec";
 import { momentText } from "../../../core/config/drills/message-moment";
 import { needsBaseline } from "../../../core/config/drills/needs-baseline";
 import type { CellSpec, MatrixSpec } from "../../../core/config/spec";

@@ -3,12 +3,11 @@ import type { Step } from "../../../core/config/drills/drill-spec";
 import { numberedStep, stepText } from "../../../core/config/drills/message-moment";
 import { count } from "../../../core/base/text";
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
-import { durationOf } from "../../observation/claims/outcome/claim";
+import { durationOf, type Expectation } from "../../observation/claims/outcome/claim";
 import { tallyOf } from "../../observation/claims/outcome/compare-work";
 import { recurs } from "../../observation/claims/outcome/course";
 import { matchWork, type Pair } from "../../observation/claims/outcome/work";
 import { aboutSweep } from "../../report/summary";
-import type { RunCell } from "../planned-cells";
 
 export interface Omission {
   readonly text: string;
@@ -84,7 +83,7 @@ export function omissionsOf(baselines: Pair<BaselineFacts>, novel: Pair<Readonly
 }
 
 /** Says how much of the test a step's sweep has seen. Only the user can tell whether more work would have followed. */
-export function coverageNote({ expected }: RunCell): string[] {
+export function coverageNote({ expected }: { readonly expected?: Expectation }): string[] {
   if (expected?.isSwept !== true || "unknown" in expected.outcome) return [];
   const { drilled } = expected.outcome;
   const { ran, killed, running } = tallyOf(drilled[0].launches);

@@ -1,15 +1,13 @@
 // Derives a test's steps and outcome from two runs without a fault. Pure.
 import type { BaselineFacts, TakenStep } from "../../observation/claims/baseline-facts";
 import { disagreements } from "../../observation/claims/outcome/compare";
-import type { ExpectedOutcome } from "../../observation/claims/outcome/claim";
+import type { Expectation, ExpectedOutcome } from "../../observation/claims/outcome/claim";
 import type { CellResult } from "../../report/run-report";
-import type { Expectation, Judged } from "../../worker/protocol";
-import type { StoredCell } from "../results/differences";
-import { isPass } from "../results/verdicts";
 import { changesTasks, type Omission, omissionsOf, type WorksOfTasks, worksOfTasks } from "./coverage";
 import type { MessageMoment } from "../../../core/config/drills/drill-spec";
 import { numberedStep, stepText } from "../../../core/config/drills/message-moment";
 import type { Pair } from "../../observation/claims/outcome/work";
+import { isPass, type Judged, type StoredCell } from "../../report/judged-cell";
 
 /** One run of the test without a fault. */
 export interface BaselineRun extends StoredCell {

@@ -6,7 +6,7 @@ import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import { located } from "../../../core/inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
-import { hideInLog } from "../hide-secrets";
+import { redactLog } from "../hide-secrets";
 import type { Cell } from "./cell";
 
 /** Filtering `test.log` again may take one part in this many of a test's time. */
@@ -73,7 +73,7 @@ export class CellFilter implements Disposable {
     const start = performance.now();
     if (this.filter.size === this.#filtered.size || start < this.#filtered.next) return;
     try {
-      hideInLog(this.#log, this.filter);
+      redactLog(this.#log, this.filter);
     } catch {
       // The log may not exist yet. Any other problem is reported when the cell's folder is filtered.
     }

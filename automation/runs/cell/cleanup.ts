@@ -6,8 +6,8 @@ import { changeRecord, recordCluster } from "../../../core/inventory/cluster-rec
 import { keepCluster } from "../../../core/inventory/lease";
 import { type Cleanup, type JudgedAttempt, type Judgement, runnerDiedReason } from "../../worker/protocol";
 import type { EngineStop } from "../../observation/evidence/facts";
-import { isPass } from "../results/verdicts";
 import type { Cell } from "./cell";
+import { isPass } from "../../report/judged-cell";
 
 /** After its cell, a cluster is kept for the user, reused by another cell or run, removed, or abandoned to `gc`. */
 type CleanupChoice = "keep" | "reuse" | "remove" | "abandon";

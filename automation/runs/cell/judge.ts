@@ -20,10 +20,11 @@ import type {
   TroubledContainer,
   UpgradeOutcome,
 } from "../../observation/evidence/facts";
-import type { CellOutcome, Cleanup, Judged, VerdictPolicy } from "../../worker/protocol";
-import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
+import type { CellOutcome, Cleanup, VerdictPolicy } from "../../worker/protocol";
+import { failsUntested, judgeContact, judgeMissing } from "../results/verdicts";
 import { testFailure } from "./test-failure";
 import { otherMasterLines, ranOwnMaster } from "../../observation/evidence/causes/other-master";
+import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {

@@ -5,10 +5,9 @@ import type { TestEvidence } from "../../observation/evidence/evidence";
 import type { AttemptFacts, KeptEvidence } from "../../observation/evidence/facts";
 import { TestLines } from "../../observation/evidence/test-lines";
 import { warningsWith } from "../../report/warnings";
-import type { CellJob, CellOutcome, Judged, Judgement } from "../../worker/protocol";
+import type { CellJob, CellOutcome, Judgement } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
-import { hideInFolder, judgeAndWord } from "../hide-secrets";
-import { isPass } from "../results/verdicts";
+import { redactFolder, judgeAndWord } from "../hide-secrets";
 import { runTest } from "../test/test";
 import { hasUserContainers, stopContainersOf } from "../test/user-containers";
 import { asFailure, type Cell, faultsSoFar, type TestFacts } from "./cell";
@@ -18,6 +17,7 @@ import { getCluster } from "./cluster";
 import { type Companions, companionsOf } from "./companions/companions";
 import { CellRecorder } from "./companions/recorder";
 import { judgeAttempt, outcomeOf } from "./judge";
+import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Runs one attempt at a cell. If it throws, the runner saves the evidence and removes the cluster. */
 export async function runCell(job: CellJob, worker: JobContext): Promise<CellOutcome> {
@@ -38,7 +38,7 @@ export async function runCell(job: CellJob, worker: JobContext): Promise<CellOut
   if (!cell.isUnused) cell.announce(judgement.judged);
 
   const evidence = await saveEvidence(cell, judgement, transcript && { ...transcript, outcome: facts.test });
-  const unfiltered = warningsWith("unfiltered-file", hideInFolder(job.out, cell.secrets, job.test.junit));
+  const unfiltered = warningsWith("unfiltered-file", redactFolder(job.out, cell.secrets, job.test.junit));
   // An engine that stopped explains the companions' warnings already.
   const ofCompanions = judgement.facts.engineStop === undefined ? warnings : [];
   const attempt = { ...judgement, builds, evidence, warnings: [...ofCompanions, ...unfiltered] };

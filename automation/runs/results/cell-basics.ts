@@ -1,11 +1,11 @@
-import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
 import { isMapping } from "../../../core/base/json";
-import { stepAxis } from "../../../core/config/axes/axis-names";
 import type { CellSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
 import { cellName } from "../../../core/system/names";
 import { isSweep, type ChosenCell } from "../selection";
+import { stepAxis } from "../../../core/config/drills/drill-spec";
+import type { Judged } from "../../report/judged-cell";
 
 /** The fields of a cell's result that are known before the cell starts. */
 export type CellBasics = Pick<

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { drillAxis, stepAxis } from "../../../core/config/axes/axis-names";
 import { amongKnownVersions } from "../../../core/config/axes/version-order";
 import { errorMessage } from "../../../core/base/errors";
 import { findVersion } from "../../../core/mesos/versions";
@@ -20,13 +19,9 @@ import {
 } from "../../report/explanation";
 import type { CellDifference, CellResult, RunReport } from "../../report/report-types.generated";
 import { unknownCause } from "../../report/summary";
-import { isMoot, isPass } from "./verdicts";
-
-/** A cell, and the folder of its run. */
-export interface StoredCell {
-  readonly cell: CellResult;
-  readonly out: string;
-}
+import { isMoot } from "./verdicts";
+import { drillAxis, stepAxis } from "../../../core/config/drills/drill-spec";
+import { isPass, type StoredCell } from "../../report/judged-cell";
 
 /**
  * Compares each failed cell of a run with the nearest passing one, and each passing candidate with the nearest

@@ -1,13 +1,8 @@
-import { noteLine } from "../../../core/config/compatibility/review";
 import type { RuleNote } from "../../../core/config/spec";
-import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";
-
-/** Whether a verdict is a pass, at the first try or not. */
-export function isPass({ verdict }: Pick<CellResult, "verdict">): boolean {
-  return verdict === "passed" || verdict === "flaky";
-}
+import { noteLine } from "../../../core/config/compatibility/rule";
+import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Returns the verdict for a cell that a compatibility rule refused. With `--strict`, this is a config error. */
 export function judgeRefused(refused: readonly RuleNote[], strict: boolean): Judged {

@@ -1,7 +1,6 @@
-import { agentSetting, usesDocker } from "../../../core/config/compatibility/settings";
+import { agentSetting, usesDocker, wantsDockerProxy } from "../../../core/config/compatibility/settings";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
 import type { CellSpec, ClusterSpec } from "../../../core/config/spec";
-import { wantsDockerProxy } from "../../../core/plan/containers/docker-tasks";
 import type { Overlap } from "./next-step";
 
 /** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */

@@ -1,4 +1,3 @@
-import type { Judged } from "../../worker/protocol";
 import { cellMemory, cellProcesses, clusterMemory } from "../../../core/checks/capacity";
 import { onPool } from "../machines";
 import { longestFirst } from "./order";
@@ -9,6 +8,7 @@ import { basicsOf } from "../results/cell-basics";
 import { judgeMissing, judgeRefused } from "../results/verdicts";
 import type { PlannedCell, PlannedCells } from "../planned-cells";
 import type { QueuedCell } from "./schedule";
+import type { Judged } from "../../report/judged-cell";
 
 export interface QueuedMatrixCell extends QueuedCell, PlannedCell {
   readonly displayName: string;

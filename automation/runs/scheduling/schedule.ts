@@ -9,12 +9,12 @@ import {
 } from "../results/verdicts";
 import { unstarted, type CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
-import type { Judged } from "../../worker/protocol";
 import type { ShownVerdict } from "../events";
 import { nextStep, type ScheduledCell, type Load, type CellStage, type SchedulerStep } from "./next-step";
 import type { Capacity, EngineCapacity } from "../../../core/checks/capacity";
 import type { Clock } from "../results/timeline";
 import { nextMove, nextPlacement, type WaitingCell } from "./placement";
+import type { Judged } from "../../report/judged-cell";
 
 /** A cell that is waiting to run. */
 export interface QueuedCell extends Pick<ScheduledCell, "memory" | "engineMemory" | "overlap"> {

@@ -4,6 +4,7 @@ import { type Finding, formatPath, type Path, show } from "../problems/fault";
 import { meantBy, sharingWords } from "../problems/other-words";
 import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
 import { isMapping, valueAt } from "../../base/json";
+import { drillAxis } from "../drills/drill-spec";
 
 const SHORT: Readonly<Record<string, Path>> = {
   mesos: ["mesos", "version"],
@@ -12,17 +13,6 @@ const SHORT: Readonly<Record<string, Path>> = {
   mesosDns: ["mesosDns", "version"],
   loadBalancer: ["loadBalancer", "version"],
 };
-
-/** The name of the axis that selects which fault to inject (the drill). All other axes set cluster fields. */
-export const drillAxis = "drill";
-
-/** The axis that a run adds for the steps of a drill with `when: every`. Users cannot write it under `axes`. */
-export const stepAxis = "when";
-
-/** Returns the name of the sweep that a cell is a step of, or else the cell's own name. */
-export function withoutStep(displayName: string): string {
-  return displayName.split(` ${stepAxis}=`, 1).join("");
-}
 
 /** Fields that cannot be used as axes, because all cells of a matrix share them. */
 const FIXED = ["name", "target"];

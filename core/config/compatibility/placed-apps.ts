@@ -1,7 +1,7 @@
 import { isMapping } from "../../base/json";
 import type { Path } from "../problems/fault";
-import { absoluteId } from "../services/apps";
 import type { ClusterSpec, JsonObject } from "../spec";
+import { absoluteId } from "../services/app-definition";
 
 /** An app, possibly nested in a group, with its path in the spec. */
 export interface PlacedApp {

@@ -1,21 +1,8 @@
 import { type Fault, formatPath, type Path, type View } from "../problems/fault";
 import type { ClusterSpec, RuleNote } from "../spec";
 import { isMapping, valueAt } from "../../base/json";
-import { indented, printable, withRemedy } from "../../base/text";
-import { explainHint } from "../problems/problem";
 import { clusterRules } from "./rules";
-import type { ClusterRule, Hit, HostFacts } from "./rule";
-
-/** The result of checking a cluster against the compatibility rules. */
-export interface Review {
-  /** The findings that prevent the cluster from starting. */
-  readonly refused: readonly RuleNote[];
-  /**
-   * The findings that still let the cluster start: warnings, untested combinations, and errors that the user has waived
-   * under `allow`.
-   */
-  readonly warnings: readonly RuleNote[];
-}
+import type { ClusterRule, Hit, HostFacts, Review } from "./rule";
 
 /**
  * Components that have their own version rather than inheriting it from `mesos`. Each accepts a short form such as
@@ -47,22 +34,6 @@ export function refusals(spec: ClusterSpec, view: View, rules = clusterRules): F
       },
     ];
   });
-}
-
-/**
- * Formats a finding: the problem, its remedy and where to read more. A finding waived by `allow` is printed on a single
- * line.
- */
-export function noteLine({ rule, path, message, cure, allowed }: RuleNote): string {
-  const problem = printable(`${path}: ${message}`);
-  return allowed
-    ? `allowed: ${problem} (rule ${rule})`
-    : withRemedy(problem, printable(cure), explainHint(rule));
-}
-
-/** Formats the lines that explain why a matrix cell is not started, one line per reason. */
-export function refusedCell(name: string, refusals: readonly string[]): string {
-  return indented(refusals.map((text) => `${name}  refused: ${text}`).join("\n"));
 }
 
 function findings(

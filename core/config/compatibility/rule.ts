@@ -1,6 +1,8 @@
 import type { Fact } from "../../mesos/fact";
 import type { Path } from "../problems/fault";
-import type { ClusterSpec } from "../spec";
+import type { ClusterSpec, RuleNote } from "../spec";
+import { indented, printable, withRemedy } from "../../base/text";
+import { explainHint } from "../problems/problem";
 
 /**
  * A rule's verdict on a configuration. `refuse` means that the configuration is known not to work. `warn` means that it
@@ -68,4 +70,31 @@ export interface HostFacts {
    * only if no private address range was free of routes.
    */
   readonly coveringRoute?: string | undefined;
+}
+
+/** The result of checking a cluster against the compatibility rules. */
+export interface Review {
+  /** The findings that prevent the cluster from starting. */
+  readonly refused: readonly RuleNote[];
+  /**
+   * The findings that still let the cluster start: warnings, untested combinations, and errors that the user has waived
+   * under `allow`.
+   */
+  readonly warnings: readonly RuleNote[];
+}
+
+/**
+ * Formats a finding: the problem, its remedy and where to read more. A finding waived by `allow` is printed on a single
+ * line.
+ */
+export function noteLine({ rule, path, message, cure, allowed }: RuleNote): string {
+  const problem = printable(`${path}: ${message}`);
+  return allowed
+    ? `allowed: ${problem} (rule ${rule})`
+    : withRemedy(problem, printable(cure), explainHint(rule));
+}
+
+/** Formats the lines that explain why a matrix cell is not started, one line per reason. */
+export function refusedCell(name: string, refusals: readonly string[]): string {
+  return indented(refusals.map((text) => `${name}  refused: ${text}`).join("\n"));
 }

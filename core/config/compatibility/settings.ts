@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { cgroupFolder } from "../../mesos/host-needs";
+import { cgroupFolder, passesDockerSocket } from "../../mesos/host-needs";
 import type { AgentFlags } from "../../mesos/agent-features";
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { isKnownImage } from "../../mesos/images/availability";
@@ -14,6 +14,7 @@ import type {
   MastersSpec,
   MountSpec,
 } from "../spec";
+import { tlsMode } from "../../mesos/flags/ssl";
 
 /** The settings of the masters or of one agent group, as passed to the compatibility rules. */
 export interface Node {
@@ -152,4 +153,28 @@ function programOf(part: MastersSpec | AgentGroupSpec): Omit<Node, "role" | "pat
   const { version, commit, env, image, mounts = [] } = part;
   const hasOwnFiles = mounts.length > 0 || "install" in part || !isKnownImage(image.kind);
   return { version, commit, env, image, hasOwnFiles };
+}
+
+/**
+ * Whether a group's agents reach the engine through Docker proxies. A proxy makes an agent's container act as the host
+ * for the agent's tasks. Proxies are not used with host networking, or if the user sets the Docker socket explicitly.
+ */
+export function wantsDockerProxy(spec: ClusterSpec, group: AgentGroupSpec): boolean {
+  const socketFlag = passesDockerSocket(group.version) ? "docker_socket" : "docker";
+  return (
+    spec.target.kind === "local" &&
+    usesDocker(spec, group) &&
+    agentSetting(spec, group, socketFlag) === undefined
+  );
+}
+
+/** Lists the config sections, such as `masters`, whose nodes speak TLS. */
+export function sectionsWithTls({ tls, masters, agents }: ClusterSpec): string[] {
+  const parts = [
+    ["masters", masters],
+    ...agents.map((group, g) => [`agents[${g}]`, group] as const),
+  ] as const;
+  return parts.flatMap(([section, { image, env }]) =>
+    image.kind !== "simulator" && (tls === true || tlsMode(env) !== "off") ? section : [],
+  );
 }

@@ -2,7 +2,7 @@ import { join, posix } from "node:path";
 import { type Finding, show } from "../problems/fault";
 import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
 import { nonEmpty } from "../../base/json";
-import { shortDigest } from "../../base/short-digest";
+import { volumeNameAt } from "../../plan/volume-names";
 
 /**
  * Decides how each mount from a Compose file gets into its container.
@@ -22,11 +22,6 @@ export function withPlacedMounts(
         // The source cannot give the name, because it differs between checkouts.
         volumes.set(source, volumeNameAt(name, target));
   return containers.map((one) => placed(one, isHere, volumes));
-}
-
-/** The name of a volume that the user has not named. */
-export function volumeNameAt(container: string, target: string): string {
-  return `${container}-${shortDigest(target)}`;
 }
 
 /** @param volumes the volume that stands in for each missing folder */

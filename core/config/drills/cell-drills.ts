@@ -1,11 +1,10 @@
 import type { Axis } from "../axes/axes";
-import { drillAxis } from "../axes/axis-names";
 import type { TestInput } from "../file-schema";
 import { type Fault, type Finding, show, type View } from "../problems/fault";
 import { mergeSimilar } from "../problems/repeated-faults";
 import type { CellSpec, ClusterSpec } from "../spec";
 import { buildDrill, drillInput, drillNameRule, noDrill } from "./drill-schema";
-import { type DrillSpec, isAtMessage, schedulerContainer } from "./drill-spec";
+import { drillAxis, type DrillSpec, isAtMessage, schedulerContainer } from "./drill-spec";
 import { drillObstacle, factsOfSpec, timeObstacle } from "./obstacles";
 import { appsIn, type DefinedApp, likelySchedulers, onlyScheduler } from "./scheduler-apps";
 import { oneOf } from "../../base/text";

@@ -5,7 +5,6 @@ import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
 import type { Finding, Rule } from "../problems/fault";
 import { field, optional, withRule } from "../problems/hints";
-import { absoluteId } from "../services/apps";
 import {
   claimIds,
   differenceKinds,
@@ -17,6 +16,7 @@ import {
   type DrillSpec,
 } from "./drill-spec";
 import { buildMoment, messageSchema } from "./message-moment";
+import { absoluteId } from "../services/app-definition";
 
 const defaultRecovery = 90;
 

@@ -117,3 +117,14 @@ export const schedulerContainer = "scheduler";
 export function isAtMessage(when: DrillSpec["when"]): when is MessageMoment {
   return typeof when === "object";
 }
+
+/** The name of the axis that selects which fault to inject (the drill). All other axes set cluster fields. */
+export const drillAxis = "drill";
+
+/** The axis that a run adds for the steps of a drill with `when: every`. Users cannot write it under `axes`. */
+export const stepAxis = "when";
+
+/** Returns the name of the sweep that a cell is a step of, or else the cell's own name. */
+export function withoutStep(displayName: string): string {
+  return displayName.split(` ${stepAxis}=`, 1).join("");
+}

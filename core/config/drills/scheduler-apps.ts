@@ -1,6 +1,6 @@
 // Guesses from their definitions which of Marathon's apps are schedulers.
-import { absoluteId } from "../services/apps";
 import type { JsonObject } from "../spec";
+import { absoluteId } from "../services/app-definition";
 
 export interface DefinedApp {
   /** The absolute id. */

@@ -1,6 +1,5 @@
 import { withTextValues } from "./app-values";
-import { absoluteId, isGroup } from "./apps";
-import type { JsonObject } from "../spec";
+import type { ClusterSpec, JsonObject } from "../spec";
 import { objects } from "./app-json";
 
 /** The absolute ids of all apps in an app or group definition. */
@@ -59,4 +58,23 @@ function withPortIndex(app: JsonObject): JsonObject {
 
 function idOf({ id }: JsonObject, parent: string): string {
   return absoluteId(typeof id === "string" ? id : "/", parent);
+}
+
+/** The placeholder for a Docker image that we build and send to the agents' hosts. Only apps can use it. */
+export const TASK_IMAGE = "MESOS_MATRIX_TASK_IMAGE";
+
+/** Whether an entry is a group, which is sent to /v2/groups instead of /v2/apps. */
+export function isGroup(app: Readonly<Record<string, unknown>>): boolean {
+  return Array.isArray(app.apps) || Array.isArray(app.groups);
+}
+
+/** Makes an app id absolute: `web` becomes `/web`. */
+export function absoluteId(id: string, parent = "/"): string {
+  const joined = id.startsWith("/") ? id : `${parent === "/" ? "" : parent}/${id}`;
+  return joined.length > 1 ? joined.replace(/\/+$/, "") : joined;
+}
+
+/** Whether an app names our image for Docker tasks. */
+export function usesTaskImage({ apps }: Pick<ClusterSpec, "apps">): boolean {
+  return JSON.stringify(apps).includes(`\${${TASK_IMAGE}}`);
 }

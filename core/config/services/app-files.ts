@@ -1,4 +1,4 @@
-import { absoluteId, appFindings } from "./apps";
+import { appFindings } from "./apps";
 import { inexactTexts } from "./app-values";
 import { locatedSecrets, type Locate } from "../files-beside";
 import { appSpecs } from "./exported-apps";
@@ -7,6 +7,7 @@ import { ConfigError } from "../problems/problem";
 import { readSource } from "../yaml/source";
 import type { AppSpec, ClusterSpec, JsonObject } from "../spec";
 import { isMapping } from "../../base/json";
+import { absoluteId } from "./app-definition";
 
 /** Inlines the files listed under `apps:`. Throws a ConfigError that lists the problems in all of them. */
 export function withAppFiles(

@@ -8,9 +8,7 @@ import { envNameRule } from "../fields/env-names";
 import { filePathRule } from "../fields/field-rules";
 import { writtenApps } from "./exported-apps";
 import { appTokenNames } from "../containers/variables";
-
-/** The placeholder for a Docker image that we build and send to the agents' hosts. Only apps can use it. */
-export const TASK_IMAGE = "MESOS_MATRIX_TASK_IMAGE";
+import { absoluteId, TASK_IMAGE } from "./app-definition";
 
 /** A problem in one entry of `apps:`, with its path relative to the entry. */
 export interface AppFinding {
@@ -40,17 +38,6 @@ export function appFindings(app: Readonly<Record<string, unknown>>): AppFinding[
       path: [...path, ...one.path],
     })),
   ]);
-}
-
-/** Whether an entry is a group, which is sent to /v2/groups instead of /v2/apps. */
-export function isGroup(app: Readonly<Record<string, unknown>>): boolean {
-  return Array.isArray(app.apps) || Array.isArray(app.groups);
-}
-
-/** Makes an app id absolute: `web` becomes `/web`. */
-export function absoluteId(id: string, parent = "/"): string {
-  const joined = id.startsWith("/") ? id : `${parent === "/" ? "" : parent}/${id}`;
-  return joined.length > 1 ? joined.replace(/\/+$/, "") : joined;
 }
 
 /** Finds duplicate ids across all entries, and reports each at its second occurrence. */

@@ -7,10 +7,10 @@ import { docker } from "../../engine/docker";
 import { engineRequest } from "../../engine/docker-api";
 import { inspectContainers, listContainers, listVolumes } from "../../engine/docker-queries";
 import type { DockerVolume } from "../../engine/docker-types";
-import type { Labels } from "../../plan/containers/container";
 import { baseImage } from "../debian-base";
 import { withBuildLock } from "../one-builder";
 import type { PullOptions } from "../registry/pull";
+import type { Labels } from "../../plan/labels";
 
 /** A file or folder on the selected machine. */
 export interface Copy {

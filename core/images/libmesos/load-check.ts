@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { MountSpec } from "../../config/spec";
 import { bindMountArgs, docker, DockerError, isMissingBindSource, NoEngineError } from "../../engine/docker";
 import { runProgram } from "../../engine/program";
-import { libmesosMountPoint } from "../../plan/kept/libmesos";
+import { libmesosMountPoint } from "../../plan/node-paths";
 
 /** The timeout for loading libmesos, in seconds. It normally takes less than a second, but emulation is slow. */
 const timeout = 120;

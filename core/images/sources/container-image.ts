@@ -9,12 +9,12 @@ import { PreconditionError } from "../../base/errors";
 import { buildPrefix } from "../build/docker-build";
 import { inspectImages } from "../../engine/docker-queries";
 import type { ResolvedImage } from "../../plan/inputs";
-import { sectionOf } from "../../plan/containers/user-containers";
 import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
 import { build } from "../engine-images";
 import { ownFilesOf, unignoredFiles } from "./build-context";
 import { userBuild } from "./user-build";
+import { sectionOf } from "../../plan/logical-names";
 
 /**
  * Finds or builds the image of one of the user's containers.

@@ -1,11 +1,11 @@
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
-import type { Preloaded } from "../../plan/containers/preload";
 import { packageRoot } from "../../system/paths";
 import { baseImage } from "../debian-base";
 import { buildOnce } from "../build/build-once";
 import { enginePlatform } from "../platform";
 import type { ImageOptions } from "../registry/look-up";
+import type { Preloaded } from "../../plan/node-paths";
 
 const folder = path.join(packageRoot, "images", "preload");
 

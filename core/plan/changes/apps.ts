@@ -4,7 +4,7 @@ import { clip, list } from "../../base/text";
 import { appDefinitions } from "../../config/services/app-definition";
 import type { JsonObject } from "../../config/spec";
 import type { SecretFilter } from "../hidden/filter";
-import { hideInJson } from "../hidden/in-json";
+import { redactJson } from "../hidden/in-json";
 import { COMMAND } from "../logical-names";
 import type { AppPlan, ClusterPlan } from "../types";
 import { changedValues } from "./changed-values";
@@ -156,7 +156,7 @@ function resent(
 
 /** The settings by which a reader recognises a new app. */
 function outline(definition: JsonObject, filter: SecretFilter): ChangedKey[] {
-  const shown = hideInJson(definition, filter);
+  const shown = redactJson(definition, filter);
   const values = {
     instances: valueAt(shown, ["instances"]),
     image: valueAt(shown, ["container", "docker", "image"]),

@@ -1,6 +1,6 @@
 import { isMapping } from "../../base/json";
 import type { SecretFilter } from "../hidden/filter";
-import { hideInJson } from "../hidden/in-json";
+import { redactJson } from "../hidden/in-json";
 import { same } from "../../base/same";
 
 /** A value on both sides of a change. Undefined stands for a value that is missing. */
@@ -20,7 +20,7 @@ export interface ChangedValue {
  */
 export function changedValues(sides: Sides, filter: SecretFilter, field = ""): ChangedValue[] {
   if (same(...sides)) return [];
-  const hide = (): Sides => [hideInJson(sides[0], filter, field), hideInJson(sides[1], filter, field)];
+  const hide = (): Sides => [redactJson(sides[0], filter, field), redactJson(sides[1], filter, field)];
   // The first pass learns the values, which may also be in an earlier field or on the other side.
   hide();
   return changes(sides, hide(), field).map((change) => ({ ...change, path: filter.text(change.path) }));

@@ -1,8 +1,8 @@
-import type { Review } from "../../config/compatibility/review";
 import { type Danger, dangers } from "../../mesos/dangers";
 import { placedPhrase } from "./losses/text";
 import type { Loss } from "./losses/types";
 import type { Change } from "./types";
+import type { Review } from "../../config/compatibility/rule";
 
 /** The compatibility rule that applies if the masters are older than the minimum version that Marathon requires. */
 const marathonRule = "marathon-master-too-old";

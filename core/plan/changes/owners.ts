@@ -4,9 +4,8 @@ import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, Role } from "../types";
 import { takesTurns } from "./master-turns";
 import { volumeName } from "./operations";
-import type { Operation, ResourceOperation } from "./types";
+import { type Operation, ownerName, type ResourceOperation } from "./types";
 import { membersProgram } from "../containers/zookeeper-members";
-import { sectionOf } from "../containers/user-containers";
 
 /** Describes how the containers of one config section, such as `masters`, differ between the old and new plans. */
 export interface Owner {
@@ -32,21 +31,6 @@ export interface Owner {
   /** The requested version before and after the change, if any. */
   readonly versions: { readonly before: string | undefined; readonly after: string | undefined };
 }
-
-/**
- * The name under which each role's changes are reported, usually the role's config key. Each agent group and
- * each of the user's containers has a separate name.
- */
-const places: Readonly<Record<Exclude<Role, "agent" | "user">, string>> = {
-  zookeeper: "zookeeper",
-  master: "masters",
-  "docker-proxy": "Docker proxies of agents",
-  "leader-proxy": "leaderAddress",
-  marathon: "marathon",
-  "mesos-dns": "mesosDns",
-  resolver: "resolvers of tasks",
-  "load-balancer": "loadBalancer",
-};
 
 /** Groups containers by config section, in plan order. */
 export function ownersOf(
@@ -112,29 +96,6 @@ function ownerOf(
     moves: movesBetween(before, after).filter((move) => ownerName(move) === name && move.role !== "resolver"),
     versions: { before: versionOf(before, containers.before), after: versionOf(after, containers.after) },
   };
-}
-
-/**
- * Returns the config section that a container belongs to. Agents in the first group are named agent-1, agent-2, and
- * those in later groups agent-2-1, agent-2-2, and so on.
- */
-export function ownerName({ key, role }: Pick<ContainerPlan, "key" | "role">): string {
-  if (role === "user") return sectionOf(key.replace(/@.*/, ""));
-  if (role !== "agent") return places[role];
-  const group = /^agent-(\d+)-\d+/.exec(key)?.[1];
-  return `agents[${group === undefined ? 0 : Number(group) - 1}]`;
-}
-
-/** Whether the masters or a group of agents get another version of Mesos. */
-export function changesMesos(before: ClusterPlan, after: ClusterPlan): boolean {
-  const versions = ({ readiness }: ClusterPlan): Map<string, string | undefined> =>
-    new Map(
-      readiness.nodes
-        .filter(({ role }) => role === "master" || role === "agent")
-        .map((node) => [ownerName(node), node.version]),
-    );
-  const is = versions(after);
-  return [...versions(before)].some(([name, was]) => was !== (is.get(name) ?? was));
 }
 
 /** Whether ZooKeeper servers can join and leave while the others keep running. */

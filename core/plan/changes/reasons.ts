@@ -1,14 +1,11 @@
 import { advise } from "../../base/advice";
 import { isIdReset } from "../agent-identity";
 import { SecretFilter } from "../hidden/filter";
-import { hideInFlag } from "../hidden/in-cluster";
+import { redactFlag } from "../hidden/in-cluster";
 import { LABEL } from "../labels";
 import type { ContainerPlan, Role } from "../types";
-import { dockerWrapper } from "../containers/docker-wrapper";
 import { certificateFile } from "../containers/tls-settings";
 import { pathOfUrl } from "../../config/fields/zookeeper-path";
-import { fastFlags } from "../containers/flags";
-import { isPatched } from "../containers/mesos-dns";
 import { outdatedSource } from "../stored-contents";
 import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
@@ -18,6 +15,9 @@ import { differingParts, changedKeysOf } from "./edits/values";
 import type { Owner } from "./owners";
 import type { Reason } from "./types";
 import { userReasons } from "./user-reasons";
+import { dockerWrapper } from "../node-paths";
+import { fastFlags } from "../containers/presets";
+import { runsPatchedMesosDns } from "../node-settings";
 
 /** Values longer than this, such as address lists or file contents, are truncated to keep the output readable. */
 const maxValueLength = 80;
@@ -83,10 +83,10 @@ function changedFields(owner: Owner, filter: SecretFilter): Reason[] {
   });
   return stayed.flatMap(([old, now]) => {
     const found = differences(old, now);
-    if (isPatched(old) !== isPatched(now))
+    if (runsPatchedMesosDns(old) !== runsPatchedMesosDns(now))
       return [
         {
-          what: `Mesos-DNS ${isPatched(now) ? "with" : "without"} the patch for Mesos 1.8`,
+          what: `Mesos-DNS ${runsPatchedMesosDns(now) ? "with" : "without"} the patch for Mesos 1.8`,
           key: "mesos.version",
           edit: { follows: ["mesos.version", "masters.version"] },
         },
@@ -102,7 +102,7 @@ function changedFields(owner: Owner, filter: SecretFilter): Reason[] {
     return found.flatMap((difference) => {
       const { aspect, name, from, to } = difference;
       const hide = (value: string | undefined): string | undefined =>
-        value && hideInFlag(name, value, filter);
+        value && redactFlag(name, value, filter);
       const shown = aspect === "flag" ? { aspect, name, from: hide(from), to: hide(to) } : difference;
       return reasonOf(shown, found, owner).map((reason) => withEdit(reason, shown, owner));
     });

@@ -2,9 +2,9 @@
 // therefore applied as a series of plans, each of which holds back the nodes whose turn has not come.
 import { asCreated, asRecreated, changingPrograms } from "../living-containers";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../types";
-import { ownerName } from "./owners";
 import { same } from "../../base/same";
 import { plural } from "../../base/text";
+import { ownerName } from "./types";
 
 /** Masters or agents that change in one update. */
 export interface Stage {

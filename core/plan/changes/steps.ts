@@ -1,7 +1,7 @@
 import type { ClusterPlan } from "../types";
-import type { Operation, ResourceKind, ResourceOperation } from "./types";
+import type { Operation, ResourceOperation } from "./types";
 import { count, list } from "../../base/text";
-import { subjectOf } from "../logical-names";
+import { type ResourceKind, subjectOf } from "../logical-names";
 
 /**
  * Lists the operations in the order in which Pulumi applies them, with deletions last.

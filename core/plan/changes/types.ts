@@ -1,5 +1,7 @@
 import type { DangerId } from "../../mesos/dangers";
 import type { Impact } from "./losses/types";
+import { type ResourceKind, sectionOf } from "../logical-names";
+import type { ClusterPlan, ContainerPlan, Role } from "../types";
 
 /** The difference between two cluster plans, described in Mesos terms. It is plain data and is deterministic. */
 export interface PlanChanges {
@@ -91,15 +93,47 @@ export interface Effect {
 
 export type Operation = "create" | "replace" | "update" | "delete";
 
-/**
- * The kinds of resource in a plan. `retirement` stops containers that are no longer planned, `readiness` waits for the
- * cluster, and `tasks` removes an agent's tasks when the agent is removed.
- */
-export type ResourceKind = "container" | "volume" | "network" | "retirement" | "readiness" | "tasks" | "app";
-
 /** An operation on a resource, which is identified by its kind and Pulumi name. */
 export interface ResourceOperation {
   readonly kind: ResourceKind;
   readonly key: string;
   readonly operation: Operation;
+}
+
+/**
+ * The name under which each role's changes are reported, usually the role's config key. Each agent group and
+ * each of the user's containers has a separate name.
+ */
+const places: Readonly<Record<Exclude<Role, "agent" | "user">, string>> = {
+  zookeeper: "zookeeper",
+  master: "masters",
+  "docker-proxy": "Docker proxies of agents",
+  "leader-proxy": "leaderAddress",
+  marathon: "marathon",
+  "mesos-dns": "mesosDns",
+  resolver: "resolvers of tasks",
+  "load-balancer": "loadBalancer",
+};
+
+/**
+ * Returns the config section that a container belongs to. Agents in the first group are named agent-1, agent-2, and
+ * those in later groups agent-2-1, agent-2-2, and so on.
+ */
+export function ownerName({ key, role }: Pick<ContainerPlan, "key" | "role">): string {
+  if (role === "user") return sectionOf(key.replace(/@.*/, ""));
+  if (role !== "agent") return places[role];
+  const group = /^agent-(\d+)-\d+/.exec(key)?.[1];
+  return `agents[${group === undefined ? 0 : Number(group) - 1}]`;
+}
+
+/** Whether the masters or a group of agents get another version of Mesos. */
+export function changesMesos(before: ClusterPlan, after: ClusterPlan): boolean {
+  const versions = ({ readiness }: ClusterPlan): Map<string, string | undefined> =>
+    new Map(
+      readiness.nodes
+        .filter(({ role }) => role === "master" || role === "agent")
+        .map((node) => [ownerName(node), node.version]),
+    );
+  const is = versions(after);
+  return [...versions(before)].some(([name, was]) => was !== (is.get(name) ?? was));
 }

@@ -1,6 +1,5 @@
 import { valueAt } from "../../base/json";
 import { shownVolume } from "./losses/nodes";
-import { imageVolumeKey, privateEnvFile, sectionOf } from "../containers/user-containers";
 import type { SecretFilter } from "../hidden/filter";
 import { LABEL } from "../labels";
 import { howChanged } from "./changed-values";
@@ -13,6 +12,9 @@ import type { Owner } from "./owners";
 import { same } from "../../base/same";
 import type { ContainerPlan } from "../types";
 import type { Reason, ChangedKey } from "./types";
+import { privateEnvFile } from "../node-paths";
+import { imageVolumeKey } from "../volume-names";
+import { sectionOf } from "../logical-names";
 
 /** The key of Compose behind each field of a container's plan. */
 const composeKeys: Readonly<Record<string, string>> = {

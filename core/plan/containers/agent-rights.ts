@@ -4,7 +4,7 @@ import { type AgentFlags, rightsOf, usesCgroupRoot } from "../../mesos/agent-fea
 import { cgroupFolder, launcherNeedsCgroupV1 } from "../../mesos/host-needs";
 import { type Right, type RightRow, rights } from "../../mesos/rights";
 import type { PlanInputs } from "../inputs";
-import type { ContainerPlan, HostMountPlan } from "../types";
+import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../types";
 import type { Flag } from "./user-flags";
 import { flagOf } from "../node-settings";
 
@@ -84,4 +84,27 @@ export function plannedFlags(agent: ContainerPlan, version: string): AgentFlags 
 
 function legacyRights(needed: ReadonlyMap<Right, string[]>): Map<Right, string[]> {
   return new Map([...needed].filter(([right]) => needed.has("engine") && earlierRights.includes(right)));
+}
+
+/**
+ * Returns the keys of the agents that use the default cgroup root, and so share it with other such agents on a host.
+ */
+export function onDefaultCgroupRoot(plan: ClusterPlan): string[] {
+  return plan.containers
+    .filter((container) => {
+      if (container.role !== "agent") return false;
+      const flags = plannedFlags(container, agentVersionIn(plan, container));
+      return container.hostProcesses && usesCgroupRoot(flags) && flags.value("cgroups_root") === undefined;
+    })
+    .map(({ key }) => key);
+}
+
+export function agentVersionIn({ readiness }: ClusterPlan, { key }: ContainerPlan): string {
+  return readiness.nodes.find((node) => node.key === key)?.version ?? "master";
+}
+
+export function shareCgroupRoot(plan: ClusterPlan): boolean {
+  const keys = onDefaultCgroupRoot(plan);
+  const hosts = plan.containers.filter(({ key }) => keys.includes(key)).map(({ host }) => host);
+  return new Set(hosts).size < hosts.length;
 }

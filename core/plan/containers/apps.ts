@@ -1,10 +1,10 @@
-import { absoluteId, isGroup, TASK_IMAGE } from "../../config/services/apps";
 import { type AppToken } from "../../config/containers/variables";
 import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { withPlaceholders } from "./app-secrets";
 import { authorityFile } from "./tls-settings";
 import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";
+import { absoluteId, isGroup, TASK_IMAGE } from "../../config/services/app-definition";
 
 const caToken = "MESOS_MATRIX_CA_FILE";
 
@@ -34,11 +34,6 @@ export function appPlans(
     const nested = plans.map(({ id }) => id).filter((id) => id.startsWith(`${plan.id}/`));
     return plan.kind === "group" && nested.length > 0 ? { ...plan, nested } : plan;
   });
-}
-
-/** Whether an app names our image for Docker tasks. */
-export function usesTaskImage({ apps }: Pick<ClusterSpec, "apps">): boolean {
-  return JSON.stringify(apps).includes(`\${${TASK_IMAGE}}`);
 }
 
 /**

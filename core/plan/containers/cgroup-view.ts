@@ -2,9 +2,9 @@ import { supportsCgroupV2 } from "../../config/compatibility/host";
 import { usesDocker } from "../../config/compatibility/settings";
 import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
 import type { PreloadInputs } from "../inputs";
-import type { ContainerPlan } from "../types";
 import type { ContainerEnvironment } from "./environment";
-import { preloadFolder, withPreload } from "./preload";
+import { withPreload } from "./preload";
+import { preloadFolder } from "../node-paths";
 
 /** Whether a group's agents need to preload the cgroup-view library on a host that has only cgroup v2. */
 export function needsCgroupView(spec: ClusterSpec, group: AgentGroupSpec): boolean {
@@ -17,9 +17,4 @@ export function withCgroupView(own: ContainerEnvironment, inputs: PreloadInputs)
   // A substitute for /proc/cgroups. Its columns are name, hierarchy, number of cgroups, and enabled.
   const cgroups = { path: `${preloadFolder("cgroup-view")}/cgroups`, content: "cpu\t1\t1\t1\n" };
   return { env, uploads: [...uploads, cgroups] };
-}
-
-/** Whether a container preloads the cgroup-view library. */
-export function hasCgroupView({ uploads }: ContainerPlan): boolean {
-  return uploads.some(({ path }) => path.startsWith(`${preloadFolder("cgroup-view")}/`));
 }

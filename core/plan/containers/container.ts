@@ -1,12 +1,12 @@
-import { LABEL } from "../labels";
+import { LABEL, type Labels } from "../labels";
 import type { ClusterSpec } from "../../config/spec";
 import { atLeast, isVersion, releaseOf } from "../../mesos/versions";
 import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { NodePlace, Places } from "../addresses-and-ports";
 import { portsText } from "../ports";
-import { keeperProgram } from "./keeper";
 import type { ContainerPlan, NodeTls, PortPlan, ReadinessNode, Role, VolumePlan } from "../types";
 import { flagOf } from "../node-settings";
+import { keeperProgram } from "../node-paths";
 
 /** A planned container, with its volume and readiness details. */
 export interface Planned {
@@ -40,9 +40,6 @@ export interface ServiceContext {
   /** `http://host:port` of every Marathon. */
   readonly marathons: readonly string[];
 }
-
-/** The labels on everything that belongs to the cluster. */
-export type Labels = Readonly<Record<string, string>>;
 
 /** The settings that all of a cluster's containers share. */
 export function common(

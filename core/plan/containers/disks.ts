@@ -3,8 +3,9 @@
 import { shortDigest } from "../../base/short-digest";
 import { offeredBy } from "../agent-identity";
 import { disksOf } from "../agent-resources";
-import type { ContainerPlan, VolumePlan } from "../types";
+import type { VolumePlan } from "../types";
 import type { Planned } from "./container";
+import { placeOfFolder } from "../volume-names";
 
 /** Adds a volume for each of an agent's disks that has no mount. */
 export function withDiskVolumes(agent: Planned & { readonly volume: VolumePlan }, cluster: string): Planned {
@@ -24,20 +25,4 @@ export function withDiskVolumes(agent: Planned & { readonly volume: VolumePlan }
     }));
   const mounts = [...container.mounts, ...disks.map(({ key, disk }) => ({ volume: key, path: disk }))];
   return { ...agent, disks, container: { ...container, mounts } };
-}
-
-/** Whether one of an agent's volumes on the engine is a disk, and not its work_dir. */
-export function isDiskVolume(name: string): boolean {
-  return /-disk-[0-9a-f]{8}$/.test(name);
-}
-
-/** Says where a folder in a container is stored. Undefined if it is a folder of the host, which no update deletes. */
-export function placeOfFolder(
-  folder: string,
-  { mounts, hostMounts }: ContainerPlan,
-): "volume" | "container" | undefined {
-  const contains = ({ path }: { readonly path: string }): boolean =>
-    `${folder}/`.startsWith(`${path.replace(/\/$/, "")}/`);
-  if (hostMounts.some(contains)) return undefined;
-  return mounts.some(contains) ? "volume" : "container";
 }

@@ -2,8 +2,10 @@ import type { ClusterSpec } from "../../config/spec";
 import { nodeKey, type NodePlace } from "../addresses-and-ports";
 import { imageOf, type PlanInputs } from "../inputs";
 import { Addresses } from "../subnet";
-import { common, published, volumePlan, type Labels, type Planned } from "./container";
-import { engineSocketMount, proxyFolder, proxyFolderOnHost } from "./docker-tasks";
+import { common, type Planned, published, volumePlan } from "./container";
+import { engineSocketMount, proxyFolderOnHost } from "./docker-tasks";
+import type { Labels } from "../labels";
+import { proxyFolder } from "../node-paths";
 
 const settingsFile = "/etc/mesos-matrix/docker-proxy.json";
 

@@ -1,13 +1,13 @@
 import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
-import { agentSetting, usesDocker } from "../../config/compatibility/settings";
+import { usesDocker, wantsDockerProxy } from "../../config/compatibility/settings";
 import { passesDockerSocket, wantsCniFolders, wantsOldDockerCli } from "../../mesos/host-needs";
-import { dockerWrapper, wrapperScript } from "./docker-wrapper";
-import { releaseLink } from "./keeper";
+import { wrapperScript } from "./docker-wrapper";
 import { resolverAddress } from "./resolver";
 import type { Flag } from "./user-flags";
 import { nodeKey } from "../addresses-and-ports";
 import type { PreloadInputs, PlanInputs } from "../inputs";
 import type { ContainerPlan, HostMountPlan } from "../types";
+import { cniConfigFolder, dockerWrapper, engineSocket, proxyFolder, releaseLink } from "../node-paths";
 
 /** The mounts and settings that an agent's container needs to run Docker tasks on the host's engine. */
 export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {
@@ -26,15 +26,9 @@ export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {
   readonly cgroupView: PreloadInputs | undefined;
 }
 
-/** The path where Mesos and the docker client look for the Docker socket by default. */
-export const engineSocket = "/var/run/docker.sock";
-/** The folder in which an agent finds its Docker proxy's socket. */
-export const proxyFolder = "/run/mesos-matrix";
 const proxySocket = `${proxyFolder}/docker.sock`;
 /** The mount path of the host's docker client, for agent images that lack one. */
 export const mountedClient = "/usr/bin/docker";
-/** The `network_cni_config_dir` of Clusterd's agents. The scripts in images/clusterd and images/carrier create it. */
-export const cniConfigFolder = "/etc/cni/net.d";
 
 /** Docker's default data directory, which Debian's package and most other installations use. */
 const defaultDataRoot = "/var/lib/docker";
@@ -43,19 +37,6 @@ const defaultDataRoot = "/var/lib/docker";
 export function engineSocketMount(key: string, { docker, keepVarRun = [] }: PlanInputs): HostMountPlan {
   const path = keepVarRun.includes(key) ? engineSocket : "/run/docker.sock";
   return { source: docker?.socket ?? engineSocket, path, readOnly: false };
-}
-
-/**
- * Whether a group's agents reach the engine through Docker proxies. A proxy makes an agent's container act as the host
- * for the agent's tasks. Proxies are not used with host networking, or if the user sets the Docker socket explicitly.
- */
-export function wantsDockerProxy(spec: ClusterSpec, group: AgentGroupSpec): boolean {
-  const socketFlag = passesDockerSocket(group.version) ? "docker_socket" : "docker";
-  return (
-    spec.target.kind === "local" &&
-    usesDocker(spec, group) &&
-    agentSetting(spec, group, socketFlag) === undefined
-  );
 }
 
 /** Returns the host path of the Docker proxy's volume, which the agent sees as `proxyFolder`. */

@@ -1,6 +1,3 @@
-/** The path of the wrapper inside an agent's container. */
-export const dockerWrapper = "/etc/mesos-matrix/docker";
-
 export interface WrapperSettings {
   /** The real docker client: a path, or a name on PATH. */
   readonly client: string;

@@ -1,17 +1,16 @@
 import { RESERVED } from "../../config/flags/flag-names";
 import type { AgentGroupSpec, ClusterSpec, EnvValue } from "../../config/spec";
-import { fastPings } from "../../mesos/agent-timeout";
 import { firstKnown } from "../../mesos/flags/flag-history";
 import { majorityOf } from "../../mesos/majority";
 import { canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { flagOfVariable } from "../../mesos/flags/variables";
-import { atLeast } from "../../mesos/versions";
 import { defaultPorts, type NodePlace } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
 import type { ResolvedImage } from "../inputs";
-import { releaseLink } from "./keeper";
 import { agentSecurityFlags, masterSecurityFlags } from "./security";
 import { hasFlag, type UserFlags, type Flag } from "./user-flags";
+import { fastAgent, fastMaster } from "./presets";
+import { releaseLink } from "../node-paths";
 
 /** The data folder of a master or agent inside its container. */
 export const workDir = "/var/lib/mesos";
@@ -22,23 +21,8 @@ interface UserSettings {
   readonly env: Readonly<Record<string, EnvValue>>;
 }
 
-const fastMaster: readonly Flag[] = [
-  ["zk_session_timeout", "2secs"],
-  ["allocation_interval", "200ms"],
-  [["agent_ping_timeout", "slave_ping_timeout"], fastPings.timeout],
-  [["max_agent_ping_timeouts", "max_slave_ping_timeouts"], fastPings.count],
-];
-
-const fastAgent: readonly Flag[] = [
-  ["zk_session_timeout", "2secs"],
-  ["registration_backoff_factor", "10ms"],
-];
-
 /** Earlier mesos-matrix releases set this for agents that are upgraded in place, except with `timings: fast`. */
 const patientAgent: readonly Flag[] = [["executor_reregistration_timeout", "5secs"]];
-
-/** The master and agent flags that `timings: fast` sets. */
-export const fastFlags: readonly Flag[] = [...fastMaster, ...fastAgent];
 
 /**
  * Builds a master's arguments. Only flags that the Mesos version accepts are included, and none is repeated. The user's
@@ -125,13 +109,6 @@ export function agentArgv(
     ...(attributes.length === 0 ? [] : [["attributes", attributes.join(";")] as const]),
     ...(spec.timings === "fast" ? fastAgent : kept && earlierDefaults ? patientAgent : []),
   ]);
-}
-
-export const masterProgram = "mesos-master";
-
-/** Returns the agent binary's name: `mesos-agent` from Mesos 1.0 on, and `mesos-slave` before (src/Makefile.am). */
-export function agentProgram(version: string): string {
-  return atLeast(version, "1.0.0-rc1") ? "mesos-agent" : "mesos-slave";
 }
 
 /**

@@ -4,12 +4,12 @@ import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import { nodeKey } from "../addresses-and-ports";
 import { imageOf } from "../inputs";
 import { ownServerName, ownUserAgent } from "../own-requests";
-import type { ClusterPlan, ContainerPlan } from "../types";
+import type { ContainerPlan } from "../types";
 import { common, type Planned, published, type ServiceContext } from "./container";
-import { leaderStatusPath } from "./leader-status";
 import { withCertificate } from "./security";
 import { certificateFile, keyFile } from "./tls-settings";
 import { hasOnlyTls } from "../../config/compatibility/security";
+import { leaderStatusPath } from "../node-paths";
 
 const settingsFile = "/etc/mesos-matrix/leader-proxy.json";
 
@@ -60,10 +60,6 @@ export function knowingLeader(container: ContainerPlan, proxy: ContainerPlan | u
   if (proxy?.network !== "host" || (container.role !== "agent" && container.role !== "user"))
     return container;
   return { ...container, extraHosts: { ...container.extraHosts, [leaderName]: proxy.address } };
-}
-
-export function leaderProxyOf({ containers }: Pick<ClusterPlan, "containers">): ContainerPlan | undefined {
-  return containers.find(({ role }) => role === "leader-proxy");
 }
 
 /** Decides whether the cluster gets the proxy, and writes that into the spec for all later steps. */

@@ -10,8 +10,8 @@ import { nodeKey, type NodePlace } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withTls } from "./security";
 import { generatedUpload, passwordIn } from "../generated";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
-import { marathonFlag } from "../node-settings";
+import type { UploadPlan } from "../types";
+import { marathonPath, simulatedMarathonProgram } from "../node-settings";
 
 /** A file that a Marathon flag refers to. */
 export interface MarathonFile {
@@ -27,11 +27,6 @@ const fast: readonly (readonly [string, string])[] = [
   ["zk_session_timeout", "2000"],
   ["min_revive_offers_interval", "500"],
 ];
-
-/** The znode below which Marathon keeps its state. */
-export const marathonPath = "/marathon";
-
-const simulatedProgram = "marathon";
 
 const passwordFile = "/etc/mesos-matrix/marathon-password";
 
@@ -61,7 +56,7 @@ export function planMarathons(
           ...common(spec, nodeKey.marathon(i + 1), "marathon", image, place, labels),
           // Only the simulator's entrypoint is overridden. A real Marathon image needs its own entrypoint, which starts
           // Java with JAVA_OPTS and has a different path in different releases.
-          entrypoint: marathon.image.kind === "simulator" ? [simulatedProgram] : [],
+          entrypoint: marathon.image.kind === "simulator" ? [simulatedMarathonProgram] : [],
           argv: marathonArgv(spec, marathon, place, zk),
           env: { ...image.env, ...marathonEnvironment(place), ...env },
           publish: published(place),
@@ -115,17 +110,6 @@ function marathonEnvironment({ address, network, ports }: NodePlace): Record<str
     LIBPROCESS_IP: address,
     ...(network === "host" ? { LIBPROCESS_PORT: String(ports[1] ?? 0) } : {}),
   };
-}
-
-/** A real image may have the same entrypoint, so that counts only in a plan whose images were not resolved. */
-export function hasSimulatedMarathon({ images: { marathon: image }, containers }: ClusterPlan): boolean {
-  if (image?.source !== "unresolved") return image?.env.SIMULATED_MARATHON !== undefined;
-  return containers.some(({ role, entrypoint }) => role === "marathon" && entrypoint[0] === simulatedProgram);
-}
-
-/** Returns the name under which a planned Marathon registers with Mesos. */
-export function marathonFrameworkName(marathon: ContainerPlan | undefined): string {
-  return (marathon && marathonFlag(marathon, "framework_name")) ?? "marathon";
 }
 
 /** Lists the files that Marathon's flags refer to. */

@@ -7,19 +7,18 @@ import {
   mesosDnsRelease,
 } from "../../mesos/services/mesos-dns";
 import { imageOf, type ResolvedImage } from "../inputs";
-import type { ContainerPlan } from "../types";
 import { nodeKey, type NodePlace } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { authorityUpload, withCertificate } from "./security";
 import { authorityFile, certificateFile, keyFile } from "./tls-settings";
 import { credentialOf, generatedUpload } from "../generated";
 import { shortDigest } from "../../base/short-digest";
+import { patchedMesosDnsProgram } from "../node-settings";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";
 /** The path of the Mesos-DNS binary in the image that images/mesos-dns/Dockerfile builds. */
 const builtProgram = "/mesos-dns";
-const patchedProgram = "/mesos-dns-patched";
 /**
  * Without this flag, glog exits at the first warning if it cannot create a file in /tmp. The published image has no
  * /tmp.
@@ -34,7 +33,7 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
   const config = `${JSON.stringify(mesosDnsConfig(spec, dns, place, around), null, 2)}\n`;
   // Our build has both binaries, so the only upgrade that replaces Mesos-DNS is one that reaches Mesos 1.8.
   const entrypoint = isPatchedMesosDns(dns, spec.masters.version)
-    ? [patchedProgram]
+    ? [patchedMesosDnsProgram]
     : mesosDnsEntrypoint(dns.image, image);
   const planned: Planned = {
     volume: undefined,
@@ -66,10 +65,6 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
     },
   };
   return needsCertificate(spec) ? { ...planned, container: withCertificate(planned.container) } : planned;
-}
-
-export function isPatched({ entrypoint }: ContainerPlan): boolean {
-  return entrypoint[0] === patchedProgram;
 }
 
 function needsCertificate({ tls, masters }: ClusterSpec): boolean {

@@ -1,17 +1,8 @@
 import type { PreloadInputs } from "../inputs";
 import type { ClusterPlan, ContainerPlan } from "../types";
-
-/** The libraries in images/preload. */
-export type Preloaded = "cgroup-view" | "key-log";
+import { type Preloaded, preloadFolder, root } from "../node-paths";
 
 type Contents = Pick<ContainerPlan, "env" | "uploads">;
-
-const root = "/etc/mesos-matrix";
-
-/** A library's folder in the container. images/preload/cgroup-view.c knows its own. */
-export function preloadFolder(name: Preloaded): string {
-  return `${root}/${name}`;
-}
 
 /** Adds one of our libraries to a container. It comes before any that the user or the image preloads. */
 export function withPreload(

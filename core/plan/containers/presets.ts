@@ -1,4 +1,6 @@
 import type { MesosRole } from "../../mesos/flags/flags";
+import { fastPings } from "../../mesos/agent-timeout";
+import type { Flag } from "./user-flags";
 
 /** Flags or variables that masters or agents get although the user did not ask for them. */
 export interface Preset {
@@ -101,3 +103,18 @@ export const presets: readonly Preset[] = [
 export function presetText({ names, value, only }: Preset): string {
   return `${names.join(", ")}${value === undefined ? "" : ` = ${value}`}${only === undefined ? "" : ` (${only})`}`;
 }
+
+export const fastMaster: readonly Flag[] = [
+  ["zk_session_timeout", "2secs"],
+  ["allocation_interval", "200ms"],
+  [["agent_ping_timeout", "slave_ping_timeout"], fastPings.timeout],
+  [["max_agent_ping_timeouts", "max_slave_ping_timeouts"], fastPings.count],
+];
+
+export const fastAgent: readonly Flag[] = [
+  ["zk_session_timeout", "2secs"],
+  ["registration_backoff_factor", "10ms"],
+];
+
+/** The master and agent flags that `timings: fast` sets. */
+export const fastFlags: readonly Flag[] = [...fastMaster, ...fastAgent];

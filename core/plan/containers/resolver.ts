@@ -1,13 +1,13 @@
 // Mesos-DNS cannot simply be the first nameserver of tasks: on a shared host its port is not 53, and every other name
 // would wait for it while it is down. So dnsmasq forwards the cluster's domain to it, and the rest to the nameservers that
 // Docker gives any container.
-import { shortDigest } from "../../base/short-digest";
 import type { ClusterSpec } from "../../config/spec";
 import { nodeKey } from "../addresses-and-ports";
 import { imageOf, type PlanInputs } from "../inputs";
-import { Addresses, ipNumber, ipText } from "../subnet";
+import { Addresses, resolverNetwork } from "../subnet";
 import type { ContainerPlan } from "../types";
-import { common, type Labels, type Planned } from "./container";
+import { common, type Planned } from "./container";
+import type { Labels } from "../labels";
 
 /** Returns the nameserver of tasks, which has the same address on every host. Undefined if the cluster has none. */
 export function resolverAddress(
@@ -16,17 +16,6 @@ export function resolverAddress(
 ): string | undefined {
   if (mesosDns === undefined || images.resolver === undefined) return undefined;
   return subnet === undefined ? resolverNetwork(name).gateway : new Addresses(subnet).resolver();
-}
-
-/**
- * Returns the empty Docker network that gives a cluster's resolver an address of its own on a host. Containers on any of
- * the host's networks reach its gateway, and other machines do not, because it is link-local. It is one of 8,192 subnets
- * below those of the clouds' metadata servers. If two clusters' names lead to the same subnet, Docker refuses the second
- * network. The host's firewall must let containers reach the gateway on port 53.
- */
-export function resolverNetwork(cluster: string): { readonly subnet: string; readonly gateway: string } {
-  const base = ipNumber("169.254.32.0") + (Number.parseInt(shortDigest(cluster), 16) % 8192) * 4;
-  return { subnet: `${ipText(base)}/30`, gateway: ipText(base + 1) };
 }
 
 /** Plans a resolver for each host that has an agent. The user's containers are on one of those. */

@@ -12,10 +12,9 @@ import { Addresses } from "../subnet";
 import type { ContainerPlan, NodeTls, UploadPlan } from "../types";
 import type { Planned } from "./container";
 import { authorityFile, certificateFile, keyFile, tlsVariables } from "./tls-settings";
-import { flagFilePath, type Flag, type UserFlags } from "./user-flags";
+import type { Flag, UserFlags } from "./user-flags";
 import { parseJson } from "../../base/json";
-
-export const tokenKeyFile = "/etc/mesos-matrix/token-key";
+import { flagFilePath, tokenKeyFile } from "../node-paths";
 
 type Part = MastersSpec | AgentGroupSpec;
 

@@ -7,7 +7,6 @@ import {
   interpolated,
   variablePrefix,
 } from "../../config/containers/variables";
-import { volumeNameAt } from "../../config/containers/container-mounts";
 import type { ContainerSettings } from "../../config/inferred.generated";
 import { nonEmpty, stringsOf } from "../../base/json";
 import { mapScalars } from "../../config/problems/scalars";
@@ -18,10 +17,14 @@ import { usesTls } from "../scheme";
 import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } from "../types";
 import { userPlaces, type UserPlace } from "../user-container-addresses";
 import { avoidingVarRun } from "../var-run";
-import { common, readinessNode, type Labels } from "./container";
+import { common, readinessNode } from "./container";
 import { withTls } from "./security";
 import { authorityFile } from "./tls-settings";
 import { shortDigest } from "../../base/short-digest";
+import type { Labels } from "../labels";
+import { privateEnvFile, secretVariableFile } from "../node-paths";
+import { imageVolumeKey, volumeNameAt } from "../volume-names";
+import { sectionOf } from "../logical-names";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -73,19 +76,9 @@ export function planUserContainers(spec: ClusterSpec, context: UserContext): Use
   };
 }
 
-/** The name of a container's section in the config, which is also the key of its image. */
-export function sectionOf(container: string): string {
-  return `containers.${container}`;
-}
-
 /** The name by which the plan refers to the secret in one of a container's variables. */
 export function secretVariableName(container: string, variable: string): string {
   return `${sectionOf(container)}.environment.${variable}`;
-}
-
-/** The file in a container that has the value of a secret variable. */
-export function secretVariableFile(variable: string): string {
-  return `/etc/mesos-matrix/secrets/${variable}`;
 }
 
 /** The name by which the plan refers to one of a container's secret files. */
@@ -97,9 +90,6 @@ export function secretFileName(container: string, target: string): string {
 export function privateEnvName(container: string): string {
   return `${sectionOf(container)}.environment`;
 }
-
-/** The file in a container that has its `privateEnv` as JSON. An env file can be long, and each upload takes time. */
-export const privateEnvFile = "/etc/mesos-matrix/environment.json";
 
 /** Converts the text of `privateEnvFile` to lines of `NAME=value`. */
 export function privateVariables(json: string): string[] {
@@ -237,11 +227,6 @@ function filesOf(
 /** A volume without a name gets one, because only a volume that we create has our labels. */
 function volumeKey(container: string, { name, target }: ContainerSpec["volumes"][number]): string {
   return `volume-${name ?? volumeNameAt(container, target)}`;
-}
-
-/** The key of the volume that a container gets because its image declares one. It outlives the container, as in Compose. */
-export function imageVolumeKey(container: string, path: string): string {
-  return `volume-${volumeNameAt(container, path)}`;
 }
 
 /** Leaves out the paths at which the user mounts something else. */

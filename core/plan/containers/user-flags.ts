@@ -9,6 +9,7 @@ import { nearest } from "../../config/problems/nearest";
 import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { UploadPlan } from "../types";
 import { nodeVariables, secretName, variableFilePath } from "./environment";
+import { flagFilePath } from "../node-paths";
 
 /** The masters or one agent group, together with the flags that the user set for them. */
 export interface FlagOwner {
@@ -78,11 +79,6 @@ export function flagOwners(spec: ClusterSpec, images: PlanInputs["images"] = {})
 /** Whether an image has a flag. True if its flags are unknown, so that Mesos decides. */
 export function hasFlag(image: Pick<ResolvedImage, "flags"> | undefined, flag: string): boolean {
   return image?.flags?.includes(flag) ?? true;
-}
-
-/** The container path of the file that a flag refers to. */
-export function flagFilePath(flag: string): string {
-  return `/etc/mesos-matrix/flags/${flag}`;
 }
 
 /** Resolves the flags of the masters or an agent group, replacing files with their container paths. */

@@ -2,9 +2,8 @@
 import { advise } from "../../base/advice";
 import { list, plural } from "../../base/text";
 import { same } from "../../base/same";
-import type { ClusterChange, Deletions } from "../cluster-change";
+import type { ClusterChange, Deletions, Snapshot } from "../cluster-change";
 import { logicalName } from "../logical-names";
-import type { Snapshot } from "../recovered-plan";
 import type { ClusterPlan } from "../types";
 
 /** Lists what the user lets an update delete by going ahead with it. */

@@ -201,7 +201,7 @@ export class SecretFilter {
   }
 
   /** Like `hide`, for a value in a text of any length. Beyond the allowance, it is hidden only in this place. */
-  #hideInPassing(value: string, found: Found): string {
+  #redactPassing(value: string, found: Found): string {
     if (value.length <= longestValue && this.#allowance.covers(found) && this.#isNew(value)) {
       // In V8, a substring keeps the whole text alive.
       const copy = structuredClone(value);
@@ -265,7 +265,7 @@ export class SecretFilter {
       const value = valueAt(text, one);
       // A log passes the filter several times, and a mark needs no further work.
       if (isMark(value) || this.shows(one.name, value)) continue;
-      const mark = source === "log" ? this.#hideInPassing(value, one) : this.hide(value);
+      const mark = source === "log" ? this.#redactPassing(value, one) : this.hide(value);
       hits.push({ start: one.start, end: one.end, isDeclared: false, mark });
     }
     for (const one of this.#find(text)) if (one.item.state !== "released") hits.push(this.#hit(one));

@@ -1,7 +1,7 @@
 import type { ClusterSpec, EnvValue } from "../../config/spec";
 import type { ClusterPlan } from "../types";
 import type { SecretFilter } from "./filter";
-import { hideInJson } from "./in-json";
+import { redactJson } from "./in-json";
 import { jsonIn } from "./values";
 import { unescaped } from "../../config/containers/variables";
 
@@ -15,8 +15,8 @@ export function learnPlan({ cluster, containers, readiness, apps }: ClusterPlan,
     ]),
     ...readiness.nodes.flatMap(({ version }) => version ?? []),
   ]);
-  for (const { definition } of apps) hideInJson(definition, filter);
-  for (const { argv } of containers) for (const argument of argv) hideInArgument(argument, filter);
+  for (const { definition } of apps) redactJson(definition, filter);
+  for (const { argv } of containers) for (const argument of argv) redactArgument(argument, filter);
 }
 
 /** Teaches a filter the variables that the user gave a cluster's nodes. */
@@ -38,12 +38,12 @@ export function learnVariables(env: Readonly<Record<string, EnvValue>>, filter: 
 }
 
 /** Hides the values in one of a node's arguments, such as `--executor_environment_variables={...}`. */
-export function hideInArgument(argument: string, filter: SecretFilter): string {
+export function redactArgument(argument: string, filter: SecretFilter): string {
   const [, name, value = ""] = /^--(\w+)=([^]*)$/.exec(argument) ?? [];
-  return name === undefined ? filter.field(argument) : `--${name}=${hideInFlag(name, value, filter)}`;
+  return name === undefined ? filter.field(argument) : `--${name}=${redactFlag(name, value, filter)}`;
 }
 
 /** A flag's value is shown, unless it is JSON with values to hide. */
-export function hideInFlag(name: string, value: string, filter: SecretFilter): string {
-  return jsonIn(value) === undefined ? filter.field(value) : hideInJson(value, filter, name);
+export function redactFlag(name: string, value: string, filter: SecretFilter): string {
+  return jsonIn(value) === undefined ? filter.field(value) : redactJson(value, filter, name);
 }

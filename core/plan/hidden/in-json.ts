@@ -28,7 +28,7 @@ const mayNeedWalk = [
   String.raw`${hints.short}|\\`,
 ].map((source) => new RegExp(source, "i"));
 
-/** Whether `hideInJson` could change the value that this JSON text stands for, or learn anything from it. */
+/** Whether `redactJson` could change the value that this JSON text stands for, or learn anything from it. */
 export function mayHideInJson(source: string, filter: SecretFilter): boolean {
   return mayNeedWalk.some((pattern) => pattern.test(source)) || filter.finds(source);
 }
@@ -38,7 +38,7 @@ export function mayHideInJson(source: string, filter: SecretFilter): boolean {
  * values in all other text. Names, structure and types stay, except that a hidden number becomes a string.
  * @param field the name of the field that holds the value
  */
-export function hideInJson<T>(value: T, filter: SecretFilter, field = ""): T {
+export function redactJson<T>(value: T, filter: SecretFilter, field = ""): T {
   const walk = new Walk(filter);
   const hidden = walk.field(field, value);
   // A label may precede the task id that it is part of.

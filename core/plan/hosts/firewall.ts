@@ -1,29 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Range } from "../../config/compatibility/port-ranges";
-
-/** The ports to close on one host, and the peers that may still reach them. */
-export interface FirewallPlan {
-  /** Key of the host. */
-  readonly host: string;
-  /** The prefix of the cluster's iptables chain names. */
-  readonly chain: string;
-  /** IPv4 addresses of the cluster's hosts. */
-  readonly peers: readonly string[];
-  /**
-   * The ports of the cluster's containers and the ports that its agents offer. They are closed for both TCP and UDP.
-   */
-  readonly ports: readonly Range[];
-  /** The TCP ports on which the load balancer may serve apps. Set only on its host, and with `firewall: strict`. */
-  readonly servicePorts?: readonly Range[];
-  /** The hosts that were forgotten, whose nodes may still run. Absent if there are none. */
-  readonly barred?: readonly BarredHost[];
-}
-
-/** A former host, and the ports of the nodes that it had. */
-export interface BarredHost {
-  readonly ip: string;
-  readonly ports: readonly Range[];
-}
+import type { FirewallPlan } from "../types";
 
 /**
  * Linux's ephemeral port range (net.ipv4.ip_local_port_range). The firewall must close this range too, because

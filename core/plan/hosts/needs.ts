@@ -1,14 +1,7 @@
 import { reviewCluster } from "../../config/compatibility/review";
 import type { HostFacts } from "../../config/compatibility/rule";
 import type { ClusterSpec } from "../../config/spec";
-
-/** What a cluster requires of every host, besides ssh. */
-export interface HostNeeds {
-  /** Whether any part of the cluster requires cgroup v1. */
-  readonly cgroupV1: boolean;
-  /** The first major Docker version that cannot run the images. Undefined if any version works. */
-  readonly engineBelow: number | undefined;
-}
+import type { HostNeeds } from "../types";
 
 /** The major Docker versions that removed features needed by old Mesos images (see core/mesos/host-needs.ts). */
 const engineSteps = [26, 28];

@@ -1,4 +1,4 @@
-import type { HostNeeds } from "./needs";
+import type { HostNeeds } from "../types";
 
 /**
  * The limit that we set in sshd for both sessions per connection and concurrent connections. The default is 10

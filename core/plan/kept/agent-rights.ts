@@ -4,7 +4,7 @@ import { renewalNotes, retainedContainers } from "./container-settings";
 import type { PlanInputs } from "../inputs";
 import { rightsOf, usesCgroupRoot } from "../../mesos/agent-features";
 import { same } from "../../base/same";
-import { plannedFlags } from "../containers/agent-rights";
+import { onDefaultCgroupRoot, plannedFlags, agentVersionIn } from "../containers/agent-rights";
 import type { ClusterPlan, ContainerPlan } from "../types";
 
 // Earlier mesos-matrix releases gave agents fewer privileges, no shared mounts, and a single shared cgroup root. A
@@ -71,34 +71,11 @@ function privateCgroupNotes({ cluster, containers }: ClusterPlan, current: Clust
   );
 }
 
-/**
- * Returns the keys of the agents that use the default cgroup root, and so share it with other such agents on a host.
- */
-export function onDefaultCgroupRoot(plan: ClusterPlan): string[] {
-  return plan.containers
-    .filter((container) => {
-      if (container.role !== "agent") return false;
-      const flags = plannedFlags(container, versionOf(plan, container));
-      return container.hostProcesses && usesCgroupRoot(flags) && flags.value("cgroups_root") === undefined;
-    })
-    .map(({ key }) => key);
-}
-
 function needsOf(plan: ClusterPlan, agent: ContainerPlan): string[] {
-  const flags = plannedFlags(agent, versionOf(plan, agent));
+  const flags = plannedFlags(agent, agentVersionIn(plan, agent));
   return [...rightsOf(flags).keys(), ...(usesCgroupRoot(flags) ? ["cgroup root"] : [])];
-}
-
-function versionOf({ readiness }: ClusterPlan, { key }: ContainerPlan): string {
-  return readiness.nodes.find((node) => node.key === key)?.version ?? "master";
 }
 
 function containerOf({ containers }: ClusterPlan, key: string): ContainerPlan | undefined {
   return containers.find((one) => one.key === key);
-}
-
-export function shareCgroupRoot(plan: ClusterPlan): boolean {
-  const keys = onDefaultCgroupRoot(plan);
-  const hosts = plan.containers.filter(({ key }) => keys.includes(key)).map(({ host }) => host);
-  return new Set(hosts).size < hosts.length;
 }

@@ -1,5 +1,4 @@
 import { mountedClient } from "../containers/docker-tasks";
-import { dockerWrapper } from "../containers/docker-wrapper";
 import { logToStderr } from "../containers/mesos-dns";
 import type { PlanInputs } from "../inputs";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../types";
@@ -10,6 +9,7 @@ import { withPreviousCertificate } from "./certificate-names";
 import { withoutUnmountedVolumes, withPreviousDisks } from "./disks";
 import { withPreviousImageVolumes } from "./image-volumes";
 import { lacksResolver, renewalRemedy } from "./withheld-features";
+import { dockerWrapper } from "../node-paths";
 
 type Renewals = Pick<PlanInputs, "renewAgents" | "renewCertificates">;
 

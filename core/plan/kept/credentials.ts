@@ -3,8 +3,7 @@ import { credentialsIn } from "../../mesos/flags/flag-files";
 import { same } from "../../base/same";
 import { flagFiles } from "../containers/user-flags";
 import { logicalName } from "../logical-names";
-import type { PreparedCluster } from "../cluster-change";
-import type { Snapshot } from "../recovered-plan";
+import type { PreparedCluster, Snapshot } from "../cluster-change";
 
 type Texts = Readonly<Record<string, string>>;
 

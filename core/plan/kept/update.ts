@@ -2,20 +2,13 @@ import { usesDocker } from "../../config/compatibility/settings";
 import type { ClusterSpec } from "../../config/spec";
 import { keepingEarlierLogs } from "./defaults";
 import { planCluster } from "../cluster";
-import { earlierAgentNotes, earlierAgents } from "./agent-rights";
-import {
-  keepingEarlierSettings,
-  keepingVarRun,
-  taskNetworkNotes,
-  unwrappedAgentNotes,
-  withEarlierSettings,
-} from "./container-settings";
+import { earlierAgents } from "./agent-rights";
+import { keepingEarlierSettings, keepingVarRun, withEarlierSettings } from "./container-settings";
 import { hasFixedEnsemble } from "../living-containers";
 import type { PlanInputs } from "../inputs";
 import type { ClusterPlan } from "../types";
 import { userAddressesIn } from "../user-container-addresses";
 import { workDirsOf } from "../work-dirs";
-import { certificateNotes } from "./certificate-names";
 
 /**
  * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would
@@ -46,14 +39,4 @@ export function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: Pla
     onV1.includes(setup.host) ? { ...setup, needs: { ...setup.needs, cgroupV1: true } } : setup,
   );
   return { ...plan, setups };
-}
-
-/** Warns about what a planned cluster lacks because it keeps its containers, and says how to renew them. */
-export function keptNotes(spec: ClusterSpec, inputs: PlanInputs, plan: ClusterPlan): string[] {
-  return [
-    ...earlierAgentNotes({ spec, plan }, inputs),
-    ...unwrappedAgentNotes(plan),
-    ...taskNetworkNotes(plan),
-    ...certificateNotes(plan),
-  ];
 }

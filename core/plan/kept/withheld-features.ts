@@ -3,9 +3,9 @@ import { advise } from "../../base/advice";
 import type { ClusterSpec } from "../../config/spec";
 import type { ClusterPlan } from "../types";
 import { leaderAddressUse, leaderName } from "../../config/leader-address";
-import { leaderProxyOf } from "../containers/leader-proxy";
 import { tlsMode } from "../../mesos/flags/ssl";
 import type { PlanInputs } from "../inputs";
+import { leaderProxyOf } from "../node-settings";
 
 /** Says how to ask for such a feature, both with the CLI and with a program's stack. */
 export function renewalRemedy(effect: string): string {

@@ -7,8 +7,7 @@ import { type AllocatorState, quotasIn, withheldBy } from "../../mesos/allocatio
 import { knowsCall } from "../../mesos/api/calls";
 import { LABEL } from "../../plan/labels";
 import { askNode, queryTarget } from "../ask";
-import { leaderAmong } from "../judge";
-import type { NodeObservation } from "../observation";
+import { leaderAmong, type NodeObservation } from "../observation";
 import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor, taskInfo } from "./tasks";
 import { isPidOf } from "../operator-state";
 import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type StatusUpdate } from "./scheduler";

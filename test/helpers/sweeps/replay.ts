@@ -25,13 +25,14 @@ import { cellsAfter } from "../../../automation/runs/baselines/cells";
 import { baselineOf, type BaselineRun } from "../../../automation/runs/baselines/learn";
 import { aboutMessage } from "../../../automation/runs/cell/companions/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
-import type { Judged, VerdictPolicy } from "../../../automation/worker/protocol";
+import type { VerdictPolicy } from "../../../automation/worker/protocol";
 import type { DrillSpec } from "../../../core/config/drills/drill-spec";
 import { parseAny } from "../../../core/config/load";
 import type { ReadinessPlan } from "../../../core/plan/types";
 import { root } from "../harness";
 import type { ChosenStep, RecordedScheduler } from "./recorded-schedulers";
 import type { Checkpoint, Poll, RecordedRun, RecordedStep, RecordedSweep } from "./recording";
+import type { Judged } from "../../../automation/report/judged-cell";
 
 export interface JudgedStep {
   readonly claims: readonly Claim[];

@@ -32,10 +32,10 @@ import { simulatorImage } from "../../../core/images/sources/simulator";
 import { userBuild } from "../../../core/images/sources/user-build";
 import { packagedZookeeper, zookeeperImage } from "../../../core/images/sources/zookeeper";
 import { docker, dockerStream } from "../../../core/engine/docker";
-import { releaseLink } from "../../../core/plan/containers/keeper";
 import { derivedDeb } from "../../helpers/derived-candidate";
 import { quietOptions, Scratch, uniqueName } from "../../helpers/harness";
 import { clusterdPackage, PackageRepository } from "../../helpers/package-repository";
+import { releaseLink } from "../../../core/plan/node-paths";
 
 const options: ImageOptions = {
   ...quietOptions,

@@ -8,10 +8,10 @@ import { Duplex } from "node:stream";
 import { connect } from "node:tls";
 import { preloadLibrary } from "../../../core/images/sources/preload";
 import { runProgram } from "../../../core/engine/program";
-import { keyLogPort } from "../../../core/plan/containers/key-log";
 import { quietOptions, Scratch } from "../../helpers/harness";
 import { needsRoot } from "../../helpers/needs";
 import { ownCertificate } from "../../unit/own-certificates";
+import { keyLogPort } from "../../../core/plan/node-settings";
 
 /** A stand-in for Mesos, of which we have no build with an older OpenSSL. It sets up its context the same way. */
 const serverSource = `

@@ -13,7 +13,7 @@ import * as libmesos from "../../../core/checks/libmesos";
 import * as dockerQueries from "../../../core/engine/docker-queries";
 import * as preload from "../../../core/images/sources/preload";
 import * as addresses from "../../../core/inventory/host-addresses";
-import { engineSocket } from "../../../core/plan/containers/docker-tasks";
+import { engineSocket } from "../../../core/plan/node-paths";
 import { LABEL } from "../../../core/plan/labels";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as certificates from "../../../core/system/certificates";

@@ -6,12 +6,12 @@ import { flagNames, type MesosRole } from "../../../core/mesos/flags/flags";
 import { planCluster } from "../../../core/plan/cluster";
 import { contentsOf } from "../../../core/plan/contents";
 import { logicalName } from "../../../core/plan/logical-names";
-import type { StoredContainer } from "../../../core/plan/recovered-plan";
 import { readContents } from "../../../core/system/secrets";
 import { ConfigError } from "../../../core/config/problems/problem";
 import { earlierCredentials } from "../../../core/plan/kept/credentials";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile } from "./problems";
+import type { StoredContainer } from "../../../core/plan/cluster-change";
 
 const mesos = (version: string): string => `mesos: { version: "${version}", image: simulator }`;
 const parsed = (version: string, keys: string): ClusterSpec =>

@@ -3,7 +3,6 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { checkProject } from "../../../core/hosts/gcp/project-check";
 import { identifyHosts } from "../../../core/hosts/new-addresses";
 import { prepareRemote } from "../../../core/hosts/prepare";
-import { hostsWithResources } from "../../../core/inventory/reconcile";
 import type { Deployed } from "../../../core/plan/cluster-change";
 import { planGcp } from "../../../core/plan/hosts/gcp";
 import { sshHostsOf } from "../../../core/plan/hosts/moves";
@@ -17,6 +16,7 @@ import * as c from "../state/fixtures";
 import * as clientConfig from "../../../core/hosts/gcp/client-config";
 import * as google from "../../../core/hosts/gcp/google-apis";
 import * as history from "../../../core/inventory/resource-history";
+import { hostsWithResources } from "../../../core/pulumi/state";
 
 const plan = c.planOf({}, c.onHostsSpec());
 const deployed = { plan, ...hostsWithResources("c", c.stateOf(plan).resources) } as Deployed;

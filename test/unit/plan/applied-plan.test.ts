@@ -3,10 +3,11 @@ import { appliedPlan, withReplacements } from "../../../core/plan/applied-plan";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
-import { recoveredPlan, type Snapshot, type StoredContainer } from "../../../core/plan/recovered-plan";
+import { recoveredPlan } from "../../../core/plan/recovered-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
+import type { Snapshot, StoredContainer } from "../../../core/plan/cluster-change";
 
 function planOf(version: string, agents: string, before?: ClusterPlan): ClusterPlan {
   const spec = cluster(clusterFile(`mesos: { version: "${version}", image: apache }\nagents: [${agents}]`));

@@ -4,7 +4,6 @@ import { changesBetween } from "../../../core/plan/changes/changes";
 import { withFindings } from "../../../core/plan/changes/losses/findings";
 import { lossLines } from "../../../core/plan/changes/losses/text";
 import { holdingBack } from "../../../core/plan/changes/stages";
-import { isDiskVolume } from "../../../core/plan/containers/disks";
 import { faultsOf } from "../../../core/plan/drills/faults";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
@@ -13,6 +12,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { withEmptyWorkDirs, workDirsOf } from "../../../core/plan/work-dirs";
 import { edit, planOf, specOf } from "./edits";
+import { isDiskVolume } from "../../../core/plan/volume-names";
 
 const disk = (type: "PATH" | "MOUNT", root: string, more: object = {}) => ({
   ...{ name: "disk", type: "SCALAR", scalar: { value: 64 } },

@@ -9,7 +9,6 @@ import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { needsCgroupView } from "../../../core/plan/containers/cgroup-view";
 import { deployedLibrary } from "../../../core/plan/containers/preload";
-import { dockerWrapper } from "../../../core/plan/containers/docker-wrapper";
 import { unwrappedAgentNotes } from "../../../core/plan/kept/container-settings";
 import type { DockerInputs, PlanInputs } from "../../../core/plan/inputs";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
@@ -17,6 +16,7 @@ import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
+import { dockerWrapper } from "../../../core/plan/node-paths";
 
 const docker = { containerizers: "docker,mesos" };
 const library = "/etc/mesos-matrix/cgroup-view/x86_64.so";

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { keyedFilter, newRedactionKey } from "../../../core/engine/redact";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
-import { hideInFlag } from "../../../core/plan/hidden/in-cluster";
-import { hideInJson, mayHideInJson } from "../../../core/plan/hidden/in-json";
+import { redactFlag } from "../../../core/plan/hidden/in-cluster";
+import { redactJson, mayHideInJson } from "../../../core/plan/hidden/in-json";
 import { Matcher } from "../../../core/plan/hidden/matcher";
 
 const runs = { numRuns: 30 };
@@ -62,7 +62,7 @@ describe("hiding by position", () => {
         const filter = new SecretFilter();
         const message = holding(name, value);
         assert.ok(mayHideInJson(JSON.stringify(message), filter));
-        const hidden = JSON.stringify(hideInJson(message, filter));
+        const hidden = JSON.stringify(redactJson(message, filter));
         assert.ok(
           hidden.includes("[secret]") && !hidden.includes(core) && !hidden.includes(base64(value)),
           hidden,
@@ -84,7 +84,7 @@ describe("hiding by position", () => {
       secret: { type: "REFERENCE", reference: { name: "db" } },
       limits: [{ key: "cpus", value: { value: 1 } }],
     };
-    assert.deepEqual(hideInJson({ ...kept, env: { A: "1", B: 2, C: "", D: true } }, new SecretFilter()), {
+    assert.deepEqual(redactJson({ ...kept, env: { A: "1", B: 2, C: "", D: true } }, new SecretFilter()), {
       ...kept,
       env: { A: "[secret]", B: "[secret]", C: "", D: true },
     });
@@ -93,7 +93,7 @@ describe("hiding by position", () => {
   it("shows the variables and labels that the user names, but not a password in them", () => {
     const filter = new SecretFilter({ show: ["A", "B"] });
     const shown = { ...variable("A", "rolling-update"), labels: { B: "db://me:pw@db", C: "1" } };
-    assert.deepEqual(hideInJson(shown, filter), {
+    assert.deepEqual(redactJson(shown, filter), {
       ...shown,
       labels: { B: "db://[secret]:[secret]@db", C: "[secret]" },
     });
@@ -102,7 +102,7 @@ describe("hiding by position", () => {
   it("gives equal values equal marks with one key, and other marks with another", () => {
     const key = newRedactionKey();
     const marks = (filter: SecretFilter): string[] =>
-      Object.values(hideInJson({ env: { A: "true", B: "true", C: "false" } }, filter).env);
+      Object.values(redactJson({ env: { A: "true", B: "true", C: "false" } }, filter).env);
     const [a, b, c] = marks(keyedFilter(key));
     assert.match(a!, /^\[secret:[\da-f]{8}\]$/);
     assert.deepEqual([a === b, a === c], [true, false]);
@@ -114,7 +114,7 @@ describe("hiding by position", () => {
 describe("hiding a value where it turns up again", () => {
   const after = (message: object, text: string): string => {
     const filter = new SecretFilter();
-    hideInJson(message, filter);
+    redactJson(message, filter);
     return filter.text(text);
   };
   const agent = "6f1c2b9e-51d4-4c0e-9d57-0a8b3e7c41f2-S0";
@@ -173,21 +173,21 @@ describe("hiding a value where it turns up again", () => {
   it("leaves a value that is part of an id, or is a name, whichever comes first", () => {
     const launch = { labels: { a: "billing-api", b: "nightly-job" }, task_id: { value: "billing-api.1" } };
     const filter = new SecretFilter();
-    hideInJson({ name: "nightly-job" }, filter);
-    assert.deepEqual(hideInJson(launch, filter), { ...launch, labels: { a: "[secret]", b: "[secret]" } });
+    redactJson({ name: "nightly-job" }, filter);
+    assert.deepEqual(redactJson(launch, filter), { ...launch, labels: { a: "[secret]", b: "[secret]" } });
     assert.equal(filter.text("billing-api.1 of nightly-job"), "billing-api.1 of nightly-job");
   });
 
   it("leaves a label that repeats the first part of an earlier id", () => {
     const filter = new SecretFilter();
     for (const message of [{ task_id: { value: "billing-api.1" } }, labels("app", "billing-api")])
-      hideInJson(message, filter);
+      redactJson(message, filter);
     assert.equal(filter.text("Task billing-api.1 failed"), "Task billing-api.1 failed");
   });
 
   it("hides the lines and the generated words of a long variable", () => {
     const filter = new SecretFilter();
-    hideInJson(variable("CONFIG", `${"# a comment\n".repeat(300)}login: s3cr3tValue99xyz\n`), filter);
+    redactJson(variable("CONFIG", `${"# a comment\n".repeat(300)}login: s3cr3tValue99xyz\n`), filter);
     assert.equal(filter.text("denied for s3cr3tValue99xyz"), "denied for [secret]");
   });
 
@@ -214,7 +214,7 @@ describe("hiding a value where it turns up again", () => {
 
   it("hides a value within a name, and a declared secret even within an id", () => {
     const filter = new SecretFilter().declare(["open"]);
-    const { name, id } = hideInJson({ name: "run hush-hush", id: "open.1", env: { A: "hush-hush" } }, filter);
+    const { name, id } = redactJson({ name: "run hush-hush", id: "open.1", env: { A: "hush-hush" } }, filter);
     assert.deepEqual([name, id], ["run [secret]", "[secret].1"]);
   });
 
@@ -226,9 +226,9 @@ describe("hiding a value where it turns up again", () => {
   it("passes what it has learned on to another filter", () => {
     const worker = new SecretFilter().declare(["open"]);
     const runner = new SecretFilter();
-    hideInJson({ env: { A: "hush-hush", B: "billing-api" } }, worker);
+    redactJson({ env: { A: "hush-hush", B: "billing-api" } }, worker);
     runner.adopt(worker.takeLearned()!);
-    hideInJson({ id: "billing-api.1" }, worker);
+    redactJson({ id: "billing-api.1" }, worker);
     runner.adopt(worker.takeLearned()!);
     assert.equal(runner.text("open hush-hush billing-api"), "[secret] [secret] billing-api");
     assert.equal(worker.takeLearned(), undefined);
@@ -290,7 +290,7 @@ describe("a log with a new value in every line", () => {
       const long = "k3y-".repeat(300);
       const logged = "zq7x11999-81fe02c4";
       filter.text(`GET /jobs?access_token=${token}`);
-      hideInJson([variable("KEY", long), { uris: [`http://example.com/a?request=${logged}`] }], filter);
+      redactJson([variable("KEY", long), { uris: [`http://example.com/a?request=${logged}`] }], filter);
       for (const value of ["hunter22", token, long, logged]) assert.equal(filter.text(value), "[secret]");
     });
 
@@ -304,7 +304,7 @@ describe("a log with a new value in every line", () => {
       filter.text("GET /jobs?request=zq7x-last-81fe&sig=9c1f77ab03de with 9c1f77ab03de"),
       `GET /jobs?request=${id}&sig=${signature} with ${signature}`,
     );
-    hideInFlag("hook", "http://example.com/a?request=5e77-in-a-flag", filter);
+    redactFlag("hook", "http://example.com/a?request=5e77-in-a-flag", filter);
     assert.ok(filter.finds("5e77-in-a-flag"));
   });
 });

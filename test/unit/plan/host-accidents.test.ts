@@ -3,7 +3,6 @@ import { againstSpec } from "../../../automation/preview/against-spec";
 import type { ClusterSpec } from "../../../core/config/spec";
 import { rowsOf } from "../../../core/plan/changes/rows/rows";
 import { changesBetween } from "../../../core/plan/changes/changes";
-import { type FormerVolume, lossesOnFormerHost } from "../../../core/plan/changes/losses/former-host";
 import { lossLines } from "../../../core/plan/changes/losses/text";
 import { planCluster } from "../../../core/plan/cluster";
 import { withAddresses } from "../../../core/plan/containers/zookeeper-members";
@@ -20,6 +19,7 @@ import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
 import { withIdResets, workDirsOf } from "../../../core/plan/work-dirs";
 import { drawSteps, lifeSteps, usualSeeds } from "../../helpers/life/steps";
 import { cluster, clusterFile } from "../config/problems";
+import { type FormerVolume, lossesOnFormerHost } from "../../../core/plan/changes/losses/findings";
 
 const at = (n: number): string => `192.0.2.${n}`;
 

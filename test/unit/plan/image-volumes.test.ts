@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import type { PlanInputs } from "../../../core/plan/inputs";
-import { successorVolume } from "../../../core/plan/kept/image-volumes";
 import { planUpdate } from "../../../core/plan/kept/update";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
@@ -10,6 +9,7 @@ import { withStackContents } from "../../../core/plan/request";
 import { specOf } from "./edits";
 import { snapshotOf } from "./in-stack";
 import { deployedWith, requestOf } from "./requests";
+import { successorVolume } from "../../../core/plan/volume-names";
 
 /** Plans a database whose image declares these volumes. */
 function planned(db: object, volumes: string[] | undefined, before?: ClusterPlan): ClusterPlan {

@@ -1,11 +1,10 @@
 import type { ClusterSpec } from "../../../core/config/spec";
 import { assessChange, diffWithStack } from "../../../core/plan/assessment";
 import { droppedSuccessors } from "../../../core/plan/changes/unplanned";
-import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
+import type { ClusterChange, Deployed, Snapshot, StoredContainer } from "../../../core/plan/cluster-change";
 import { existingCluster } from "../../../core/plan/existing";
 import { asCreated } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/plan/logical-names";
-import type { Snapshot, StoredContainer } from "../../../core/plan/recovered-plan";
 import { withStackContents } from "../../../core/plan/request";
 import type { InStack } from "../../../core/plan/stored-contents";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";

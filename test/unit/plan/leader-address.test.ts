@@ -4,10 +4,11 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { keepingWithoutLeader } from "../../../core/plan/kept/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../core/plan/cluster";
-import { withLeaderDecided, leaderProxyOf } from "../../../core/plan/containers/leader-proxy";
+import { withLeaderDecided } from "../../../core/plan/containers/leader-proxy";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile, matrix, matrixFile } from "../config/problems";
 import { image, planInputs } from "../fixtures";
+import { leaderProxyOf } from "../../../core/plan/node-settings";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const specOf = (keys: string): ClusterSpec => cluster(clusterFile(`${apache}\n${keys}`));

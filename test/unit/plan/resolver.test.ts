@@ -3,13 +3,13 @@ import type { ClusterSpec } from "../../../core/config/spec";
 import { lacksResolver } from "../../../core/plan/kept/withheld-features";
 import { changesBetween } from "../../../core/plan/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { resolverNetwork } from "../../../core/plan/containers/resolver";
 import { taskNetworkNotes } from "../../../core/plan/kept/container-settings";
 import { hostNetworks } from "../../../core/plan/host-networks";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { cluster, clusterFile } from "../config/problems";
+import { resolverNetwork } from "../../../core/plan/subnet";
 
 const dns = 'mesosDns: "0.6.0"';
 const dockerAgents = 'agents: [{ count: 2, containerizers: "docker,mesos" }]';

@@ -3,7 +3,7 @@ import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ClusterSpec, Flags } from "../../../core/config/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
-import { hideInArgument, learnPlan } from "../../../core/plan/hidden/in-cluster";
+import { redactArgument, learnPlan } from "../../../core/plan/hidden/in-cluster";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
 import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
 import { matrix } from "../config/problems";
@@ -97,7 +97,7 @@ describe("the plan of a secured cluster", () => {
     const line = "cipher ECDHE-RSA-AES128-GCM-SHA256";
     assert.equal(filter.text(`${line} k3pt-hidden-9x`), `${line} [secret]`);
     const [flag = ""] = executorVariables(plan);
-    assert.equal(hideInArgument(flag, filter), flag.replace("k3pt-hidden-9x", "[secret]"));
+    assert.equal(redactArgument(flag, filter), flag.replace("k3pt-hidden-9x", "[secret]"));
   });
 
   it("gives Mesos-DNS a client certificate if the masters require one, and refuses a release that cannot use it", () => {

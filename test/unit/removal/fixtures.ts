@@ -1,12 +1,13 @@
-import type { ClusterRecord } from "../../../core/inventory/cluster-record";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { describeCluster } from "../../../core/inventory/labelled-clusters";
-import type { Namesake, FoundObjects } from "../../../core/inventory/sighting";
+import type { FoundObjects } from "../../../core/inventory/sighting";
 import type { RemovalFacts } from "../../../automation/clusters/removal/plan-removal";
 import { LABEL } from "../../../core/plan/labels";
 import type { SshHostPlan } from "../../../core/plan/types";
 import type { StateResource } from "../../../core/pulumi/state";
+import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { Namesake } from "../../../core/inventory/namesakes";
 
 export const ownId = "0a1b2c3d";
 export const otherId = "ffffffff";

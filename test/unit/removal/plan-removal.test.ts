@@ -11,7 +11,6 @@ import {
   type RemovalPlan,
   stackRefusal,
 } from "../../../automation/clusters/removal/plan-removal";
-import type { ClusterRecord } from "../../../core/inventory/cluster-record";
 import type { FoundCluster } from "../../../core/inventory/find-cluster";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
@@ -28,6 +27,7 @@ import {
   objectsFound,
   stack,
 } from "./fixtures";
+import type { ClusterRecord } from "../../../core/inventory/record-kinds";
 
 type Change = Partial<RemovalFacts>;
 

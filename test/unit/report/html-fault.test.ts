@@ -11,7 +11,7 @@ import { markdownReport } from "../../../automation/report/formats/markdown";
 import type { CellResult, DrillResult } from "../../../automation/report/run-report";
 import { withBaseline } from "../../../automation/runs/baselines/baseline-runs";
 import { baselineCells } from "../../../automation/runs/baselines/cells";
-import { hideInResult } from "../../../automation/runs/hide-secrets";
+import { redactResult } from "../../../automation/runs/hide-secrets";
 import type { RunCell } from "../../../automation/runs/planned-cells";
 import { basicsOf } from "../../../automation/runs/results/cell-basics";
 import { RunRecord } from "../../../automation/runs/results/run-record";
@@ -111,7 +111,7 @@ describe("a fault in the HTML report", () => {
   it("hides secrets and escapes markup in a lost message", () => {
     const status = { state: "TASK_RUNNING", task_id: { value: "<i>hunter2" } };
     const held = { ...nth("UPDATE", 9), body: { update: { status } } };
-    const cell = hideInResult(step({ moment: at("before", held, [held]) }), filterOf(["hunter2"]));
+    const cell = redactResult(step({ moment: at("before", held, [held]) }), filterOf(["hunter2"]));
     assert.match(visible(cell), /lost TASK_RUNNING &lt;i&gt;\[secret\]/);
   });
 

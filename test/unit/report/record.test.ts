@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import * as os from "node:os";
 import * as path from "node:path";
 import { keptFiles } from "../../../automation/runs/attempt/attempt-result";
-import { hideInResult } from "../../../automation/runs/hide-secrets";
+import { redactResult } from "../../../automation/runs/hide-secrets";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/engine/redact";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
@@ -182,7 +182,7 @@ describe("keptFiles", () => {
     const secret = "planted-0123456789";
     writeFileSync(path.join(folder, "own.log"), `token ${secret} sent\n`);
     const quoted = (): readonly string[] =>
-      hideInResult(keptFiles(folder, "failed") as CellResult, filterOf([secret])).logs[0]?.tail ?? [];
+      redactResult(keptFiles(folder, "failed") as CellResult, filterOf([secret])).logs[0]?.tail ?? [];
     assert.deepEqual(quoted(), ["token [secret] sent"]);
     for (let more = -secret.length; more <= secret.length; more++) {
       const line = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;

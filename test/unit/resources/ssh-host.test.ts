@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 import { SshHost, type SshHostArgs } from "../../../components/hosts/ssh-host";
 import type { ScriptOrder } from "../../../core/engine/ssh/script-main";
-import type { FirewallPlan } from "../../../core/plan/hosts/firewall";
 import { clearText, graphOf, plantedKey, type Registered } from "../../helpers/resource-graph";
+import type { FirewallPlan } from "../../../core/plan/types";
 
 const firewall: FirewallPlan = {
   host: "h1",

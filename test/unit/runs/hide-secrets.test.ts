@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { taskFile } from "../../../automation/observation/evidence/evidence";
-import { hideInEvidence } from "../../../automation/observation/evidence/hide";
+import { redactEvidence } from "../../../automation/observation/evidence/hide";
 import { readExchange } from "../../../automation/observation/exchange/message";
 import { CellFilter } from "../../../automation/runs/cell/cell-filter";
 import { PacedLines } from "../../../automation/runs/test/line-batches";
 import { unstarted } from "../../../automation/runs/results/cell-basics";
-import { hideInFolder, hideInRun } from "../../../automation/runs/hide-secrets";
+import { redactFolder, redactRun } from "../../../automation/runs/hide-secrets";
 import { OutputFile } from "../../../core/system/child-process";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../core/plan/hidden/filter";
@@ -50,7 +50,7 @@ describe("a value that is learned after it was written", () => {
     write("state/master-1.json", JSON.stringify({ message: value }));
     write("attempt-1/logs/own.log", `a ${value}\n`);
     write("attempt-1/a.xml", '<testsuite message="hush &quot;&#233;&quot; &lt;hush>"/>');
-    assert.deepEqual(hideInFolder(scratch.path, knowing(value), "*.xml"), []);
+    assert.deepEqual(redactFolder(scratch.path, knowing(value), "*.xml"), []);
     const body = { message: "[secret]" };
     assert.deepEqual(readExchange(at("exchange.jsonl")), { messages: [{ ...message, body }], gaps: [] });
     assert.deepEqual(JSON.parse(read("state/master-1.json")), body);
@@ -63,7 +63,7 @@ describe("a value that is learned after it was written", () => {
     const after = Buffer.alloc(2 ** 21, "b");
     const log = new OutputFile(at("test.log"));
     log.write(Buffer.concat([before, Buffer.from(value), after]));
-    hideInFolder(scratch.path, knowing(value));
+    redactFolder(scratch.path, knowing(value));
     log.write(Buffer.from("end"));
     log.close();
     assert.ok(
@@ -77,7 +77,7 @@ describe("a value that is learned after it was written", () => {
     for (const file of ["cell/own.txt", "outside/a.log"]) write(file, value);
     symlinkSync(at("outside/a.log"), at("cell/test.log"));
     symlinkSync(at("outside"), at("cell/logs"));
-    hideInFolder(at("cell"), knowing(value), "**/*.log");
+    redactFolder(at("cell"), knowing(value), "**/*.log");
     assert.deepEqual([read("cell/own.txt"), read("outside/a.log")], [value, value]);
   });
 
@@ -96,11 +96,11 @@ describe("a value that is learned after it was written", () => {
     });
     write("a/test.log", value);
     write("build.log", value);
-    const changed = hideInRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
+    const changed = redactRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
     assert.deepEqual(changed, [cell("a", "[secret]")]);
     assert.deepEqual([read("a/test.log"), read("build.log")], ["[secret]", "[secret]"]);
     write("a/test.log", value);
-    hideInRun(scratch.path, [cell("a", "")], knowing(value), undefined, true);
+    redactRun(scratch.path, [cell("a", "")], knowing(value), undefined, true);
     assert.equal(
       read("a/test.log"),
       "[secret]",
@@ -147,7 +147,7 @@ describe("the evidence of a cell without a record", () => {
   it("has neither the labels in the state, nor what a framework keeps in ZooKeeper", () => {
     const task = { id: "a", agent: "agent-1", state: "TASK_FAILED", stdout: `got ${value}`, stderr: "" };
     const kept = ['/mesos/json.info_0000000001  {"version":"1.11.0"}', "/marathon/member_1  10.0.0.5:8080"];
-    const shared = hideInEvidence(
+    const shared = redactEvidence(
       {
         evidence: { ...evidence(), tasks: [task] },
         answers: new Map([["state/master-1.json", JSON.stringify({ labels: [{ key: "a", value }] })]]),
@@ -166,7 +166,7 @@ describe("the evidence of a cell without a record", () => {
     const task = { id: `load-${value}`, agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
     const gathered = { answers: new Map(), zookeeper: [], inspected: [], warnings: [] };
     const filter = new SecretFilter().declare([value]);
-    const { tasks } = hideInEvidence(
+    const { tasks } = redactEvidence(
       { ...gathered, evidence: { ...evidence(), tasks: [task] } },
       filter,
     ).evidence;

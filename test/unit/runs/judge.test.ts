@@ -4,8 +4,9 @@ import { judgeAttempt, withCleanup } from "../../../automation/runs/cell/judge";
 import type { CellEvent, Contact } from "../../../automation/report/run-report";
 import { standingOf } from "../../../automation/report/summary";
 import type { AttemptFacts, TestOutcome } from "../../../automation/observation/evidence/facts";
-import type { Judged, VerdictPolicy } from "../../../automation/worker/protocol";
+import type { VerdictPolicy } from "../../../automation/worker/protocol";
 import { casesWith, factsOf, plain, strict } from "./attempt-facts";
+import type { Judged } from "../../../automation/report/judged-cell";
 
 const passed = factsOf();
 const required: VerdictPolicy = { ...plain, untested: "fail" };

@@ -4,7 +4,7 @@ import fs from "node:fs";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
-import { hideInFolder } from "../../../automation/runs/hide-secrets";
+import { redactFolder } from "../../../automation/runs/hide-secrets";
 import { filterOf } from "../../../core/engine/redact";
 import type { UnreadFile } from "../../../automation/report/run-report";
 import { Scratch } from "../../helpers/harness";
@@ -156,7 +156,7 @@ describe("the JUnit files that a test wrote into the project", () => {
   const copied = (content: Buffer | string, secret: string): unknown[] => {
     const copy = track();
     fs.writeFileSync(at("a.xml"), content);
-    assert.deepEqual([...copy(), ...hideInFolder(out(), filterOf([secret]), "*.xml")], []);
+    assert.deepEqual([...copy(), ...redactFolder(out(), filterOf([secret]), "*.xml")], []);
     assert.doesNotMatch(fs.readFileSync(path.join(out(), "a.xml"), "utf8").replaceAll("\0", ""), /hunter/);
     const { tests, unread } = collectTests(out(), "*.xml");
     return [

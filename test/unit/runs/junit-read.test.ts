@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { readJunit } from "../../../automation/runs/junit/junit-read";
-import { hideInResult } from "../../../automation/runs/hide-secrets";
+import { redactResult } from "../../../automation/runs/hide-secrets";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/engine/redact";
 
@@ -118,7 +118,7 @@ describe("collectTests", () => {
     write("b.xml", "<hunter2>");
     const found = collectTests(folder, "*.xml");
     const result = { tests: found.tests, unreadJunit: found.unread } as CellResult;
-    const { tests, unreadJunit: unread = [] } = hideInResult(result, filterOf([secret, "hunter2"]));
+    const { tests, unreadJunit: unread = [] } = redactResult(result, filterOf([secret, "hunter2"]));
     assert.equal(tests?.failures, 1);
     assert.equal(tests.cases[0]?.suite, "[secret]");
     assert.match(unread[0]?.reason ?? "", /^is not a JUnit file: its root is \[secret\]/);

@@ -9,8 +9,8 @@ import {
   type Turn,
 } from "../../../automation/runs/scheduling/schedule";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";
-import type { Judged } from "../../../automation/worker/protocol";
 import { cellResult } from "../report/fixtures";
+import type { Judged } from "../../../automation/report/judged-cell";
 
 /** How a cell behaves. Times are in seconds. */
 export interface Script {

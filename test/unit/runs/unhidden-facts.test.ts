@@ -14,7 +14,7 @@ import { Decoder } from "../../../automation/observation/exchange/capture/decode
 import { ExchangeRecord } from "../../../automation/observation/exchange/capture/record";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
-import { hideInResult, judgeAndWord } from "../../../automation/runs/hide-secrets";
+import { redactResult, judgeAndWord } from "../../../automation/runs/hide-secrets";
 import { type CellResult, reportJsonSchema } from "../../../automation/report/run-report";
 import type { AttemptFacts } from "../../../automation/observation/evidence/facts";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
@@ -87,7 +87,7 @@ async function recorded(
 function resultOf(facts: AttemptFacts, filter: SecretFilter): CellResult {
   const { judged, facts: shown } = judgeAndWord(facts, strict, filter);
   const drill = shown.drill?.result;
-  return hideInResult(
+  return redactResult(
     cellResult({ ...judged, tests: shown.test?.tests ?? null, ...(drill && { drill }) }),
     filter,
   );

@@ -6,7 +6,6 @@ import {
   combineAttempts,
   hadFramework,
   isMoot,
-  isPass,
   judgeContact,
   judgeRefused,
   mayPassOnRetry,
@@ -15,6 +14,7 @@ import {
 } from "../../../automation/runs/results/verdicts";
 import type { RuleNote } from "../../../core/config/spec";
 import { cellResult, runReport } from "../report/fixtures";
+import { isPass } from "../../../automation/report/judged-cell";
 
 /** @param text such as `failed 5` */
 function cell(text: string, more: Partial<CellResult> = {}): CellResult {

@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { Parser } from "tar";
 import { holdCluster } from "../../../core/inventory/holds/hold";
-import { warmStatus, writeWarm, type WarmState } from "../../../core/inventory/warm-record";
+import { warmStatus, writeWarm } from "../../../core/inventory/warm-record";
 import {
   dueMaintenance,
   evictionOrder,
@@ -26,6 +26,7 @@ import { runReportSchema } from "../../../automation/report/run-report";
 import type { ClusterPlan } from "../../../core/plan/types";
 import { withEnv } from "../../helpers/with-env";
 import { placedCell, runReport } from "../report/fixtures";
+import type { WarmState } from "../../../core/inventory/record-kinds";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";

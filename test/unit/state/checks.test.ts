@@ -28,7 +28,7 @@ import * as c from "./fixtures";
 import * as wait from "../../../core/base/wait";
 import * as containerFiles from "../../../core/engine/container-files";
 import * as client from "../../../core/engine/docker";
-import * as agentRights from "../../../core/plan/kept/agent-rights";
+import * as agentRights from "../../../core/plan/containers/agent-rights";
 import type { Reply } from "../fake/programs";
 
 const plan = c.planOf({}, { agents: [agentGroup({ count: 2 })] });

@@ -8,7 +8,7 @@ import { describeStack, type StackOfCluster } from "../../../core/inventory/find
 import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
 import { plannedExpiry } from "../../../core/inventory/planned-expiry";
 import { recordProgramPlan } from "../../../core/inventory/program-record";
-import { hostsWithResources, planDigest, reconcile, untrackedApps } from "../../../core/inventory/reconcile";
+import { planDigest, reconcile, untrackedApps } from "../../../core/inventory/reconcile";
 import { checkState } from "../../../core/inventory/state-check";
 import { storedIdentity } from "../../../core/inventory/stored-identity";
 import { noteVariable } from "../../../core/engine/orphans";
@@ -17,7 +17,7 @@ import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import { idVariable, ownershipIn } from "../../../core/plan/identity";
 import { LABEL } from "../../../core/plan/labels";
 import type { ClusterPlan } from "../../../core/plan/types";
-import type { StackState, StateResource } from "../../../core/pulumi/state";
+import { hostsWithResources, type StackState, type StateResource } from "../../../core/pulumi/state";
 import { abandonedApps } from "../../../core/plan/abandoned-apps";
 import type { ClusterChange } from "../../../core/plan/cluster-change";
 import { stateOf, storedStacks } from "../../fixtures/stored/stacks";

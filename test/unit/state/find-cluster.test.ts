@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
-import type { ClusterRecord, RecordedPlan } from "../../../core/inventory/cluster-record";
+import type { RecordedPlan } from "../../../core/inventory/cluster-record";
 import {
   type ClusterFacts,
   enginesOf,
@@ -22,6 +22,7 @@ import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
 import { localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
+import type { ClusterRecord } from "../../../core/inventory/record-kinds";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId, creator: "joe@desk" });

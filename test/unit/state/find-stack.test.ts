@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
-import { type ClusterRecord, readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/inventory/cluster-record";
 import {
   describeStack,
   type FindOptions,
-  useStackOf,
-  hasCluster,
   hasMachines,
   type StackOfCluster,
+  useStackOf,
 } from "../../../core/inventory/find-stack";
 import { recordedHosts, recordHosts, recordMadeHost } from "../../../core/inventory/host-record";
 import { sshHostsOf } from "../../../core/plan/hosts/moves";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
-import type { StackState } from "../../../core/pulumi/state";
+import { hasCluster, type StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
 import { useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import { removeStackFolder } from "../../../core/pulumi/stack-folder";
+import type { ClusterRecord } from "../../../core/inventory/record-kinds";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });

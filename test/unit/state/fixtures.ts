@@ -1,6 +1,6 @@
 // One small cluster `c`, as a plan, a record, a stack and an engine each have it.
 import type { ClusterSpec, SshHostSpec } from "../../../core/config/spec";
-import type { ClusterRecord, RecordedPlan } from "../../../core/inventory/cluster-record";
+import type { RecordedPlan } from "../../../core/inventory/cluster-record";
 import { planCluster } from "../../../core/plan/cluster";
 import { ownershipIn } from "../../../core/plan/identity";
 import type { Ownership } from "../../../core/plan/inputs";
@@ -12,6 +12,7 @@ import type { StackState, StateResource } from "../../../core/pulumi/state";
 import type { FakeObject } from "../fake/docker";
 import { localEngine } from "../fake/machine";
 import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
+import type { ClusterRecord } from "../../../core/inventory/record-kinds";
 
 export const ourId = "aaaaaaaaaaaaaaaa";
 export const theirId = "bbbbbbbbbbbbbbbb";

@@ -18,8 +18,9 @@ import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
 import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
-import { namesakesAmong, namesakeText } from "../../../core/inventory/sighting";
+import { namesakesAmong } from "../../../core/inventory/sighting";
 import * as hostCleanup from "../../../core/engine/host-cleanup";
+import { namesakeText } from "../../../core/inventory/namesakes";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type ClusterRecord, readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/inventory/cluster-record";
 import { confirmGarbage } from "../../../core/inventory/confirm-garbage";
 import { type ConfirmedFacts, judgeConfirmed, withoutHolders } from "../../../core/inventory/garbage";
 import { holdCluster } from "../../../core/inventory/holds/hold";
@@ -15,7 +15,6 @@ import {
   changeWarm,
   deleteWarm,
   type WarmRecord,
-  type WarmState,
   warmStatus,
   type WarmStatus,
   writeWarm,
@@ -30,6 +29,7 @@ import { localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import { findCluster, usable } from "../../../core/inventory/find-cluster";
 import { LABEL } from "../../../core/plan/labels";
+import type { ClusterRecord, WarmState } from "../../../core/inventory/record-kinds";
 
 const soon = "2998-01-01T00:00:00.000Z";
 const expired = c.planOf({ expires: c.past });

@@ -3,7 +3,6 @@ import { existsSync, mkdirSync } from "node:fs";
 import type { ClusterSpec } from "../../../core/config/spec";
 import {
   changeRecord,
-  isPool,
   readRecord,
   recordCluster,
   recordedPlan,
@@ -22,6 +21,7 @@ import { useFakeMachine } from "../fake/machine";
 import { sshTarget } from "../fixtures";
 import * as c from "./fixtures";
 import { readHostRecord } from "../../../core/engine/ssh/stored-login";
+import { isPool } from "../../../core/inventory/record-kinds";
 
 describe("a cluster's record", () => {
   const machines = useFakeMachine();

@@ -273,3 +273,14 @@ function guaranteeFor(wrong: readonly StepDifference[], { guarantee = "exactly-o
     ? [`if that is intended, write guarantee: ${weaker} in the drill`]
     : [];
 }
+
+/** The part of a baseline's result that a drill at a message is compared with. */
+export interface Expectation {
+  readonly outcome: ExpectedOutcome;
+  /** Set if a sweep chose the message, and not the user. */
+  readonly isSwept?: true;
+  /** Set if that sweep leaves out launches or kills. */
+  readonly isPartial?: true;
+  /** How long the test took. */
+  readonly seconds?: number | undefined;
+}

@@ -1,7 +1,7 @@
-import { keyLogAddress, keyLogPort } from "../../../../core/plan/containers/key-log";
 import type { ClusterPlan } from "../../../../core/plan/types";
 import type { Decoder, PacketSink } from "./decoder";
 import { keyLineIn } from "./tls/key-ring";
+import { keyLogAddress, keyLogPort } from "../../../../core/plan/node-settings";
 
 /** The packets between the test and the agents of one host. */
 export interface AgentTraffic extends PacketSink {

@@ -1,5 +1,5 @@
 import type { SecretFilter } from "../../../../core/plan/hidden/filter";
-import { hideInJson, mayHideInJson } from "../../../../core/plan/hidden/in-json";
+import { redactJson, mayHideInJson } from "../../../../core/plan/hidden/in-json";
 import { jsonIn } from "../../../../core/plan/hidden/values";
 import type { Gap, Json, Message } from "../message";
 import type { WireBody } from "./translate";
@@ -38,7 +38,7 @@ export class LineFilter {
     if (line.kind === "gap") return { line: { ...line, text: this.#filter.error(line.text) } };
     const clean = this.#inEnvelope(line);
     if (line.body === undefined) return { line: clean };
-    const body = hideInBody(line, line.body, this.#filter, wire?.source);
+    const body = redactBody(line, line.body, this.#filter, wire?.source);
     // Check the size on the wire first, which is free. Neither gzip nor protobuf shrinks JSON a hundredfold.
     if (
       line.kind !== "call" &&
@@ -86,13 +86,13 @@ export class LineFilter {
     for (const name in headers) {
       const value = headers[name] ?? "";
       if (!this.#publicHeaders.has(name) && publicHeader.test(name)) this.#publicHeaders.add(name);
-      const shown = this.#publicHeaders.has(name) ? this.#text(value) : this.#hideHeader(value);
+      const shown = this.#publicHeaders.has(name) ? this.#text(value) : this.#redactHeader(value);
       if (shown !== value) (clean ??= { ...headers })[name] = shown;
     }
     return clean ?? headers;
   }
 
-  #hideHeader(header: string): string {
+  #redactHeader(header: string): string {
     const [, scheme = "", credentials = ""] = /^(\w+) +(\S+)$/.exec(header) ?? [];
     const login = /^basic$/i.test(scheme) ? Buffer.from(credentials, "base64").toString() : "";
     for (const part of [credentials, login.slice(login.indexOf(":") + 1)]) this.#filter.learn(part);
@@ -101,14 +101,14 @@ export class LineFilter {
 }
 
 /** @param source the JSON text that the body was parsed from, if there is one */
-function hideInBody(message: Message, body: Json, filter: SecretFilter, source?: string): Json {
-  if (typeof body === "string") return hideInText(message, body, filter);
+function redactBody(message: Message, body: Json, filter: SecretFilter, source?: string): Json {
+  if (typeof body === "string") return redactText(message, body, filter);
   // Nearly all messages pass this check, which is much cheaper than visiting each field.
-  return mayHideInJson(source ?? JSON.stringify(body), filter) ? hideInJson(body, filter) : body;
+  return mayHideInJson(source ?? JSON.stringify(body), filter) ? redactJson(body, filter) : body;
 }
 
 /** Text has no fields by which to find a secret, so it is kept only if we know what it is. */
-function hideInText({ kind, status = 0 }: Message, text: string, filter: SecretFilter): string {
+function redactText({ kind, status = 0 }: Message, text: string, filter: SecretFilter): string {
   if (/^\s*[[{]/.test(text)) return filter.command(inBrokenJson(text, filter));
   // Mesos says why it refused a request.
   if (status >= 300) return filter.command(text);
@@ -125,7 +125,7 @@ function inForm(value: string, filter: SecretFilter): string {
   const isEncoded = /^(?:%20|%0A|\+)*%[57]B/i.test(value);
   const text = isEncoded ? (new URLSearchParams(`_=${value}`).get("_") ?? "") : value;
   if (!/^\s*[[{]/.test(text)) return /\s\S/.test(value) ? filter.hide(value) : value;
-  const clean = jsonIn(text) === undefined ? inBrokenJson(text, filter) : hideInJson(text, filter);
+  const clean = jsonIn(text) === undefined ? inBrokenJson(text, filter) : redactJson(text, filter);
   return clean === text ? value : clean;
 }
 

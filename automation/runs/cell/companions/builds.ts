@@ -1,4 +1,3 @@
-import { ownerName } from "../../../../core/plan/changes/owners";
 import type { PlanInputs } from "../../../../core/plan/inputs";
 import type { ClusterPlan, ReadinessNode } from "../../../../core/plan/types";
 import { askEach, askNode } from "../../../../core/readiness/ask";
@@ -9,6 +8,7 @@ import { clip } from "../../../../core/base/text";
 import { type Warning, warningsWith } from "../../../report/warnings";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";
+import { ownerName } from "../../../../core/plan/changes/types";
 
 /** An image chooses what it reports, so its length needs a limit. */
 const longestText = 100;

@@ -4,7 +4,6 @@ import * as path from "node:path";
 import type { ImageSource } from "../../../config/spec";
 import { isReusable } from "../../../../legacy/data/install-tree";
 import type { MesosRole } from "../../../mesos/flags/flags";
-import { agentProgram, masterProgram } from "../../../plan/containers/flags";
 import { packageRoot } from "../../../system/paths";
 import { PreconditionError } from "../../../base/errors";
 import { baseImage } from "../../debian-base";
@@ -16,6 +15,7 @@ import { readTree, type InstallTree } from "./layout";
 import { sharedLibraries } from "./libraries";
 import { hostLibraryFolder, inImage, pack, type Packed } from "./pack";
 import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "../../registry/look-up";
+import { agentProgram, masterProgram } from "../../../plan/node-paths";
 
 /**
  * Builds an image from the user's `make install` output, along with the shared libraries it needs from this

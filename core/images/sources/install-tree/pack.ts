@@ -2,13 +2,13 @@ import { constants } from "node:fs";
 import { chmod, copyFile, cp, lstat, mkdir, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import { docker } from "../../../engine/docker";
-import { cniConfigFolder } from "../../../plan/containers/docker-tasks";
 import { packageRoot } from "../../../system/paths";
 import { BuildError } from "../../build/build-error";
 import { copyIntoContext, withContextFolder } from "../../build/context";
 import { build, type BuiltImage } from "../../engine-images";
 import type { ImageOptions } from "../../registry/look-up";
 import type { InstallTree } from "./layout";
+import { cniConfigFolder } from "../../../plan/node-paths";
 
 /**
  * The folder in the image for libraries copied from this machine. They take precedence over the base image's

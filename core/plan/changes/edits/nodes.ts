@@ -5,7 +5,6 @@ import { same } from "../../../base/same";
 import { count, list } from "../../../base/text";
 import { compareVersions, isVersion } from "../../../mesos/versions";
 import { certificateFile } from "../../containers/tls-settings";
-import { flagFilePath } from "../../containers/user-flags";
 import { hostName, type Move } from "../../hosts/moves";
 import { flagOf } from "../../node-settings";
 import type { ContainerPlan, HostMountPlan } from "../../types";
@@ -16,6 +15,7 @@ import type { Edit, Reason, ChangedKey } from "../types";
 import { causesOf, layoutKeys } from "./causes";
 import { partName } from "./part-names";
 import { entrySettings, changedKeysOf } from "./values";
+import { flagFilePath } from "../../node-paths";
 
 export function versionEdit({ name, role, versions: { before = "?", after = "?" } }: Owner): Edit {
   const isKnown = isVersion(before) && isVersion(after);

@@ -1,9 +1,9 @@
-import { sectionOf } from "../../containers/user-containers";
 import type { ClusterPlan, Role } from "../../types";
 import { withDependencies } from "../../user-dependencies";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { list, plural } from "../../../base/text";
+import { sectionOf } from "../../logical-names";
 
 const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   "leader-proxy": [

@@ -1,10 +1,12 @@
 // Plans say what an update would destroy, but not whether it exists. This settles that with what the cluster showed.
 import { diskRoot, isDynamic, type Resource } from "../../agent-resources";
-import { placeOfFolder } from "../../containers/disks";
-import type { ClusterPlan } from "../../types";
+import type { ClusterPlan, ContainerPlan, SshHostPlan } from "../../types";
 import type { Change } from "../types";
 import { revised } from "./impacts";
 import type { Loss } from "./types";
+import { placeOfFolder } from "../../volume-names";
+import { hostName } from "../../hosts/moves";
+import { shownVolume } from "./nodes";
 
 /** What a running cluster holds. A node that is missing from a map could not be inspected. */
 export interface Findings {
@@ -55,4 +57,49 @@ function onRestart(loss: Loss, { unprotected, hasUnplacedTasks, threat }: Findin
   const isUnprotected = unprotected.get(loss.node ?? "");
   if (isUnprotected === undefined) return [hasUnplacedTasks === true ? { ...loss, danger } : loss, ...others];
   return isUnprotected ? [{ ...loss, certainty: "certain", danger }, ...others] : others;
+}
+
+/** A volume of an agent, or one of the user's, on a host that has left the stack. */
+export interface FormerVolume {
+  /** Its name on the engine. */
+  readonly name: string;
+  readonly isAgents: boolean;
+  /** The key of a container that mounts it, if one is left. */
+  readonly node: string | undefined;
+  /** Its top entries, and the paths of the persistent volumes in it. Undefined if it could not be read. */
+  readonly entries: readonly string[] | undefined;
+}
+
+/** Returns the data that is deleted with a former host's volumes. One that could not be read may hold anything. */
+export function lossesOnFormerHost(
+  volumes: readonly FormerVolume[],
+  { cluster, host, containers }: { cluster: string; host: SshHostPlan; containers: readonly ContainerPlan[] },
+): Loss[] {
+  const common = {
+    host: hostName(host),
+    why: "the host is cleaned",
+    danger: "data-deleted",
+    certainty: "certain",
+  } as const;
+  const privateNames = containers.flatMap((container) => container.privateNames ?? []);
+  return volumes.flatMap(({ name, isAgents, node, entries }): Loss[] => {
+    const key = name.slice(`${cluster}-`.length);
+    if (entries?.length === 0) return [];
+    if (!isAgents)
+      return [
+        {
+          ...common,
+          what: "volume",
+          volume: shownVolume(key, { privateNames }),
+          ...(node !== undefined && { node }),
+        },
+      ];
+    const [, agent = key, kind] = /^(agent[\d-]*)-(work|disk)\b/.exec(key) ?? [];
+    const loss = { ...common, what: "persistent-volumes", node: agent } as const;
+    if (entries === undefined) return [{ ...loss, certainty: "if-any" }];
+    const ids = entries.flatMap((entry) => /^volumes\/roles\/[^/]+\/(.+)/.exec(entry)?.[1] ?? []);
+    // A MOUNT disk is itself the persistent volume, whose id only Mesos knows.
+    const isMountDisk = kind === "disk" && !entries.includes("volumes");
+    return isMountDisk ? [loss] : ids.map((volume) => ({ ...loss, volume }));
+  });
 }

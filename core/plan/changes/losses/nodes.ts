@@ -4,19 +4,17 @@ import { recoveryFlags } from "../../../mesos/agent-recovery";
 import { atLeast, isVersion } from "../../../mesos/versions";
 import { couldKeepId, idResetOf, offeredBy } from "../../agent-identity";
 import { disksOf } from "../../agent-resources";
-import { placeOfFolder } from "../../containers/disks";
-import { getsOtherAddresses } from "../../kept/addresses";
 import { hostName, movesBetween, readdressedHosts } from "../../hosts/moves";
-import { changingPrograms } from "../../living-containers";
-import { logicalName, workDirKey } from "../../logical-names";
+import { changingPrograms, getsOtherAddresses } from "../../living-containers";
+import { logicalName, type ResourceKind, workDirKey } from "../../logical-names";
 import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../types";
 import { differences } from "../differences";
 import { renewedHosts } from "../operations";
-import { changesMesos, ownerName } from "../owners";
-import type { Change, Operation, ResourceKind, ResourceOperation } from "../types";
+import { type Change, changesMesos, type Operation, ownerName, type ResourceOperation } from "../types";
 import { list } from "../../../base/text";
 import { heldIn, heldInVolume, type StoragePlace } from "./holdings";
 import type { Held, Holding, Impact, Loss } from "./types";
+import { placeOfFolder } from "../../volume-names";
 
 /** Two plans, and the operations that lead from one to the other. */
 export interface Transition {

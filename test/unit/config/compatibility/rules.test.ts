@@ -5,8 +5,8 @@ import {
   mesosDnsMesos,
 } from "../../../../core/config/compatibility/pairs";
 import type { PairFinding } from "../../../../core/config/compatibility/pairs";
-import { noteLine, reviewCluster } from "../../../../core/config/compatibility/review";
-import type { HostFacts } from "../../../../core/config/compatibility/rule";
+import { reviewCluster } from "../../../../core/config/compatibility/review";
+import { type HostFacts, noteLine } from "../../../../core/config/compatibility/rule";
 import { allRules, clusterRules, findRule, ruleIdRule } from "../../../../core/config/compatibility/rules";
 import { buildContainers } from "../../../../core/config/containers/containers";
 import type {

@@ -1,0 +1,27 @@
+// What to tell the user about another stack's cluster of the same name.
+import { advise } from "../base/advice";
+import { printable } from "../base/text";
+import { someOf } from "../plan/guards/recovery";
+import type { SshHostPlan } from "../plan/types";
+import type { LabelledCluster } from "./labelled-clusters";
+
+/** Another stack's cluster of the same name. */
+export interface Namesake extends LabelledCluster {
+  /** Undefined on the local engine. */
+  readonly host: SshHostPlan | undefined;
+}
+
+/** Says where another stack has a cluster of this name, and whose it is. */
+export function namesakeText(name: string, others: readonly Namesake[]): string {
+  const keys = [...new Set(others.flatMap(({ host }) => host?.key ?? []))];
+  const where = keys.length === 0 ? "this Docker engine" : someOf(keys);
+  const { creator, run = "", created = "" } = others[0] ?? {};
+  const by = creator ?? (run === "" ? "an unknown program" : `the run ${run}`);
+  const when = created === "" ? "" : ` on ${created.slice(0, 10)}`;
+  return `${name} on ${where} belongs to another stack\nit was created by ${printable(by)}${when}`;
+}
+
+/** The command that removes a cluster whose state is lost. */
+export function withoutStateCommand(name: string, needsHosts: boolean): string {
+  return advise("down", name, "--without-state", ...(needsHosts ? ["--file", "FILE"] : []));
+}
