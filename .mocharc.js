@@ -1,7 +1,7 @@
 // @ts-check
 // Makes `npx mocha [PATH...]` run our TypeScript tests. Without a path, it runs those that need no Docker.
 "use strict";
-const { ownTests } = require("./packages/toolchain/mocha-paths");
+const { ownTests } = require("./packages/toolchain/test-runner/mocha-paths");
 
 // Mocha also finds this file when it runs an example or compiled tests, which must get its default settings.
 if (ownTests !== undefined)
@@ -10,5 +10,5 @@ if (ownTests !== undefined)
     extension: ["test.ts"],
     recursive: true,
     timeout: 300_000,
-    require: [require.resolve("./packages/toolchain/mocha-setup")],
+    require: [require.resolve("./packages/toolchain/test-runner/mocha-setup")],
   };

@@ -37,7 +37,7 @@ const oldCode = {
 const processes = {
   regex: "^(node:)?child_process$",
   allowTypeImports: true,
-  message: "Call runProgram or startProgram: only core/engine/program.ts starts processes.",
+  message: "Call runProgram or startProgram: only core/system/program.ts starts processes.",
 };
 
 // One module holds a cluster, and one function removes it.
@@ -49,12 +49,12 @@ const removing = {
 const locking = {
   regex: "/lock-file(\\.js)?$",
   importNames: ["takeLock", "freeLock", "waitForLock"],
-  message: "Call holdCluster: only core/inventory/holds/hold.ts locks a cluster.",
+  message: "Call holdCluster: only core/records/holds/hold.ts locks a cluster.",
 };
 const expiring = {
   regex: "/expiry(\\.js)?$",
   importNames: ["cellExpiry"],
-  message: "Call newOwnership: only core/inventory/ownership.ts decides how long a temporary cluster lives.",
+  message: "Call newOwnership: only core/lifetime/ownership.ts decides how long a temporary cluster lives.",
 };
 const owning = [removing, locking, expiring];
 const stateFiles = {
@@ -210,7 +210,7 @@ export default defineConfig({
     ...layers.flatMap(atEveryDepth),
     ...Object.keys(legacy).map((folder) => limit(`${folder}/*.ts`)),
     never("index.ts", [{ regex: "^\\./automation/", message: upwards }, ...restricted]),
-    limit("core/engine/program.ts", []),
+    limit("core/system/program.ts", []),
     never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./[^bm]", message: upwards }]),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
     limit(
@@ -218,10 +218,8 @@ export default defineConfig({
       allowing(removing),
     ),
     limit("automation/clusters/warm/reset.ts", allowing(removing)),
-    limit("core/inventory/ownership.ts", allowing(expiring)),
-    ...["core/inventory/login-files.ts", "legacy/data/locks.ts"].map((file) =>
-      limit(file, allowing(locking)),
-    ),
+    limit("core/lifetime/ownership.ts", allowing(expiring)),
+    ...["core/records/login-files.ts", "legacy/data/locks.ts"].map((file) => limit(file, allowing(locking))),
     // These lock something other than a cluster: an image build, an upload, a run's folder, ports, and the caretakers' slots.
     ...[
       "core/system/reservation.ts",
@@ -235,7 +233,7 @@ export default defineConfig({
     limit("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", allowing(...reading)),
     // The readers of stored data.
     limit("core/inventory/declarations.ts", allowing(oldCode, ...reading)),
-    limit("core/inventory/holds/hold.ts", allowing(oldCode, locking)),
+    limit("core/records/holds/hold.ts", allowing(oldCode, locking)),
     ...[
       "core/inventory/{cluster-record,stored-plans,warm-record}.ts",
       "core/images/sources/build-inputs.ts",
@@ -261,7 +259,11 @@ export default defineConfig({
     ),
     {
       files: ["core/mesos/**/*.ts", "core/config/**/*.ts", "core/plan/**/*.ts"],
-      excludeFiles: ["core/config/load.ts", "core/config/similar-files.ts", "core/config/compose/run.ts"],
+      excludeFiles: [
+        "core/config/files/load.ts",
+        "core/config/similar-files.ts",
+        "core/config/compose/run.ts",
+      ],
       rules: {
         "no-restricted-globals": ["error", "process", "Date"],
         "no-restricted-properties": ["error", { object: "Date", property: "now" }],

@@ -14,11 +14,11 @@ import {
 import type { UpOutcome } from "../core/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { checkedApiVariable } from "../core/engine/docker";
-import { expectedFailure } from "../core/engine/failure";
+import { expectedFailure } from "../core/connection/failure";
 import { type Removal, removeCluster, type RemoveOptions } from "./clusters/removal/remove-cluster";
 import { outcomeOf } from "./runs/cell/judge";
-import { ClusterHeldError, holdCluster, workFor } from "../core/inventory/holds/hold";
-import { identityOf } from "../core/plan/identity";
+import { ClusterHeldError, holdCluster, workFor } from "../core/records/holds/hold";
+import { identityOf } from "../core/model/identity";
 import type { Namesake } from "../core/inventory/namesakes";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;

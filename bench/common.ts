@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import { packageRoot } from "../core/system/paths";
-import { parseCluster } from "../core/config/cluster-file";
-import type { ClusterSpec } from "../core/config/spec";
+import { parseCluster } from "../core/config/cluster/cluster-file";
+import type { ClusterSpec } from "../core/model/spec/spec";
 
 export const execute = promisify(execFile);
 export const limits = { cwd: packageRoot, timeout: 900_000, maxBuffer: 2 ** 26 };

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { networkName } from "../core/plan/logical-names";
-import type { ClusterPlan } from "../core/plan/types";
+import { networkName } from "../core/model/logical-names";
+import type { ClusterPlan } from "../core/model/plan";
 import { copyUploads, untilReady } from "./docker-baseline";
 import type { Samples } from "./samples";
 

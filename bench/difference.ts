@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { alignExchanges } from "../automation/report/formats/page/rows";
-import { explainFailure } from "../automation/observation/exchange/difference/compare";
+import { explainFailure } from "../automation/observation/difference/compare";
 import { readExchange, type Exchange } from "../automation/observation/exchange/message";
 
 /**

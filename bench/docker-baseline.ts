@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { planChange } from "../core/change/change";
-import type { ClusterSpec } from "../core/config/spec";
-import type { ClusterPlan, ContainerPlan } from "../core/plan/types";
+import type { ClusterSpec } from "../core/model/spec/spec";
+import type { ClusterPlan, ContainerPlan } from "../core/model/plan";
 import { docker } from "../core/engine/docker";
 import { proveReady } from "../core/readiness/prove";
 

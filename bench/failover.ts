@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { removeLeftovers } from "../core/inventory/engine-labels";
-import { parseCluster } from "../core/config/cluster-file";
-import type { ContainerPlan } from "../core/plan/types";
+import { parseCluster } from "../core/config/cluster/cluster-file";
+import type { ContainerPlan } from "../core/model/plan";
 import { docker } from "../core/engine/docker";
 import { bringUpByDocker, floorPlan } from "./docker-baseline";
 

@@ -5,7 +5,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { positive } from "../automation/cli/options";
 import { packageRoot } from "../core/system/paths";
 import { engineVersion } from "../core/engine/docker-queries";
-import { startProgram } from "../core/engine/program";
+import { startProgram } from "../core/system/program";
 import { measureCiJob } from "./ci-job";
 import { measureCluster } from "./cluster";
 import { progress } from "./common";

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { prepareRecorder } from "../automation/observation/recorder/image";
 import type { RunReport } from "../automation/report/run-report";
-import type { ClusterPlan } from "../core/plan/types";
+import type { ClusterPlan } from "../core/model/plan";
 import { waitFor } from "../core/base/wait";
 import { cli, cliProgram, execute, limits, progress, specOf, text } from "./common";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../core/system/paths";
 import { planned } from "../automation/cli/info/plan";
-import { parseMatrix } from "../core/config/matrix";
+import { parseMatrix } from "../core/config/matrix/matrix";
 
 /**
  * `npm run bench -- plan [RUNS]` measures the time to read, validate and plan a matrix of 200 cells with 12

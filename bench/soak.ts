@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { parseMatrix } from "../core/config/matrix";
+import { parseMatrix } from "../core/config/matrix/matrix";
 import { runMatrixSpec } from "../automation/runs/run";
 import { verdictTable } from "../automation/report/formats/table";
 import { sample, type Sample } from "./soak-sample";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { allWarm, type WarmRecord } from "../core/inventory/warm-record";
+import { allWarm, type WarmRecord } from "../core/records/warm-record";
 import type { RunReport } from "../automation/report/run-report";
 import { cli, progress, row, text } from "./common";
 import { timed } from "./samples";

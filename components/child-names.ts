@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { scopedName } from "../core/plan/logical-names";
+import { scopedName } from "../core/model/logical-names";
 
 /**
  * Names the resources of one cluster or host pool. A URN contains the parent's type but not its name, so each resource

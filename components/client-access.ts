@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseCredentials } from "../core/mesos/flags/credentials";
 import { sslSetting } from "../core/mesos/flags/ssl";
-import { schemeOf } from "../core/plan/scheme";
-import type { ClusterPlan, UploadPlan } from "../core/plan/types";
+import { schemeOf } from "../core/model/scheme";
+import type { ClusterPlan, UploadPlan } from "../core/model/plan";
 import { contentOf } from "./container";
 import type { ClusterInfrastructure } from "./infrastructure";
-import { flagFilePath } from "../core/plan/node-paths";
+import { flagFilePath } from "../core/model/node-paths";
 
 /** A credential in Mesos' own form. */
 export interface Login {

@@ -2,10 +2,10 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type * as settings from "./program/from-settings";
 import type { ClusterArgs } from "./settings/args";
-import type { ClusterSpec } from "../core/config/spec";
+import type { ClusterSpec } from "../core/model/spec/spec";
 import { mastersVersion, zookeeperUrl } from "../core/plan/cluster";
-import { connectCommandOf } from "../core/plan/connect-command";
-import { clusterType } from "../core/plan/logical-names";
+import { connectCommandOf } from "../core/model/connect-command";
+import { clusterType } from "../core/model/logical-names";
 import { ChildNames } from "./child-names";
 import { clientAccess, type ClientCertificate, type Login } from "./client-access";
 import {

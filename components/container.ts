@@ -1,18 +1,18 @@
-import { LABEL } from "../core/plan/labels";
+import { LABEL } from "../core/model/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../core/plan/cluster";
 import { privateVariables } from "../core/plan/containers/user-containers";
 import { asCreated, asRecreated } from "../core/plan/living-containers";
-import { logSettings } from "../core/plan/log-rotation";
-import type { ContainerPlan, Role, UploadPlan } from "../core/plan/types";
+import { logSettings } from "../core/model/log-rotation";
+import type { ContainerPlan, Role, UploadPlan } from "../core/model/plan";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
 import type { ImageDelivery } from "./hosts/image-delivery";
 import { ignoredSettings } from "./ignored-settings";
 import { knownValue, unknownOutput } from "./known-value";
 import { userArguments } from "./user-container";
-import { privateEnvFile } from "../core/plan/node-paths";
+import { privateEnvFile } from "../core/model/node-paths";
 
 /**
  * Replace the container when these arguments change, because the Docker provider reports an update but never applies

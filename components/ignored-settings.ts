@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ContainerPlan } from "../core/plan/types";
+import type { ContainerPlan } from "../core/model/plan";
 import { settingsArguments } from "./user-container";
 
 /** How to keep Pulumi from replacing a container whose settings the provider reads back in another form. */

@@ -11,10 +11,10 @@ export type * from "./settings/inputs";
 export type * from "./settings/open-keys";
 export type { DangerId } from "../core/mesos/dangers";
 export type { ClientCertificate, Login } from "./client-access";
-export type { ClusterInputs } from "../core/plan/cluster-inputs";
+export type { ClusterInputs } from "./cluster-inputs";
 export type { GcpHostsArgs } from "./hosts/gcp-value";
 export type { MadeHost, PoolHost } from "./hosts/gcp-hosts";
-export { ConfigError, type Problem } from "../core/config/problems/problem";
+export { ConfigError, type Problem } from "../core/validation/problem";
 export { PreconditionError } from "../core/base/errors";
 
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
@@ -22,12 +22,12 @@ export { PreconditionError } from "../core/base/errors";
 export { clusterSpec, readClusterFile } from "./program/cluster-spec";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
 export type { ClusterConfig, ClusterWords } from "../legacy/api/config-types";
-export type { ClusterSpec } from "../core/config/spec";
+export type { ClusterSpec } from "../core/model/spec/spec";
 export { prepareCluster, type ProgramOwnership } from "./program/prepare-cluster";
 export { type MesosClusterArgs } from "./cluster-args";
 export { planCluster } from "../core/plan/cluster";
-export type { PlanInputs, ResolvedImage } from "../core/plan/inputs";
-export type * from "../core/plan/types";
+export type { PlanInputs, ResolvedImage } from "../core/model/inputs";
+export type * from "../core/model/plan";
 export { ClusterInfrastructure, type ClusterInfrastructureArgs } from "./infrastructure";
 export { MesosAgent, MesosMaster, type MesosAgentArgs, type MesosMasterArgs } from "./nodes/mesos-node";
 export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "./nodes/zookeeper-ensemble";

@@ -1,9 +1,9 @@
-import { LABEL } from "../core/plan/labels";
+import { LABEL } from "../core/model/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { clientScheme } from "../core/plan/scheme";
-import { retirementPlan, taskRemovalPlan } from "../core/plan/removals";
-import type { ClusterPlan, ContainerPlan, HostPlan } from "../core/plan/types";
+import { clientScheme } from "../core/model/scheme";
+import { retirementPlan, taskRemovalPlan } from "../core/plan/removal-plans";
+import type { ClusterPlan, ContainerPlan, HostPlan } from "../core/model/plan";
 import { ChildNames } from "./child-names";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
 import type { HostConnection } from "./hosts/connection";
@@ -12,9 +12,9 @@ import { knownValue } from "./known-value";
 import { SshHost } from "./hosts/ssh-host";
 import { orphanRemoval, retirement, taskRemoval } from "./removal-commands";
 import type { HostSteps } from "./update-start";
-import { COMMAND, hostId } from "../core/plan/logical-names";
-import { hostNetworks, type HostNetwork } from "../core/plan/host-networks";
-import { hostTag } from "../core/plan/identity";
+import { COMMAND, hostId } from "../core/model/logical-names";
+import { hostNetworks, type HostNetwork } from "../core/placement/host-networks";
+import { hostTag } from "../core/model/identity";
 
 export interface ClusterInfrastructureArgs {
   readonly plan: ClusterPlan;

@@ -1,7 +1,7 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../core/engine/helper-command";
-import type { AppPlan, ClusterPlan } from "../core/plan/types";
+import { helperCommand } from "../core/system/helper-command";
+import type { AppPlan, ClusterPlan } from "../core/model/plan";
 import { type AppSecrets, needsPassword, secretNamesOf } from "../core/plan/containers/app-secrets";
 import { type AppInput, appsInput, secretsVariable } from "../core/apps/input";
 import { aliasesFromParent } from "./child-names";
@@ -11,7 +11,7 @@ import { disposable } from "./protection";
 import { withoutStdout } from "./quiet-command";
 import { withLogins } from "./hosts/connection";
 import type { ReadinessArgs } from "./readiness";
-import { COMMAND } from "../core/plan/logical-names";
+import { COMMAND } from "../core/model/logical-names";
 
 export interface MarathonAppArgs {
   readonly plan: AppPlan;

@@ -1,15 +1,15 @@
 import * as command from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../core/engine/helper-command";
-import type { ReadinessPlan } from "../core/plan/types";
+import { helperCommand } from "../core/system/helper-command";
+import type { ReadinessPlan } from "../core/model/plan";
 import type { ChildNames } from "./child-names";
 import { type HostConnection, withLogins } from "./hosts/connection";
 import { withoutResources } from "./known-value";
 import { withoutStdout } from "./quiet-command";
 import { rerunOn } from "./protection";
 import { digestEnvironment } from "../core/pulumi/short-diff";
-import { COMMAND } from "../core/plan/logical-names";
+import { COMMAND } from "../core/model/logical-names";
 
 export interface ReadinessArgs {
   readonly plan: ReadinessPlan;

@@ -1,12 +1,12 @@
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../core/engine/helper-command";
-import type { RetirementPlan, TaskRemovalPlan } from "../core/plan/types";
+import { helperCommand } from "../core/system/helper-command";
+import type { RetirementPlan, TaskRemovalPlan } from "../core/model/plan";
 import { isProtected, rerunOn } from "./protection";
 import { type HostConnection, withLogins } from "./hosts/connection";
 import { noteVariable } from "../core/engine/orphans";
 import type { DockerHost } from "./hosts/docker-host";
-import { scopedName } from "../core/plan/logical-names";
+import { scopedName } from "../core/model/logical-names";
 
 /**
  * Stops a host's containers that are no longer in the plan. This happens before any other container on the host is

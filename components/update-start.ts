@@ -2,10 +2,10 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { storedInput } from "./known-value";
 import { disposable } from "./protection";
-import type { AppliedPlan, Outcome } from "../core/plan/applied-plan";
-import { idVariable } from "../core/plan/identity";
-import { COMMAND, scopedName } from "../core/plan/logical-names";
-import type { ClusterPlan } from "../core/plan/types";
+import type { AppliedPlan, Outcome } from "../core/inventory/applied-plan";
+import { idVariable } from "../core/model/identity";
+import { COMMAND, scopedName } from "../core/model/logical-names";
+import type { ClusterPlan } from "../core/model/plan";
 import type { HostConnection } from "./hosts/connection";
 
 /** A Pulumi program's steps against orphans on each host (see core/engine/orphans.ts). Each function takes the host's key. */

@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import { bytes, entriesOf, milliseconds, hostEntries } from "../core/config/containers/compose-syntax";
 import { nonEmpty } from "../core/base/json";
-import type { ContainerPlan } from "../core/plan/types";
+import type { ContainerPlan } from "../core/model/plan";
 
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */
 export function userArguments(plan: ContainerPlan): Partial<docker.ContainerArgs> {

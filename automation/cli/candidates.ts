@@ -1,8 +1,8 @@
 // Looks for what an incomplete command line may refer to.
 import { readFileSync, statSync } from "node:fs";
 import { orUndefined } from "../../core/base/errors";
-import type { readRecord } from "../../core/inventory/cluster-record";
-import type * as programs from "../../core/inventory/program-record";
+import type { readRecord } from "../../core/records/cluster-record";
+import type * as programs from "../../core/records/program-record";
 import type * as stacks from "../../core/pulumi/stack-folder";
 import { namesIn } from "../../core/system/try-read";
 import type * as runs from "../runs/results/run-folder";
@@ -15,14 +15,12 @@ export const localCandidates: Candidates = {
   clusters: () => [
     ...new Set([
       ...(require("../../core/pulumi/stack-folder") as typeof stacks).stackNames(),
-      ...(require("../../core/inventory/program-record") as typeof programs).programClusterNames(),
+      ...(require("../../core/records/program-record") as typeof programs).programClusterNames(),
     ]),
   ],
   fileOf: (cluster) =>
     orUndefined(() =>
-      (require("../../core/inventory/cluster-record") as { readRecord: typeof readRecord }).readRecord(
-        cluster,
-      ),
+      (require("../../core/records/cluster-record") as { readRecord: typeof readRecord }).readRecord(cluster),
     )?.given?.file,
   runs: () => (require("../runs/results/run-folder") as typeof runs).runFolders(),
   files: () =>

@@ -1,6 +1,6 @@
 // Corrects a command line that the parser refuses, by trying small edits until it accepts one.
 import type { Command, Option } from "commander";
-import { meantBy, sharingWords } from "../../core/config/problems/other-words";
+import { meantBy, sharingWords } from "../../core/validation/other-words";
 import { ourCommandFor } from "./help";
 
 type Line = readonly string[];

@@ -6,7 +6,7 @@ import { withoutPassword } from "../../core/pulumi/backend-url";
 import { repeatBackend } from "../../core/system/invocation";
 import { missingVariables } from "../../core/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
-import { expectedFailure } from "../../core/engine/failure";
+import { expectedFailure } from "../../core/connection/failure";
 import { CommandInterruption } from "./interruption";
 import type { Act } from "./options";
 import { ignoreBrokenPipes, rest, configureLogger, warn } from "./messages";

@@ -1,12 +1,12 @@
 import * as path from "node:path";
 import { InvalidArgumentError, Option } from "commander";
 import { projectRule } from "../../core/config/targets/gcp-rules";
-import { nameRule } from "../../core/config/fields/name";
-import { optionError } from "../../core/config/problems/problem";
+import { nameRule } from "../../core/validation/name";
+import { optionError } from "../../core/validation/problem";
 import type { Interruption } from "../terminal/interruption";
-import { durationRule, parseDuration, ttlRule } from "../../core/config/fields/duration";
-import type { Rule } from "../../core/config/problems/fault";
-import { parseShard, type Shard } from "../runs/shard";
+import { durationRule, parseDuration, ttlRule } from "../../core/validation/duration";
+import type { Rule } from "../../core/validation/fault";
+import { parseShard, type Shard } from "../runs/selection/shard";
 import { localCandidates } from "./candidates";
 import { fileForName } from "./usage";
 

@@ -1,9 +1,9 @@
 // The names under which the parts of a cluster's schema are exported.
 import { z } from "zod";
-import { clusterSchema, nodeKeys } from "../../core/config/cluster-schema";
+import { clusterSchema, nodeKeys } from "../../core/config/cluster/cluster-schema";
 import { composeKeys } from "../../core/config/compose/request";
 import { ignoredShape, settingsShape } from "../../core/config/containers/container-settings";
-import { IMAGES } from "../../core/config/fields/field-rules";
+import { IMAGES } from "../../core/validation/field-rules";
 import { gcpFields } from "../../core/config/targets/gcp-schema";
 import { targetKeys } from "../../core/config/targets/target-rules";
 import { loginKeys } from "../../core/config/targets/target-schema";

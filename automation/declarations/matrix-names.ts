@@ -1,6 +1,6 @@
 // The names under which the parts of a matrix's schema are exported.
 import type { z } from "zod";
-import { matrixFileSchema } from "../../core/config/file-schema";
+import { matrixFileSchema } from "../../core/config/files/file-schema";
 import { partAt, type PublicTypes } from "./public-type";
 
 const at = (path: string): z.ZodType => partAt(matrixFileSchema, path);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { KeyDoc } from "../../core/config/problems/hints";
+import type { KeyDoc } from "../../core/validation/hints";
 
 /** Gives a name to a part of a schema. */
 export interface PublicType {

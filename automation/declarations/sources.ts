@@ -5,10 +5,10 @@ import {
   drillMoments,
   drillNames,
   guarantees,
-} from "../../core/config/drills/drill-spec";
-import { clusterSchema, upgradeBuildSchema } from "../../core/config/cluster-schema";
+} from "../../core/model/spec/drill-spec";
+import { clusterSchema, upgradeBuildSchema } from "../../core/config/cluster/cluster-schema";
 import { containerSettingsSchema } from "../../core/config/containers/container-settings";
-import { matrixFileSchema } from "../../core/config/file-schema";
+import { matrixFileSchema } from "../../core/config/files/file-schema";
 import { clusterTypes } from "./cluster-names";
 import { inferredTypes } from "./inferred";
 import { matrixTypes } from "./matrix-names";
@@ -33,14 +33,14 @@ export const cluster = file(
 );
 
 export const matrix = file(
-  `import type { ${Object.keys(unions).join(", ")} } from "../../core/config/drills/drill-spec";`,
+  `import type { ${Object.keys(unions).join(", ")} } from "../../core/model/spec/drill-spec";`,
   'import type { ClusterSettings, ContainerBuild, Duration, Environment, MesosBuild, Mount } from "../../components/settings/cluster.generated";',
   'import type { Axes, CellPattern, ServiceTestSettings } from "./matrix-settings";',
   ...declarations(matrixTypes, { types: { ...clusterTypes, ...matrixTypes }, unions }),
 );
 
 export const report = file(
-  'import type { ClaimId } from "../../core/config/drills/drill-spec";',
+  'import type { ClaimId } from "../../core/model/spec/drill-spec";',
   ...declarations(reportTypes, { types: reportTypes, unions: { ClaimId: claimIds }, isResult: true }),
 );
 

@@ -1,6 +1,6 @@
 // Prints schemas as TypeScript. The types that zod infers would show neither names nor descriptions in an editor.
 import { z } from "zod";
-import { docOf, hintOf, type KeyDoc } from "../../core/config/problems/hints";
+import { docOf, hintOf, type KeyDoc } from "../../core/validation/hints";
 import { shapeOf, type PublicType, type PublicTypes } from "./public-type";
 
 /** The named types that are available in one generated file. */

@@ -3,8 +3,8 @@ import * as docker from "@pulumi/docker";
 import { labelList } from "../../components/hosts/docker-host";
 import { engineAddress } from "../../core/engine/docker-address";
 import { PreconditionError } from "../../core/base/errors";
-import { networkName } from "../../core/plan/logical-names";
-import { Addresses } from "../../core/plan/subnet";
+import { networkName } from "../../core/model/logical-names";
+import { Addresses } from "../../core/model/subnet";
 import { errorText, openStack } from "../../core/pulumi/stack";
 
 /**

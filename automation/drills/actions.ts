@@ -1,12 +1,12 @@
 import { docker, DockerError } from "../../core/engine/docker";
 import { inspectContainers, listVolumes } from "../../core/engine/docker-queries";
 import { cleanAfterAgents } from "../../core/engine/host-cleanup";
-import { linkOf } from "../../core/engine/hosts";
+import { linkOf } from "../../core/connection/host-links";
 import { removeTaskContainers } from "../../core/engine/task-containers";
-import type { NodeFault } from "../../core/plan/drills/faults";
-import { allowAll, dropRules } from "../../core/plan/drills/packet-rules";
-import { LABEL } from "../../core/plan/labels";
-import { resumeProgram, signalProgram, stopProgram } from "../../core/readiness/keeper";
+import type { NodeFault } from "../../core/drills/faults";
+import { allowAll, dropRules } from "../../core/drills/packet-rules";
+import { LABEL } from "../../core/model/labels";
+import { resumeProgram, signalProgram, stopProgram } from "../../core/readiness/rollout/keeper";
 import { applyRules, setSocketsBlocked, type FaultSite, runHelperContainer } from "./network-tools";
 
 export async function cause(fault: NodeFault, site: FaultSite): Promise<unknown> {

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { DrillMoment, MessageMoment } from "../../core/config/drills/drill-spec";
-import { numberedStep } from "../../core/config/drills/message-moment";
-import type { HostLinks } from "../../core/engine/hosts";
+import type { DrillMoment, MessageMoment } from "../../core/model/spec/drill-spec";
+import { numberedStep } from "../../core/drills/message-moment";
+import type { HostLinks } from "../../core/connection/host-links";
 import { PreconditionError } from "../../core/base/errors";
 import { within } from "../../core/base/wait";
-import type { ReadinessPlan } from "../../core/plan/types";
+import type { ReadinessPlan } from "../../core/model/plan";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
 import {

@@ -1,12 +1,12 @@
 // Runs beside a test that gets no fault, in place of its drill.
-import type { DrillSpec } from "../../core/config/drills/drill-spec";
-import { lingerSeconds } from "../../core/plan/drills/linger";
-import { type BaselineFacts, stepsIn } from "../observation/claims/baseline-facts";
-import { launchedIn } from "../observation/claims/fields";
-import type { Footprint } from "../observation/claims/outcome/footprint";
-import { activityOf } from "../observation/claims/outcome/rest";
-import type { Observer } from "../observation/claims/outcome/observer";
-import { overdueAt } from "../observation/claims/outcome/course";
+import type { DrillSpec } from "../../core/model/spec/drill-spec";
+import { lingerSeconds } from "../../core/drills/linger";
+import { type BaselineFacts, stepsIn } from "./claims/baseline-facts";
+import { launchedIn } from "../observation/exchange/fields";
+import type { Footprint } from "./claims/outcome/footprint";
+import { activityOf } from "./claims/outcome/rest";
+import type { Observer } from "./claims/outcome/observer";
+import { overdueAt } from "./claims/outcome/course";
 import type { Message } from "../observation/exchange/message";
 import { poll } from "./poll";
 

@@ -3,12 +3,12 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { withHosts } from "../../core/engine/hosts";
+import { withHosts } from "../../core/connection/host-links";
 import { PreconditionError } from "../../core/base/errors";
-import { beforeAll, type Earlier } from "../../core/plan/drills/earlier";
-import { marathonFlag } from "../../core/plan/node-settings";
-import type { ClusterPlan } from "../../core/plan/types";
-import { located } from "../../core/inventory/host-addresses";
+import { beforeAll, type Earlier } from "../../core/drills/earlier";
+import { marathonFlag } from "../../core/model/node-settings";
+import type { ClusterPlan } from "../../core/model/plan";
+import { located } from "../../core/records/host-addresses";
 import { stackFolder } from "../../core/pulumi/stack-folder";
 import { livenessOf, ownProcess } from "../../core/system/process-name";
 import { replaceFile } from "../../core/system/replace-file";

@@ -1,10 +1,10 @@
-import type { DrillName } from "../../core/config/drills/drill-spec";
-import type { HostLinks } from "../../core/engine/hosts";
-import { factsOfPlan, masterSessionSeconds } from "../../core/plan/drills/facts";
-import type { NodeFault } from "../../core/plan/drills/faults";
-import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
-import { findLeader } from "../../core/readiness/ask";
-import { observe } from "../../core/readiness/observe";
+import type { DrillName } from "../../core/model/spec/drill-spec";
+import type { HostLinks } from "../../core/connection/host-links";
+import { factsOfPlan, masterSessionSeconds } from "../../core/drills/facts";
+import type { NodeFault } from "../../core/drills/faults";
+import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
+import { findLeader } from "../../core/observation/ask";
+import { observe } from "../../core/observation/observe";
 import { type LeaderView, leaderView } from "./leader-view";
 
 /**

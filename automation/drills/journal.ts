@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import * as path from "node:path";
-import type { NodeFault } from "../../core/plan/drills/faults";
-import type { HostPlan } from "../../core/plan/types";
-import { journalFolder } from "../../core/inventory/fault-log";
+import type { NodeFault } from "../../core/drills/faults";
+import type { HostPlan } from "../../core/model/plan";
+import { journalFolder } from "../../core/records/fault-log";
 import { livenessOf, isFromAnotherBoot, ownProcess } from "../../core/system/process-name";
 import { replaceFile } from "../../core/system/replace-file";
 import type { FaultSite } from "./network-tools";

@@ -1,9 +1,9 @@
-import type { HostLinks } from "../../core/engine/hosts";
-import type { Earlier, TaskId } from "../../core/plan/drills/earlier";
-import type { ReadinessNode, ReadinessPlan } from "../../core/plan/types";
-import { findLeader } from "../../core/readiness/ask";
-import { queryState } from "../observation/claims/visibility";
-import { isPidOf } from "../../core/readiness/operator-state";
+import type { HostLinks } from "../../core/connection/host-links";
+import type { Earlier, TaskId } from "../../core/drills/earlier";
+import type { ReadinessNode, ReadinessPlan } from "../../core/model/plan";
+import { findLeader } from "../../core/observation/ask";
+import { queryState } from "./claims/visibility";
+import { isPidOf } from "../../core/observation/operator-state";
 
 /** What the leading master reports about agents, frameworks and tasks. */
 export interface LeaderView {

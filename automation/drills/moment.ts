@@ -1,7 +1,7 @@
-import type { DrillMoment } from "../../core/config/drills/drill-spec";
-import { type Earlier, isOwnFramework, isOwnTask, withoutResidents } from "../../core/plan/drills/earlier";
+import type { DrillMoment } from "../../core/model/spec/drill-spec";
+import { type Earlier, isOwnFramework, isOwnTask, withoutResidents } from "../../core/drills/earlier";
 import type { LeaderView } from "./leader-view";
-import { statusIn } from "../observation/claims/fields";
+import { statusIn } from "../observation/exchange/fields";
 import type { Recording } from "../observation/exchange/recording";
 
 /** Describes which frameworks and tasks are the test's. */

@@ -1,9 +1,9 @@
 import { docker } from "../../core/engine/docker";
-import { type HostLinks, linkOf } from "../../core/engine/hosts";
-import { connectionsOf, frameworkConnections } from "../../core/plan/drills/connections";
-import type { NodeConnection } from "../../core/plan/drills/faults";
-import { LABEL } from "../../core/plan/labels";
-import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
+import { type HostLinks, linkOf } from "../../core/connection/host-links";
+import { connectionsOf, frameworkConnections } from "../../core/drills/connections";
+import type { NodeConnection } from "../../core/drills/faults";
+import { LABEL } from "../../core/model/labels";
+import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
 
 /** Everything needed to reach a cluster's containers in order to inject or undo a fault. */
 export interface FaultSite {

@@ -1,14 +1,14 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/config/drills/drill-spec";
-import { momentText, stepText } from "../../core/config/drills/message-moment";
+import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/model/spec/drill-spec";
+import { momentText, stepText } from "../../core/drills/message-moment";
 import { PreconditionError } from "../../core/base/errors";
-import { withoutResidents } from "../../core/plan/drills/earlier";
-import { faultsOf, schedulerAppOf, schedulerOf } from "../../core/plan/drills/faults";
-import { faultText, undoText } from "../../core/plan/drills/wording";
-import type { ClusterPlan } from "../../core/plan/types";
-import { monitorCluster } from "../observation/claims/monitor";
-import { requireFullView } from "../observation/claims/visibility";
-import type { Witness } from "../observation/claims/witness";
+import { withoutResidents } from "../../core/drills/earlier";
+import { faultsOf, schedulerAppOf, schedulerOf } from "../../core/drills/faults";
+import { faultText, undoText } from "../../core/drills/wording";
+import type { ClusterPlan } from "../../core/model/plan";
+import { monitorCluster } from "./claims/monitor";
+import { requireFullView } from "./claims/visibility";
+import type { Witness } from "./claims/witness";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import type { Message } from "../observation/exchange/message";
 import { faultMoment, lostText } from "../report/fault-moment";
@@ -24,7 +24,7 @@ import { killApp } from "./scheduler-app";
 import { hasPidFile, killScheduler } from "./scheduler-process";
 import type { StepOutcome } from "./step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
-import { leaderProxyOf } from "../../core/plan/node-settings";
+import { leaderProxyOf } from "../../core/model/node-settings";
 
 export interface PerformOptions extends Pick<DrillSubject, "needsFramework" | "testSeconds"> {
   /** Aborting this signal undoes the fault and rejects the drill's promise. */

@@ -1,10 +1,10 @@
-import type { DrillSpec } from "../../core/config/drills/drill-spec";
-import { drillObstacle } from "../../core/config/drills/obstacles";
-import { type HostLinks, linkOf } from "../../core/engine/hosts";
+import type { DrillSpec } from "../../core/model/spec/drill-spec";
+import { drillObstacle } from "../../core/drills/obstacles";
+import { type HostLinks, linkOf } from "../../core/connection/host-links";
 import { PreconditionError } from "../../core/base/errors";
-import { factsOfPlan } from "../../core/plan/drills/facts";
-import { needsNetworkTools } from "../../core/plan/drills/faults";
-import type { ClusterPlan } from "../../core/plan/types";
+import { factsOfPlan } from "../../core/drills/facts";
+import { needsNetworkTools } from "../../core/drills/faults";
+import type { ClusterPlan } from "../../core/model/plan";
 import { requirePausable } from "../../core/checks/engine-review";
 import { downLines, downNodes } from "../../core/checks/stopped-nodes";
 import { deliver } from "../../core/images/deliver";

@@ -1,8 +1,8 @@
-import { isPrecondition } from "../../core/engine/failure";
+import { isPrecondition } from "../../core/connection/failure";
 import type { Registry } from "../../core/images/registry/login";
 import { registryOf } from "../../core/images/registry/look-up";
-import { readRecord } from "../../core/inventory/cluster-record";
-import { programRegistry } from "../../core/inventory/program-record";
+import { readRecord } from "../../core/records/cluster-record";
+import { programRegistry } from "../../core/records/program-record";
 
 /**
  * Returns the registry that a running cluster was created with. The login is left out if its password is not

@@ -3,9 +3,9 @@ import { refusalText, request } from "../../core/apps/requests";
 import { PreconditionError } from "../../core/base/errors";
 import { docker } from "../../core/engine/docker";
 import { inspectContainers } from "../../core/engine/docker-queries";
-import { type HostLinks, linkOf } from "../../core/engine/hosts";
+import { type HostLinks, linkOf } from "../../core/connection/host-links";
 import { taskContainers } from "../../core/engine/task-containers";
-import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
+import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
 import type { LeaderView } from "./leader-view";
 
 /** Kills the processes whose environment has the entry $1, and prints their ids. None may see another one die. */

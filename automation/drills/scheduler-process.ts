@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { PreconditionError } from "../../core/base/errors";
-import { runProgram } from "../../core/engine/program";
+import { runProgram } from "../../core/system/program";
 import { parentOf } from "../../core/system/process-name";
 
 /** The file in the test's output folder that has the process id of a scheduler without a container. */

@@ -1,8 +1,8 @@
 // Checks the claim `outcome` for a drill at a message: that the framework gets the same work done as in its baselines.
 // The comparison uses two footprints, one taken when the drill is over and one when the test has ended.
-import type { DrillSpec } from "../../core/config/drills/drill-spec";
-import { type ClaimResult, notChecked } from "../observation/claims/facts";
-import type { StepFault } from "../observation/claims/outcome/fault";
+import type { DrillSpec } from "../../core/model/spec/drill-spec";
+import { type ClaimResult, notChecked } from "./claims/facts";
+import type { StepFault } from "./claims/outcome/fault";
 import {
   durationOf,
   type ExpectedOutcome,
@@ -10,8 +10,8 @@ import {
   outcomeClaim,
   type StepFacts,
   type FailedWhen,
-} from "../observation/claims/outcome/claim";
-import type { Observer } from "../observation/claims/outcome/observer";
+} from "./claims/outcome/claim";
+import type { Observer } from "./claims/outcome/observer";
 import type { TestOutcome } from "../observation/evidence/facts";
 
 /**

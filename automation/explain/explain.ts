@@ -1,5 +1,5 @@
 import { termSubject } from "./term-topic";
-import { nearestOf } from "../../core/config/problems/nearest";
+import { nearestOf } from "../../core/base/nearest";
 import { COMMON_MISTAKES } from "../../core/config/flags/known-flags";
 import { callSubject, capabilitySubject, fieldSubject } from "./api-topics";
 import { flagSubject, variableSubject } from "./flag-topic";

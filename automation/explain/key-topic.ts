@@ -1,5 +1,5 @@
 import { advise } from "../../core/base/advice";
-import { fileJsonSchema } from "../../core/config/json-schema";
+import { fileJsonSchema } from "../../core/config/files/json-schema";
 import type { TopicLine, TopicProvider, Topic } from "./topic";
 
 interface Node {

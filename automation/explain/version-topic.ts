@@ -1,4 +1,4 @@
-import { amongKnownVersions, versionInName } from "../../core/config/axes/version-order";
+import { amongKnownVersions, versionInName } from "../../core/model/spec/version-order";
 import {
   agentCapabilities,
   capabilitySource,

@@ -11,12 +11,12 @@ export type { RunMatrixOptions } from "./run-options";
 export { formatReport, readReport } from "./report";
 export type * from "../report/report-types.generated";
 export type { ReportFormat } from "../runs/results/renderers";
-export type { Selection } from "../runs/selection";
+export type { Selection } from "../runs/selection/selection";
 export type { Timings } from "../runs/scheduling/order";
 export type { LookAhead } from "../runs/scheduling/overlap";
 export type { LineBatch, Phase } from "../worker/protocol";
 export type { ReleasedEvent as RunEvent } from "../runs/events";
-export type { Shard } from "../runs/shard";
+export type { Shard } from "../runs/selection/shard";
 export type {
   ReleasedCell as CellSpec,
   ReleasedDrill as DrillSpec,
@@ -32,7 +32,7 @@ export type {
   DrillMoment,
   DrillName,
   Guarantee,
-} from "../../core/config/drills/drill-spec";
+} from "../../core/model/spec/drill-spec";
 export type { Endpoints, NodeEndpoint, ServiceEndpoint } from "../clusters/access/endpoints";
 
 export {
@@ -47,9 +47,9 @@ export {
 } from "./lasting-cluster";
 export { connectCluster, type ClusterConnection } from "./connection";
 export type { Danger, DangerId } from "../../core/mesos/dangers";
-export type { Change } from "../../core/plan/changes/types";
+export type { Change } from "../../core/model/changes";
 
-export { ConfigError, type Problem } from "../../core/config/problems/problem";
+export { ConfigError, type Problem } from "../../core/validation/problem";
 export { PreconditionError } from "../../core/base/errors";
 export { ClusterError } from "./lending/cluster-error";
 
@@ -59,7 +59,7 @@ export type * from "../../components/settings/cluster.generated";
 export type * from "../../components/settings/inputs";
 export type * from "../../components/settings/open-keys";
 export type { ClusterSource, MatrixSource } from "./spec-from-argument";
-export type { ClusterSpec, TestSpec } from "../../core/config/spec";
+export type { ClusterSpec, TestSpec } from "../../core/model/spec/spec";
 export { clusterSpec, readClusterFile } from "../../components/program/cluster-spec";
 export { matrixSpec } from "./matrix-spec";
 export type * from "../../legacy/api/config-types";

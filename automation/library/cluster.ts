@@ -1,9 +1,9 @@
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
 import { rethrowForThisShell } from "../../core/system/invocation";
-import { isClusterSpec } from "../../core/config/settings";
+import { isClusterSpec } from "../../core/config/cluster/settings";
 import { registryOf } from "../../core/images/registry/look-up";
-import { located } from "../../core/inventory/host-addresses";
+import { located } from "../../core/records/host-addresses";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import {
@@ -17,7 +17,7 @@ import {
   seconds,
   text,
 } from "../../core/system/argument-checks";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError } from "../../core/validation/problem";
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";

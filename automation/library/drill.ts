@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { buildDrill, drillInput, drillSchema } from "../../core/config/drills/drill-schema";
-import type { DrillName, DrillSpec } from "../../core/config/drills/drill-spec";
-import { ConfigError } from "../../core/config/problems/problem";
-import { checkSchema } from "../../core/config/problems/schema-check";
+import { buildDrill, drillInput, drillSchema } from "../../core/drills/drill-schema";
+import type { DrillName, DrillSpec } from "../../core/model/spec/drill-spec";
+import { ConfigError } from "../../core/validation/problem";
+import { checkSchema } from "../../core/validation/schema-check";
 import { readSource } from "../../core/config/yaml/source";
-import type { ClusterPlan } from "../../core/plan/types";
+import type { ClusterPlan } from "../../core/model/plan";
 import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import type { DrillResult } from "../report/report-types.generated";

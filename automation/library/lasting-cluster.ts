@@ -1,18 +1,18 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
 /* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import { existsSync } from "node:fs";
-import { show } from "../../core/config/problems/fault";
+import { show } from "../../core/validation/fault";
 import * as path from "node:path";
 import { rethrowForThisShell, forThisShell } from "../../core/system/invocation";
-import { parseCluster, stemOf } from "../../core/config/cluster-file";
-import { nameRule } from "../../core/config/fields/name";
-import { loadClusterFile, readConfigText, stackOfFile } from "../../core/config/load";
-import { ConfigError } from "../../core/config/problems/problem";
-import type { ClusterSpec } from "../../core/config/spec";
+import { parseCluster, stemOf } from "../../core/config/cluster/cluster-file";
+import { nameRule } from "../../core/validation/name";
+import { loadClusterFile, readConfigText, stackOfFile } from "../../core/config/files/load";
+import { ConfigError } from "../../core/validation/problem";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
 import { type Danger, type DangerId, dangers as allDangers } from "../../core/mesos/dangers";
-import { unconfirmedDangers } from "../../core/plan/changes/dangers";
-import type { Change } from "../../core/plan/changes/types";
+import { unconfirmedDangers } from "../../core/update/changes/dangers";
+import type { Change } from "../../core/model/changes";
 import { type Endpoints, urlOf } from "../clusters/access/endpoints";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { applyUp, planUp, readyEndpoints } from "../operations/up";

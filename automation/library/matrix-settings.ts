@@ -1,5 +1,5 @@
 // The types of a matrix that TypeScript derives from the generated ones.
-import type { DrillName } from "../../core/config/drills/drill-spec";
+import type { DrillName } from "../../core/model/spec/drill-spec";
 import type { ClusterSettings, MesosBuild } from "../../components/settings/cluster.generated";
 // eslint-disable-next-line import/no-cycle -- these types and the generated ones contain each other
 import type { MatrixSettings, TestSettings, VersionRange } from "./matrix-settings.generated";

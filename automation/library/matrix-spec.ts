@@ -1,5 +1,5 @@
 /* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
-import { parseMatrix } from "../../core/config/matrix";
+import { parseMatrix } from "../../core/config/matrix/matrix";
 import type { MatrixConfig } from "../../legacy/api/config-types";
 import { asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import { withoutLines } from "../../core/system/argument-checks";

@@ -1,8 +1,8 @@
 import { addAbortListener } from "node:events";
 import { forThisShell, rethrowForThisShell } from "../../core/system/invocation";
-import { loadMatrixFile } from "../../core/config/load";
-import { ConfigError, type Problem } from "../../core/config/problems/problem";
-import type { MatrixSpec } from "../../core/config/spec";
+import { loadMatrixFile } from "../../core/config/files/load";
+import { ConfigError, type Problem } from "../../core/validation/problem";
+import type { MatrixSpec } from "../../core/model/spec/spec";
 import type { RunReport } from "../report/report-types.generated";
 import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import { runMatrixSpec } from "../runs/run";

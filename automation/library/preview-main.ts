@@ -1,8 +1,8 @@
 // Runs one preview for `previewCluster`. Pulumi's inline program needs variables and patches that the caller must not get.
 import "../../core/system/patches";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError } from "../../core/validation/problem";
 import { errorMessage } from "../../core/base/errors";
-import { expectedFailure } from "../../core/engine/failure";
+import { expectedFailure } from "../../core/connection/failure";
 import { previewDeployed } from "../preview/preview";
 import type { PreviewJob, PreviewMessage } from "./preview-process";
 

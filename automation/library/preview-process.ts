@@ -1,9 +1,9 @@
 import { addAbortListener, once } from "node:events";
 import * as path from "node:path";
-import { ConfigError, type Problem } from "../../core/config/problems/problem";
-import type { ClusterSpec } from "../../core/config/spec";
+import { ConfigError, type Problem } from "../../core/validation/problem";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
-import { startProgram } from "../../core/engine/program";
+import { startProgram } from "../../core/system/program";
 import type { Caller } from "../operations/caller";
 import type { PreviewReport } from "../preview/report";
 

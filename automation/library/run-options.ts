@@ -1,6 +1,6 @@
 import type { ReleasedEvent } from "../runs/events";
 import type { InternalRunOptions, PublicRunOptions } from "../runs/run-options";
-import type { Selection } from "../runs/selection";
+import type { Selection } from "../runs/selection/selection";
 import {
   abortSignal,
   callback,

@@ -1,13 +1,13 @@
 // Turns what a script passes for a cluster or a matrix into a spec.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { show } from "../../core/config/problems/fault";
+import { show } from "../../core/validation/fault";
 import { composeOnDisk } from "../../core/config/compose/run";
-import { loadMatrixFile, loadSettings, readNamedCluster, withDiskFiles } from "../../core/config/load";
-import { parseMatrix } from "../../core/config/matrix";
-import { ConfigError } from "../../core/config/problems/problem";
-import { isClusterSpec } from "../../core/config/settings";
-import type { ClusterSpec, MatrixSpec } from "../../core/config/spec";
+import { loadMatrixFile, loadSettings, readNamedCluster, withDiskFiles } from "../../core/config/files/load";
+import { parseMatrix } from "../../core/config/matrix/matrix";
+import { ConfigError } from "../../core/validation/problem";
+import { isClusterSpec } from "../../core/config/cluster/settings";
+import type { ClusterSpec, MatrixSpec } from "../../core/model/spec/spec";
 import { fromReleased, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import {
   argumentProblem,

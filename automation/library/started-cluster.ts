@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { rethrowForThisShell } from "../../core/system/invocation";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError } from "../../core/validation/problem";
 import { PreconditionError } from "../../core/base/errors";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 import type { Caller } from "../operations/caller";

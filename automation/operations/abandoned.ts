@@ -1,11 +1,11 @@
 import { advise } from "../../core/base/advice";
-import type { ClusterSpec } from "../../core/config/spec";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
-import type { Deployed } from "../../core/plan/cluster-change";
-import { identityOf } from "../../core/plan/identity";
-import { readRecord } from "../../core/inventory/cluster-record";
+import type { Deployed } from "../../core/model/cluster-change";
+import { identityOf } from "../../core/model/identity";
+import { readRecord } from "../../core/records/cluster-record";
 import { readDeployed } from "../../core/inventory/deployed";
-import { holdCluster } from "../../core/inventory/holds/hold";
+import { holdCluster } from "../../core/records/holds/hold";
 import { inventory, type KnownCluster } from "../../core/inventory/known-clusters";
 import { requireRemovableHere } from "../../core/inventory/own-engine";
 import { livenessOf } from "../../core/system/process-name";

@@ -1,22 +1,22 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { advise } from "../../core/base/advice";
-import { type HostLinks, withHosts } from "../../core/engine/hosts";
+import { type HostLinks, withHosts } from "../../core/connection/host-links";
 import { PreconditionError } from "../../core/base/errors";
-import { marathonSessionSeconds } from "../../core/plan/drills/facts";
-import type { ClusterPlan, ReadinessNode } from "../../core/plan/types";
-import { hasFinished } from "../../core/readiness/judge-user";
-import { findLeader } from "../../core/readiness/ask";
-import { observeContainers } from "../../core/readiness/observe";
+import { marathonSessionSeconds } from "../../core/drills/facts";
+import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
+import { hasFinished } from "../../core/observation/judge-user";
+import { findLeader } from "../../core/observation/ask";
+import { observeContainers } from "../../core/observation/observe";
 import { unknownNode } from "../clusters/access/leader";
 import { downLines, findDownNodes } from "../../core/checks/stopped-nodes";
-import { logFault } from "../../core/inventory/fault-log";
+import { logFault } from "../../core/records/fault-log";
 import { cause } from "../drills/actions";
 import { readEarlier } from "../drills/earlier";
 import { leaderView } from "../drills/leader-view";
 import { isMomentReached, subjectAfter } from "../drills/moment";
 import { poll } from "../drills/poll";
 import { asPrecondition, withFaults } from "../drills/with-faults";
-import { holdCluster } from "../../core/inventory/holds/hold";
+import { holdCluster } from "../../core/records/holds/hold";
 import type { Caller } from "./caller";
 
 export interface KillRequest {

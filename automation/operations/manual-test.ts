@@ -1,11 +1,11 @@
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import type { TestLibmesos } from "../../core/plan/test-libmesos";
-import type { ClusterPlan } from "../../core/plan/types";
+import type { TestLibmesos } from "../../core/model/test-libmesos";
+import type { ClusterPlan } from "../../core/model/plan";
 import type { AccessOptions } from "../clusters/access/access";
 import type { Endpoints } from "../clusters/access/endpoints";
 import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../core/checks/libmesos";
-import { workFolder } from "../../core/inventory/program-record";
+import { workFolder } from "../../core/records/program-record";
 import type { Caller } from "./caller";
 
 type Listener = Pick<Caller, "onProgress" | "warn"> & { readonly signal?: AbortSignal };

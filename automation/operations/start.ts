@@ -1,17 +1,17 @@
 import { docker, DockerError } from "../../core/engine/docker";
-import { linkOf, withHosts } from "../../core/engine/hosts";
+import { linkOf, withHosts } from "../../core/connection/host-links";
 import { PreconditionError } from "../../core/base/errors";
-import { hasFinished } from "../../core/readiness/judge-user";
+import { hasFinished } from "../../core/observation/judge-user";
 import { proveReady } from "../../core/readiness/prove";
-import { observeContainers } from "../../core/readiness/observe";
+import { observeContainers } from "../../core/observation/observe";
 import { downLines, findDownNodes, recreateRemedy } from "../../core/checks/stopped-nodes";
 import { awaitApps } from "../../core/change/app-readiness";
 import type { VisibleDeployment } from "../../core/inventory/deployed";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { clearDrills } from "../drills/clear";
-import { holdCluster } from "../../core/inventory/holds/hold";
+import { holdCluster } from "../../core/records/holds/hold";
 import type { Caller } from "./caller";
-import { testNodeIn } from "../../core/plan/user-dependencies";
+import { testNodeIn } from "../../core/model/user-dependencies";
 import { readmitAgents } from "../../core/change/resume";
 
 export interface StartOutcome {

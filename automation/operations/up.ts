@@ -1,37 +1,37 @@
 // Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
 import { advise } from "../../core/base/advice";
-import type { ClusterSpec } from "../../core/config/spec";
-import type { TestLibmesos } from "../../core/plan/test-libmesos";
-import type { ClusterChange, PreparedCluster } from "../../core/plan/cluster-change";
+import type { ClusterSpec } from "../../core/model/spec/spec";
+import type { TestLibmesos } from "../../core/model/test-libmesos";
+import type { ClusterChange, PreparedCluster } from "../../core/model/cluster-change";
 import { engineFacts } from "../../core/checks/engine-review";
 import { pullOnHosts, restartOutdatedApps } from "../../core/change/app-images";
 import { planChange } from "../../core/change/change";
 import { acceptedLosses } from "../../core/change/danger-text";
-import { deletionsOf } from "../../core/plan/guards/deletions";
+import { deletionsOf } from "../../core/update/losses/deletions";
 import { prepareLibmesos } from "../../core/checks/libmesos";
 import type { StageOptions } from "../clusters/update/in-stages";
 import { proveAgain } from "../clusters/update/prove-again";
-import { changeRecord } from "../../core/inventory/cluster-record";
+import { changeRecord } from "../../core/records/cluster-record";
 import { unchangedStack, localPlan } from "../../core/inventory/deployed";
 import { same } from "../../core/base/same";
-import { clusterNotes } from "../../core/plan/notes";
+import { clusterNotes } from "../../core/change/notes";
 import { PreconditionError } from "../../core/base/errors";
 import { installPlugins } from "../../core/pulumi/plugins";
 import { requireEndpoints } from "../clusters/access/connect";
 import { requireNeverWarm } from "../clusters/warm/blueprint";
-import { newOwnership } from "../../core/inventory/ownership";
-import { after } from "../../core/inventory/expiry";
-import { extendCluster } from "../../core/inventory/lease";
-import { holdCluster, requireHoldable } from "../../core/inventory/holds/hold";
-import { located } from "../../core/inventory/host-addresses";
+import { newOwnership } from "../../core/lifetime/ownership";
+import { after } from "../../core/records/expiry";
+import { extendCluster } from "../../core/lifetime/lease";
+import { holdCluster, requireHoldable } from "../../core/records/holds/hold";
+import { located } from "../../core/records/host-addresses";
 import type { UpJob } from "../worker/protocol";
 import { concurrentChangeOutcome, type UpOutcome } from "../../core/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import type { Endpoints } from "../clusters/access/endpoints";
 import type { Caller } from "./caller";
-import type { Ownership } from "../../core/plan/inputs";
-import type { GivenCluster } from "../../core/inventory/record-kinds";
+import type { Ownership } from "../../core/model/inputs";
+import type { GivenCluster } from "../../core/records/record-kinds";
 
 export interface UpRequest {
   /** Where the spec came from, so that `upgrade` can read it again. Undefined for a script's settings. */

@@ -1,31 +1,31 @@
 import type { Stack } from "@pulumi/pulumi/automation";
-import { stackOfFile } from "../../core/config/load";
-import type { ClusterSpec } from "../../core/config/spec";
-import type { Change, PlanChanges } from "../../core/plan/changes/types";
-import { type Deployed, readdressedIn } from "../../core/plan/cluster-change";
-import type { Ownership } from "../../core/plan/inputs";
-import { logicalName } from "../../core/plan/logical-names";
-import type { ClusterPlan, ContainerPlan, HostPlan } from "../../core/plan/types";
+import { stackOfFile } from "../../core/config/files/load";
+import type { ClusterSpec } from "../../core/model/spec/spec";
+import type { Change, PlanChanges } from "../../core/model/changes";
+import { type Deployed, readdressedIn } from "../../core/model/cluster-change";
+import type { Ownership } from "../../core/model/inputs";
+import { logicalName } from "../../core/model/logical-names";
+import type { ClusterPlan, ContainerPlan, HostPlan } from "../../core/model/plan";
 import { containerStates } from "../../core/engine/container-state";
-import { linkOf, withHosts } from "../../core/engine/hosts";
+import { linkOf, withHosts } from "../../core/connection/host-links";
 import { clusterProgram } from "../clusters/update/program";
 import { reviewForLocalEngine } from "../../core/checks/engine-review";
 import { inspectRemoval } from "../../core/checks/holdings";
-import { renamingInStack } from "../../core/plan/changes/removal";
-import { ttlNotes } from "../../core/plan/notes";
+import { renamingInStack } from "../../core/update/changes/cluster-removal";
+import { ttlNotes } from "../../core/change/notes";
 import { planChange } from "../../core/change/change";
 import { refreshVariable } from "../../components/program/plan-in-program";
 import { readDeployed, readSnapshotIn } from "../../core/inventory/deployed";
-import { newOwnership } from "../../core/inventory/ownership";
-import { followsConfig } from "../../core/inventory/planned-expiry";
-import { located } from "../../core/inventory/host-addresses";
+import { newOwnership } from "../../core/lifetime/ownership";
+import { followsConfig } from "../../core/lifetime/planned-expiry";
+import { located } from "../../core/records/host-addresses";
 import { catchRefusal } from "../../core/pulumi/program-refusal";
 import { configuredOwnership, findStack } from "../../core/pulumi/stack";
 import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
-import { crowdingNotes } from "../../core/plan/hosts/crowding";
-import type { Review } from "../../core/config/compatibility/rule";
+import { crowdingNotes } from "../../core/placement/crowding";
+import type { Review } from "../../core/model/spec/rule";
 
 /** A proposed cluster compared with an earlier one. */
 export interface ClusterComparison {

@@ -1,8 +1,8 @@
 import * as path from "node:path";
 import { projectNames } from "../../core/config/stack/project-config";
-import type { AnyFile } from "../../core/config/load";
-import { ConfigError, formatProblem } from "../../core/config/problems/problem";
-import type { MatrixSpec } from "../../core/config/spec";
+import type { AnyFile } from "../../core/config/files/load";
+import { ConfigError, formatProblem } from "../../core/validation/problem";
+import type { MatrixSpec } from "../../core/model/spec/spec";
 import { type Base, openBase } from "./base";
 import { type FileChange, FileComparison } from "./file-changes";
 import { type FileTree, UnreadableError } from "./files/file-tree";

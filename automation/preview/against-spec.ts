@@ -1,28 +1,28 @@
 import { advise } from "../../core/base/advice";
-import { withLocatedFiles } from "../../core/config/files-beside";
+import { withLocatedFiles } from "../../core/config/files/files-beside";
 import { reviewCluster } from "../../core/config/compatibility/review";
-import type { ClusterSpec, RuleNote } from "../../core/config/spec";
-import { changesBetween, emptyPlan } from "../../core/plan/changes/changes";
-import { withImpact } from "../../core/plan/changes/losses/impacts";
-import { withUnknownPlaces, withUnseenLosses } from "../../core/plan/changes/losses/unseen";
-import { changedKeysOf } from "../../core/plan/changes/edits/values";
-import { renameEdit, renamingInStack } from "../../core/plan/changes/removal";
+import type { ClusterSpec, RuleNote } from "../../core/model/spec/spec";
+import { changesBetween, emptyPlan } from "../../core/update/changes/changes";
+import { withImpact } from "../../core/update/losses/impacts";
+import { withUnknownPlaces, withUnseenLosses } from "../../core/update/losses/unseen";
+import { changedKeysOf } from "../../core/update/rows/edits/values";
+import { renameEdit, renamingInStack } from "../../core/update/changes/cluster-removal";
 import { same } from "../../core/base/same";
-import type { Change } from "../../core/plan/changes/types";
-import { hostsOf } from "../../core/plan/host-choice";
-import type { PlanInputs, RemoteHost } from "../../core/plan/inputs";
-import type { ClusterPlan } from "../../core/plan/types";
+import type { Change } from "../../core/model/changes";
+import { hostsOf } from "../../core/placement/host-choice";
+import type { PlanInputs, RemoteHost } from "../../core/model/inputs";
+import type { ClusterPlan } from "../../core/model/plan";
 import { planCluster } from "../../core/plan/cluster";
-import { editedPlan } from "../../core/plan/edited-plan";
+import { editedPlan } from "../../core/update/edited-plan";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
-import { withEarlierUploads } from "../../core/plan/stored-contents";
-import { withRuleDangers } from "../../core/plan/changes/dangers";
-import { overlaps } from "../../core/plan/subnet-choice";
-import { ttlNote } from "../../core/plan/notes";
+import { withEarlierUploads } from "../../core/kept/stored-contents";
+import { withRuleDangers } from "../../core/update/changes/dangers";
+import { overlaps } from "../../core/model/subnet-choice";
+import { ttlNote } from "../../core/change/notes";
 import type { ClusterComparison } from "./against-deployed";
 import type { FileChange } from "./file-changes";
 import { usesOfCluster } from "./named-files";
-import type { Review } from "../../core/config/compatibility/rule";
+import type { Review } from "../../core/model/spec/rule";
 
 /**
  * Compares two configs without querying Docker, a registry or Pulumi. The result includes a note that says what

@@ -1,11 +1,11 @@
-import { withImpact } from "../../core/plan/changes/losses/impacts";
-import type { Change, ResourceOperation } from "../../core/plan/changes/types";
-import type { ContainerPlan } from "../../core/plan/types";
+import { withImpact } from "../../core/update/losses/impacts";
+import type { Change, ResourceOperation } from "../../core/model/changes";
+import type { ContainerPlan } from "../../core/model/plan";
 import { onlyPathChanged, onlyTransportChanged } from "./harmless-updates";
 import type { PulumiOperation } from "./pulumi";
 import { capitalized } from "../../core/base/text";
 import { idOf } from "../../core/inventory/resource-ids";
-import { COMMAND } from "../../core/plan/logical-names";
+import { COMMAND } from "../../core/model/logical-names";
 
 const machineType = "gcp:compute/instance:Instance";
 

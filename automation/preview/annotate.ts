@@ -1,8 +1,8 @@
-import { formatPath, type Path } from "../../core/config/problems/fault";
+import { formatPath, type Path } from "../../core/validation/fault";
 import { readSource, type YamlSource } from "../../core/config/yaml/source";
 import { valueAt } from "../../core/base/json";
-import { type ConfigError, problemText } from "../../core/config/problems/problem";
-import { stackKey, stackOfFile } from "../../core/config/load";
+import { type ConfigError, problemText } from "../../core/validation/problem";
+import { stackKey, stackOfFile } from "../../core/config/files/load";
 import { baseNotes, previewHeadline } from "./formats/summary";
 import { type Annotation, isEmpty, type PreviewReport } from "./report";
 

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, readConfigText, stackOfFile } from "../../core/config/load";
-import { ConfigError } from "../../core/config/problems/problem";
+import { type AnyFile, readConfigText, stackOfFile } from "../../core/config/files/load";
+import { ConfigError } from "../../core/validation/problem";
 import { orUndefined, PreconditionError } from "../../core/base/errors";
 import { CommitTree } from "./files/commit-tree";
 import { diskTree, type FileTree } from "./files/file-tree";

@@ -1,5 +1,5 @@
 // Recognises the steps in Pulumi's preview that only bring an earlier release's resources up to date.
-import type { Operation } from "../../core/plan/changes/types";
+import type { Operation } from "../../core/model/changes";
 
 interface Step {
   readonly type: string;

@@ -1,13 +1,13 @@
-import { hasPrivateValue } from "../../core/config/compose/private-values";
-import type { CellSpec, ClusterSpec, ContainerSpec, MatrixSpec } from "../../core/config/spec";
-import { changedValues, howChanged } from "../../core/plan/changes/changed-values";
+import { hasPrivateValue } from "../../core/model/spec/private-values";
+import type { CellSpec, ClusterSpec, ContainerSpec, MatrixSpec } from "../../core/model/spec/spec";
+import { changedValues, howChanged } from "../../core/update/changes/changed-values";
 import { clip, list } from "../../core/base/text";
-import { SecretFilter } from "../../core/plan/hidden/filter";
-import { redactJson } from "../../core/plan/hidden/in-json";
+import { SecretFilter } from "../../core/redaction/filter";
+import { redactJson } from "../../core/redaction/in-json";
 import type { FileChange } from "./file-changes";
 import type { CellChange, MatrixPreview } from "./report";
-import { noteLine } from "../../core/config/compatibility/rule";
-import { sectionOf } from "../../core/plan/logical-names";
+import { noteLine } from "../../core/model/spec/rule";
+import { sectionOf } from "../../core/model/logical-names";
 
 /** The files whose contents changed, by the name of the cell that uses them. */
 export type MatrixFileChanges = ReadonlyMap<string, readonly FileChange[]>;

@@ -1,7 +1,7 @@
 // A pull request can delete or rename the file that its workflow previews.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import type { AnyFile } from "../../core/config/load";
+import type { AnyFile } from "../../core/config/files/load";
 import { PreconditionError } from "../../core/base/errors";
 import { openRevision } from "./base";
 import { CommitTree } from "./files/commit-tree";

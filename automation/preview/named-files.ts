@@ -1,6 +1,6 @@
 import * as path from "node:path";
-import { hasPrivateValue } from "../../core/config/compose/private-values";
-import type { ClusterSpec, MountSpec, TestSpec } from "../../core/config/spec";
+import { hasPrivateValue } from "../../core/model/spec/private-values";
+import type { ClusterSpec, MountSpec, TestSpec } from "../../core/model/spec/spec";
 import {
   getsTextCredentials,
   hasSecretsInBase64,
@@ -10,7 +10,7 @@ import { credentialsIn } from "../../core/mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../core/plan/contents";
 import type { AnyImageSource } from "../../core/images/sources/user-image";
 import { isUrl } from "./side";
-import { sectionOf } from "../../core/plan/logical-names";
+import { sectionOf } from "../../core/model/logical-names";
 
 /** One use of a local file, a folder or a secret, whose contents are not part of the spec. */
 export interface FileUse {

@@ -1,9 +1,9 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { inspectRemoval } from "../../core/checks/holdings";
-import { removalFromStack } from "../../core/plan/changes/removal";
-import type { Change } from "../../core/plan/changes/types";
-import { ownerOf } from "../../core/plan/logical-names";
-import { ConfigError } from "../../core/config/problems/problem";
+import { removalFromStack } from "../../core/update/changes/cluster-removal";
+import type { Change } from "../../core/model/changes";
+import { ownerOf } from "../../core/model/logical-names";
+import { ConfigError } from "../../core/validation/problem";
 import { refreshVariable } from "../../components/program/plan-in-program";
 import { storedPlans } from "../../core/inventory/deployed";
 import { projectStack } from "../../core/inventory/project-stack";

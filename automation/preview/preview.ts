@@ -8,15 +8,15 @@ import {
   readConfigText,
   stackOfFile,
   withFiles,
-} from "../../core/config/load";
-import { stemOf } from "../../core/config/cluster-file";
-import { ConfigError, fileError, formatProblem } from "../../core/config/problems/problem";
-import type { ClusterSpec } from "../../core/config/spec";
+} from "../../core/config/files/load";
+import { stemOf } from "../../core/config/cluster/cluster-file";
+import { ConfigError, fileError, formatProblem } from "../../core/validation/problem";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
-import { dangersOf } from "../../core/plan/changes/dangers";
-import type { Change } from "../../core/plan/changes/types";
+import { dangersOf } from "../../core/update/changes/dangers";
+import type { Change } from "../../core/model/changes";
 import { list } from "../../core/base/text";
-import { billingNotes, buildNotes } from "../../core/plan/notes";
+import { billingNotes, buildNotes } from "../../core/change/notes";
 import type { ClusterComparison } from "./against-deployed";
 import { readVersions, type ConfigVersions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
@@ -28,7 +28,7 @@ import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
 import { parsedAmong } from "./side";
 import { describesCluster, ownProject } from "./stack-source";
-import { noteLine } from "../../core/config/compatibility/rule";
+import { noteLine } from "../../core/model/spec/rule";
 
 export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */

@@ -1,6 +1,6 @@
 import { advise } from "../../core/base/advice";
 import { composeSays } from "../../core/config/compose/run";
-import { ConfigError, type Problem } from "../../core/config/problems/problem";
+import { ConfigError, type Problem } from "../../core/validation/problem";
 
 /** The key paths that lead to the value of a variable, a label or a Docker parameter. */
 const hiddenPath = /(?:^|\.)(?:env|environment|labels|parameters|executor_environment_variables)\b/;

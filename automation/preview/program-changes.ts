@@ -1,10 +1,10 @@
 import { advise } from "../../core/base/advice";
-import { dangersOf, unconfirmedDangers } from "../../core/plan/changes/dangers";
-import { impactOfOperations, reconciled, withImpact } from "../../core/plan/changes/losses/impacts";
-import type { Impact } from "../../core/plan/changes/losses/types";
-import type { Change, ResourceOperation } from "../../core/plan/changes/types";
+import { dangersOf, unconfirmedDangers } from "../../core/update/changes/dangers";
+import { impactOfOperations, reconciled, withImpact } from "../../core/update/losses/impacts";
+import type { Impact } from "../../core/model/losses";
+import type { Change, ResourceOperation } from "../../core/model/changes";
 import { capitalized, count, list } from "../../core/base/text";
-import { ownerOf, resourceName } from "../../core/plan/logical-names";
+import { ownerOf, resourceName } from "../../core/model/logical-names";
 import type { Agreement } from "./agreement";
 import type { PlannedNote } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps } from "./pulumi";

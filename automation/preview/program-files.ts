@@ -2,9 +2,9 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { stackKey, stackOfFile } from "../../core/config/load";
+import { stackKey, stackOfFile } from "../../core/config/files/load";
 import { isMapping, stringsOf, valueAt } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError } from "../../core/validation/problem";
 import { projectNames } from "../../core/config/stack/project-config";
 import { readSource } from "../../core/config/yaml/source";
 import type { Base } from "./base";

@@ -1,9 +1,9 @@
 // Finds the files that a Pulumi program can load, without running it. In doubt, a file counts.
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
 import * as path from "node:path";
-import { stackOfFile } from "../../core/config/load";
+import { stackOfFile } from "../../core/config/files/load";
 import { valueAt } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError } from "../../core/validation/problem";
 import { projectNames } from "../../core/config/stack/project-config";
 import { readSource } from "../../core/config/yaml/source";
 import { foldersAbove } from "./stack-source";

@@ -1,5 +1,5 @@
 import type { EngineEvent, Stack, StepEventMetadata } from "@pulumi/pulumi/automation";
-import type { Operation } from "../../core/plan/changes/types";
+import type { Operation } from "../../core/model/changes";
 import {
   clusterType,
   COMMAND,
@@ -8,7 +8,7 @@ import {
   type ResourceKind,
   resourceName,
   typeAndName,
-} from "../../core/plan/logical-names";
+} from "../../core/model/logical-names";
 import { idOf, isComponent } from "../../core/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */

@@ -1,6 +1,6 @@
 import type { Danger } from "../../core/mesos/dangers";
-import type { Change } from "../../core/plan/changes/types";
-import type { RuleNote } from "../../core/config/spec";
+import type { Change } from "../../core/model/changes";
+import type { RuleNote } from "../../core/model/spec/spec";
 import type { PulumiOperation } from "./pulumi";
 
 /** The JSON format version. Increment it when an older reader would misread a preview. */

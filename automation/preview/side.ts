@@ -8,8 +8,8 @@ import {
   locatedValues,
   withHome,
   withLocatedFiles,
-} from "../../core/config/files-beside";
-import { withoutUnbuiltFiles } from "../../core/config/build-outputs";
+} from "../../core/config/files/files-beside";
+import { withoutUnbuiltFiles } from "../../core/config/files/build-outputs";
 import { isResourceFile } from "../../core/config/fields/resources";
 import {
   type AnyFile,
@@ -21,10 +21,10 @@ import {
   stackKey,
   stackOfFile,
   withNamedFiles,
-} from "../../core/config/load";
+} from "../../core/config/files/load";
 import { isMapping, valueAt } from "../../core/base/json";
-import { ConfigError, fileError } from "../../core/config/problems/problem";
-import type { ClusterSpec } from "../../core/config/spec";
+import { ConfigError, fileError } from "../../core/validation/problem";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { readSource } from "../../core/config/yaml/source";
 import { withComposeCopies } from "./compose-copy";
 import { type FileTree, type FoundPath, UnreadableError } from "./files/file-tree";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { clusterOfStackFile, readConfigText, stackKey } from "../../core/config/load";
+import { clusterOfStackFile, readConfigText, stackKey } from "../../core/config/files/load";
 import { projectNames } from "../../core/config/stack/project-config";
 import { valueAt } from "../../core/base/json";
 import { readSource } from "../../core/config/yaml/source";

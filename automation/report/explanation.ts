@@ -1,6 +1,6 @@
 // The lines that say why a cell did not pass. A difference is a cause only if two attempts failed at it.
 import { count } from "../../core/base/text";
-import type { Case } from "../observation/exchange/difference/cases";
+import type { Case } from "../observation/difference/cases";
 import { withoutIds } from "../observation/exchange/mask";
 import { groupBy } from "../../core/base/collections";
 import type { CellDifference, CellResult } from "./run-report";

@@ -2,8 +2,8 @@
 // made on the scheduler's side of the gate: it has the calls that were lost, but not the events and answers.
 import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../core/base/collections";
-import type { MessageMoment } from "../../core/config/drills/drill-spec";
-import { momentText } from "../../core/config/drills/message-moment";
+import type { MessageMoment } from "../../core/model/spec/drill-spec";
+import { momentText } from "../../core/drills/message-moment";
 import { hasArrived } from "../observation/exchange/delivery";
 import { jsonAt, listAt, type Message, textAt } from "../observation/exchange/message";
 import type { DrillResult, FaultMoment, HeldMessage } from "./run-report";

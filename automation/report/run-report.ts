@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { claimIds } from "../../core/config/drills/drill-spec";
-import { caseName, quote, sentence, verbatim } from "./free-text";
+import { claimIds } from "../../core/model/spec/drill-spec";
+import { caseName, quote, sentence, verbatim } from "../../core/redaction/free-text";
 
 /** The report format's version. Increment it when an older reader would misread a report. */
 export const reportSchema = 1;

@@ -1,10 +1,10 @@
 import { setMaxListeners } from "node:events";
 import * as path from "node:path";
-import type { MatrixSpec, RunOnSpec } from "../../core/config/spec";
+import type { MatrixSpec, RunOnSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
-import { keyedFilter, newRedactionKey } from "../../core/engine/redact";
-import type { SecretFilter } from "../../core/plan/hidden/filter";
-import type { BaselineFacts } from "../observation/claims/baseline-facts";
+import { keyedFilter, newRedactionKey } from "../../core/redaction/redact";
+import type { SecretFilter } from "../../core/redaction/filter";
+import type { BaselineFacts } from "../drills/claims/baseline-facts";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import type { CellResult } from "../report/run-report";
 import { LockedError, takeLock, type Lock } from "../../core/system/lock-file";
@@ -16,10 +16,10 @@ import { RunRecord } from "./results/run-record";
 import { steadyClock } from "./results/timeline";
 import { hadFramework } from "./results/verdicts";
 import { withDefaults, type RunnerOptions, type RunSettings } from "./run-options";
-import { chooseCells, type ChosenCell } from "./selection";
-import { runProgram } from "../../core/engine/program";
+import { chooseCells, type ChosenCell } from "./selection/selection";
+import { runProgram } from "../../core/system/program";
 import { machinesOf } from "../../core/config/targets/run-on";
-import { CloudPools } from "./machines";
+import { CloudPools } from "./machines/cloud-pools";
 
 /** The context that every phase of a run gets. */
 export interface Run {

@@ -2,12 +2,12 @@ import * as path from "node:path";
 import type { CellResult } from "../report/report-types.generated";
 import { defaultOut } from "../../core/system/paths";
 import type { RunEvent } from "./events";
-import type { CloudPools } from "./machines";
+import type { CloudPools } from "./machines/cloud-pools";
 import type { Timings } from "./scheduling/order";
 import type { LookAhead } from "./scheduling/overlap";
-import type { Selection } from "./selection";
+import type { Selection } from "./selection/selection";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
-import type { TargetSpec } from "../../core/config/spec";
+import type { TargetSpec } from "../../core/model/spec/spec";
 
 export interface RunnerOptions extends PublicRunOptions, InternalRunOptions {
   readonly onEvent?: (event: RunEvent) => void;

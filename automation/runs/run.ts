@@ -1,34 +1,34 @@
 // A run, from top to bottom. attempt/attempt.ts continues with one cell, and cell/run.ts with that cell's worker.
 import { addAbortListener } from "node:events";
 import { ignoredKeyNotes } from "../../core/config/containers/ignored-keys";
-import { ConfigError } from "../../core/config/problems/problem";
-import type { MatrixSpec } from "../../core/config/spec";
+import { ConfigError } from "../../core/validation/problem";
+import type { MatrixSpec } from "../../core/model/spec/spec";
 import { errorMessage } from "../../core/base/errors";
-import { isPrecondition } from "../../core/engine/failure";
-import { LABEL } from "../../core/plan/labels";
+import { isPrecondition } from "../../core/connection/failure";
+import { LABEL } from "../../core/model/labels";
 import { type Listening, listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
 import { soonestReady } from "./scheduling/order";
-import { preparedEngines, prepareRun, type PreparedRun } from "./prepare-run";
+import { preparedEngines, prepareRun, type PreparedRun } from "./prepare/prepare-run";
 import { queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
 import { steadyClock } from "./results/timeline";
-import type { PlannedCells } from "./planned-cells";
+import type { PlannedCells } from "./selection/planned-cells";
 import { openRun, type Run } from "./run-context";
 import type { RunnerOptions } from "./run-options";
 import { scheduleCells, testSlots, type SchedulerWork } from "./scheduling/schedule";
 import { forBaselines, readBaselines, withBaseline } from "./baselines/baseline-runs";
 import { baselineCells, planCells, type Baselines } from "./baselines/cells";
-import { coverageNote } from "./baselines/coverage";
-import { redactRun } from "./hide-secrets";
-import { endFinishedDaemons } from "./finished-daemons";
+import { coverageNote } from "../drills/baselines/coverage";
+import { redactRun } from "./results/redact-results";
+import { endFinishedDaemons } from "./prepare/finished-daemons";
 import { sum } from "../../core/base/collections";
 import { allWhenSettled } from "../../core/base/wait";
-import { onMachine } from "../../core/engine/remote/selection";
+import { onMachine } from "../../core/system/machine-selection";
 import { onEngine, type RunOnEngine } from "./attempt/context";
-import type { PreparedEngine } from "./prepare-engine";
-import type { PreparedMachine } from "./run-on/prepare-machine";
+import type { PreparedEngine } from "./prepare/prepare-engine";
+import type { PreparedMachine } from "./machines/prepare-machine";
 import { prepareCell } from "./attempt/prepare-cell";
 
 /**

@@ -1,5 +1,5 @@
 import { advise } from "../../core/base/advice";
-import type { MatrixSpec } from "../../core/config/spec";
+import type { MatrixSpec } from "../../core/model/spec/spec";
 import { runMatrixSpec } from "../runs/run";
 import type { RunnerOptions } from "../runs/run-options";
 import type { RunReport } from "../report/run-report";

@@ -1,5 +1,5 @@
 // The checks that a worker makes before it takes another job.
-import { runningPrograms } from "../../core/engine/program";
+import { runningPrograms } from "../../core/system/program";
 import { heldLocks } from "../../core/system/lock-file";
 
 /** These bound what leaks unnoticed, in Pulumi's SDK for example. */

@@ -1,20 +1,20 @@
 // The jobs of a worker process, and the messages between it and its parent.
-import type { DrillSpec } from "../../core/config/drills/drill-spec";
-import type { ClusterSpec, TestSpec } from "../../core/config/spec";
-import type { ClusterChange } from "../../core/plan/cluster-change";
-import type { Learned } from "../../core/plan/hidden/filter";
-import type { PlanInputs } from "../../core/plan/inputs";
-import type { TestLibmesos } from "../../core/plan/test-libmesos";
-import type { Expectation } from "../observation/claims/outcome/claim";
+import type { DrillSpec } from "../../core/model/spec/drill-spec";
+import type { ClusterSpec, TestSpec } from "../../core/model/spec/spec";
+import type { ClusterChange } from "../../core/model/cluster-change";
+import type { Learned } from "../../core/redaction/filter";
+import type { PlanInputs } from "../../core/model/inputs";
+import type { TestLibmesos } from "../../core/model/test-libmesos";
+import type { Expectation } from "../drills/claims/outcome/claim";
 import type { StackOfCluster } from "../../core/inventory/find-stack";
 import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
-import type { PoolOrder } from "../../core/hosts/gcp/hosts-order";
+import type { PoolOrder } from "../../core/gcp/hosts-order";
 import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
-import type { ConnectedMachine } from "../../core/engine/remote/selection";
+import type { ConnectedMachine } from "../../core/system/machine-selection";
 import type { Copy } from "../../core/images/copies/volumes";
 import type { Judged } from "../report/judged-cell";
 

@@ -1,9 +1,9 @@
 // A worker's side of the protocol.
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
-import { failureMessage } from "../../core/engine/failure";
+import { failureMessage } from "../../core/connection/failure";
 import { directAgent } from "../../core/engine/http-get";
-import type { Learned } from "../../core/plan/hidden/filter";
+import type { Learned } from "../../core/redaction/filter";
 import { markWorker } from "../../core/system/leftover-processes";
 import { footprint, isWornOut } from "./fitness";
 import {
@@ -19,7 +19,7 @@ import {
   stackNameOf,
   type ToWorker,
 } from "./protocol";
-import { selectForProcess } from "../../core/engine/remote/selection";
+import { selectForProcess } from "../../core/system/machine-selection";
 import type { Judged } from "../report/judged-cell";
 
 export interface JobContext {

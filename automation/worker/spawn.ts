@@ -1,7 +1,7 @@
 import { addAbortListener } from "node:events";
 import * as path from "node:path";
-import { startProgram, type StartedProgram } from "../../core/engine/program";
-import type { Learned } from "../../core/plan/hidden/filter";
+import { startProgram, type StartedProgram } from "../../core/system/program";
+import type { Learned } from "../../core/redaction/filter";
 import {
   endLeftoverPlugins,
   roomForTitle,
@@ -21,7 +21,7 @@ import {
 } from "./protocol";
 import { stateDir } from "../../core/system/paths";
 import { stateVariable } from "../../core/system/child-process";
-import { onThisMachine, selectedMachine } from "../../core/engine/remote/selection";
+import { onThisMachine, selectedMachine } from "../../core/system/machine-selection";
 import type { Judged } from "../report/judged-cell";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */

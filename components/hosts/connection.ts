@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
-import type { StoredHost } from "../../core/engine/ssh/stored-login";
-import type { EngineTraits } from "../../core/plan/cluster-change";
-import type { HostLogin, HostPlan, StoredIn } from "../../core/plan/types";
+import type { StoredHost } from "../../core/ssh/stored-login";
+import type { EngineTraits } from "../../core/model/cluster-change";
+import type { HostLogin, HostPlan, StoredIn } from "../../core/model/plan";
 import * as pulumi from "@pulumi/pulumi";
 
 /**

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "./connection";
 import { engineAddress } from "../../core/engine/docker-address";
-import { readLoginFiles, type LoginFiles } from "../../core/engine/ssh/stored-login";
-import { needsNoPassphrase } from "../../core/engine/ssh/tools";
-import { localHost } from "../../core/plan/host-choice";
-import { portableLogin } from "../../core/plan/hosts/logins";
-import type { PreparedCluster } from "../../core/plan/cluster-change";
-import type { HostLogin, SshHostPlan } from "../../core/plan/types";
+import { readLoginFiles, type LoginFiles } from "../../core/ssh/stored-login";
+import { needsNoPassphrase } from "../../core/ssh/tools";
+import { localHost } from "../../core/placement/host-choice";
+import { portableLogin } from "../../core/model/logins";
+import type { PreparedCluster } from "../../core/model/cluster-change";
+import type { HostLogin, SshHostPlan } from "../../core/model/plan";
 import { earlierFiles } from "../../core/inventory/resource-history";
 import { engineUrl, openBridges, providerOptions } from "../../core/hosts/provider-connections";
-import { readRecord } from "../../core/inventory/cluster-record";
+import { readRecord } from "../../core/records/cluster-record";
 import { linkedEngine } from "../../core/pulumi/stack-folder";
 
 /** The full name of the running program's stack. */

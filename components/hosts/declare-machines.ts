@@ -1,13 +1,13 @@
 import { Config, rootStackResource, type Output, type Resource } from "@pulumi/pulumi";
 import type { GcpHosts, PoolHost } from "./gcp-hosts";
 import { PreconditionError } from "../../core/base/errors";
-import { after, extendedExpiry } from "../../core/inventory/expiry";
-import type { Ownership } from "../../core/plan/inputs";
-import { planGcp } from "../../core/plan/hosts/gcp";
-import { sshRanges } from "../../core/hosts/gcp/ports";
-import { checkProject } from "../../core/hosts/gcp/project-check";
-import { projectOfEnvironment } from "../../core/hosts/gcp/refusals";
-import type { HostsOrder } from "../../core/hosts/gcp/hosts-order";
+import { after, extendedExpiry } from "../../core/records/expiry";
+import type { Ownership } from "../../core/model/inputs";
+import { planGcp } from "../../core/placement/gcp";
+import { sshRanges } from "../../core/gcp/ports";
+import { checkProject } from "../../core/gcp/project-check";
+import { projectOfEnvironment } from "../../core/gcp/refusals";
+import type { HostsOrder } from "../../core/gcp/hosts-order";
 
 /** Declares the resources of a hosts stack, and returns its outputs. Called from a Pulumi program. */
 export type MakeHosts = (order: HostsOrder) => Promise<{ readonly hosts: Output<PoolHost[]> }>;

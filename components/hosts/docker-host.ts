@@ -1,7 +1,7 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { hostSuffix } from "../../core/plan/logical-names";
-import type { HostPlan } from "../../core/plan/types";
+import { hostSuffix } from "../../core/model/logical-names";
+import type { HostPlan } from "../../core/model/plan";
 import type { ChildNames } from "../child-names";
 import type { HostConnection, OnMachine } from "./connection";
 import { ImageDelivery, type ImageDeliveryArgs } from "./image-delivery";

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "./connection";
 import type { GcpHosts, MadeHost } from "./gcp-hosts";
-import type { LoginFiles, StoredHost } from "../../core/engine/ssh/stored-login";
-import { portableLogin } from "../../core/plan/hosts/logins";
-import type { StoredIn } from "../../core/plan/types";
-import { writeLoginFile } from "../../core/inventory/login-files";
+import type { LoginFiles, StoredHost } from "../../core/ssh/stored-login";
+import { portableLogin } from "../../core/model/logins";
+import type { StoredIn } from "../../core/model/plan";
+import { writeLoginFile } from "../../core/records/login-files";
 import { ownStack } from "./connections";
 import { engineUrl, providerOptions } from "../../core/hosts/provider-connections";
-import { recordMadeHost, relyOnRecordedHosts } from "../../core/inventory/host-record";
+import { recordMadeHost, relyOnRecordedHosts } from "../../core/records/host-record";
 import { usableLogin } from "../../core/hosts/logins";
 
 /**

@@ -1,6 +1,6 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../core/plan/hosts/gcp";
+import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../core/placement/gcp";
 import { ChildNames } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine } from "./connection";
@@ -11,8 +11,8 @@ import type { GcpMachinesArgs } from "../settings/inputs";
 import type { GcpHostsSettings } from "../../legacy/api/gcp-hosts-types";
 import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "../../core/hosts/script";
-import { COMMAND } from "../../core/plan/logical-names";
-import { Account, PrivateKey } from "../../core/hosts/gcp/google-sdk";
+import { COMMAND } from "../../core/model/logical-names";
+import { Account, PrivateKey } from "../../core/gcp/google-sdk";
 
 /** Describes a created machine, using the same fields as a host of the `ssh` target. */
 export interface MadeHost {

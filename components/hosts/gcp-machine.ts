@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { gcpUser, startupVariables, type GcpMachinePlan, type GcpPlan } from "../../core/plan/hosts/gcp";
-import { hasSecureBoot } from "../../core/plan/hosts/gcp-policies";
+import { gcpUser, startupVariables, type GcpMachinePlan, type GcpPlan } from "../../core/placement/gcp";
+import { hasSecureBoot } from "../../core/gcp/policies";
 import type { ChildNames } from "../child-names";
 import { type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { script } from "../../core/hosts/script";
-import { Instance } from "../../core/hosts/gcp/google-sdk";
+import { Instance } from "../../core/gcp/google-sdk";
 
 export interface GcpMachineArgs {
   readonly plan: GcpPlan;

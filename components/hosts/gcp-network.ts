@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import { nameOn, type GcpPlan } from "../../core/plan/hosts/gcp";
-import { stampOf, stampText } from "../../core/plan/hosts/gcp-stamp";
+import { nameOn, type GcpPlan } from "../../core/placement/gcp";
+import { stampOf, stampText } from "../../core/gcp/stamp";
 import type { ChildNames } from "../child-names";
 import { type GcpValue, projectOf } from "./gcp-value";
-import { Firewall, Network, Subnetwork } from "../../core/hosts/gcp/google-sdk";
+import { Firewall, Network, Subnetwork } from "../../core/gcp/google-sdk";
 
 interface GcpNetworkArgs {
   readonly plan: GcpPlan;

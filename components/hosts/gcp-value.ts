@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { GcpMachinePlan, GcpPlan } from "../../core/plan/hosts/gcp";
+import type { GcpMachinePlan, GcpPlan } from "../../core/placement/gcp";
 
 type Setting =
   | "project"

@@ -1,7 +1,7 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../../core/engine/helper-command";
-import type { SshHostPlan } from "../../core/plan/types";
+import { helperCommand } from "../../core/system/helper-command";
+import type { SshHostPlan } from "../../core/model/plan";
 import { aliasesFromParent } from "../child-names";
 import { knownValue } from "../known-value";
 import { disposable } from "../protection";

@@ -1,15 +1,15 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../../core/engine/helper-command";
-import type { ScriptOrder } from "../../core/engine/ssh/script-main";
-import { sshHostType } from "../../core/engine/ssh/stored-login";
-import { firewallVariables } from "../../core/plan/hosts/firewall";
-import { checkVariables, prepareVariables } from "../../core/plan/hosts/preparation";
+import { helperCommand } from "../../core/system/helper-command";
+import type { ScriptOrder } from "../../core/ssh/script-main";
+import { sshHostType } from "../../core/ssh/stored-login";
+import { firewallVariables } from "../../core/placement/firewall";
+import { checkVariables, prepareVariables } from "../../core/placement/preparation";
 import { aliasesFromParent } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine, RemoteShell } from "./connection";
 import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
-import type { FirewallPlan, HostNeeds } from "../../core/plan/types";
+import type { FirewallPlan, HostNeeds } from "../../core/model/plan";
 
 export interface SshHostArgs {
   /** The host's name in messages. */

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { PreconditionError } from "../../core/base/errors";
-import { expectedFailure } from "../../core/engine/failure";
-import { located } from "../../core/inventory/host-addresses";
-import type { PreparedCluster } from "../../core/plan/cluster-change";
+import { expectedFailure } from "../../core/connection/failure";
+import { located } from "../../core/records/host-addresses";
+import type { PreparedCluster } from "../../core/model/cluster-change";
 import { refusal } from "../../core/pulumi/program-refusal";
-import { awaitOtherMasters, turnsOf } from "../../core/readiness/master-turns";
+import { awaitOtherMasters, turnsOf } from "../../core/readiness/rollout/master-turns";
 import type { NotReady } from "../../core/readiness/prove";
 import { knownValue } from "../known-value";
 

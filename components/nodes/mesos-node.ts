@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ClusterPlan, ContainerPlan, Role } from "../../core/plan/types";
+import type { ClusterPlan, ContainerPlan, Role } from "../../core/model/plan";
 import { declareContainer, imageDelivery, serviceUrl } from "../container";
 import { type ClusterInfrastructure, infrastructureOf, type OnInfrastructure } from "../infrastructure";
 import type { ZookeeperEnsemble } from "./zookeeper-ensemble";

@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerPlan } from "../../core/plan/types";
+import type { ContainerPlan } from "../../core/model/plan";
 import { declareContainer } from "../container";
 import { infrastructureOf, type OnInfrastructure } from "../infrastructure";
 

@@ -1,6 +1,6 @@
 // Reads the cluster of a cluster file or of a stack's config, for a script that uses it outside that stack.
-import { parseCluster } from "../../core/config/cluster-file";
-import type { ClusterOverrides } from "../../core/config/cluster-overrides";
+import { parseCluster } from "../../core/config/cluster/cluster-file";
+import type { ClusterOverrides } from "../../core/config/cluster/cluster-overrides";
 import {
   diskFiles,
   loadClusterFile,
@@ -9,9 +9,9 @@ import {
   readNamedCluster,
   stackOfFile,
   withFiles,
-} from "../../core/config/load";
-import { documentKind } from "../../core/config/problems/wrong-kind";
-import type { ClusterSpec } from "../../core/config/spec";
+} from "../../core/config/files/load";
+import { documentKind } from "../../core/config/files/wrong-kind";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { readSource } from "../../core/config/yaml/source";
 import { withoutLines } from "../../core/system/argument-checks";
 

@@ -1,10 +1,10 @@
 /* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
-import { parseCluster } from "../../core/config/cluster-file";
-import type { ClusterOverrides } from "../../core/config/cluster-overrides";
+import { parseCluster } from "../../core/config/cluster/cluster-file";
+import type { ClusterOverrides } from "../../core/config/cluster/cluster-overrides";
 import { isMapping, valueAt } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
-import { show } from "../../core/config/problems/fault";
-import type { ClusterSpec } from "../../core/config/spec";
+import { ConfigError } from "../../core/validation/problem";
+import { show } from "../../core/validation/fault";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import {
   argumentProblem,
   checkArgument,

@@ -1,13 +1,13 @@
 // The checks in a component's constructor, for the mistakes that JavaScript lets a program make.
 import * as pulumi from "@pulumi/pulumi";
 import { isMapping } from "../../core/base/json";
-import { formatPath, type Path, show } from "../../core/config/problems/fault";
-import { ConfigError } from "../../core/config/problems/problem";
-import { isClusterSpec } from "../../core/config/settings";
+import { formatPath, type Path, show } from "../../core/validation/fault";
+import { ConfigError } from "../../core/validation/problem";
+import { isClusterSpec } from "../../core/config/cluster/settings";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { noteProblems } from "./preview-notes";
 import { createHash } from "node:crypto";
-import { nearestName } from "../../core/config/fields/name";
+import { nearestName } from "../../core/validation/name";
 
 /**
  * Refuses what is neither data nor a Pulumi input. The schema sees the arguments as JSON, which would drop such a value.

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { PreconditionError } from "../../core/base/errors";
 import { readComponents } from "../../core/inventory/deployed";
-import type { ClusterPlan } from "../../core/plan/types";
+import type { ClusterPlan } from "../../core/model/plan";
 import { settled } from "../known-value";
 
 interface Declared {

@@ -2,19 +2,19 @@ import * as pulumi from "@pulumi/pulumi";
 import type { GcpHostsArgs, GcpValue } from "../hosts/gcp-value";
 import { knownValue } from "../known-value";
 import { isMapping } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
-import { parseSettings } from "../../core/config/settings";
-import type { GcpTargetSpec } from "../../core/config/spec";
-import { isPrecondition } from "../../core/engine/failure";
+import { ConfigError } from "../../core/validation/problem";
+import { parseSettings } from "../../core/config/cluster/settings";
+import type { GcpTargetSpec } from "../../core/model/spec/spec";
+import { isPrecondition } from "../../core/connection/failure";
 import { newestRelease } from "../../core/mesos/versions";
-import { type GcpPlan, planGcp } from "../../core/plan/hosts/gcp";
-import { sshRanges } from "../../core/hosts/gcp/ports";
-import { checkProject } from "../../core/hosts/gcp/project-check";
+import { type GcpPlan, planGcp } from "../../core/placement/gcp";
+import { sshRanges } from "../../core/gcp/ports";
+import { checkProject } from "../../core/gcp/project-check";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { checkShape, configRefusal, physicalName, shownName } from "./constructor-checks";
 import { type Resolved, resolveInputs } from "./resolve-inputs";
 import { isMocked } from "./mocked-cluster";
-import { inJavaScript } from "../../core/config/problems/script-hints";
+import { inJavaScript } from "../../core/validation/script-hints";
 import type { GcpMachinesArgs } from "../settings/inputs";
 
 function isPlanned(args: unknown): args is GcpHostsArgs {

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterInfrastructureArgs } from "../infrastructure";
-import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
-import type { ClusterSpec } from "../../core/config/spec";
+import { type ClusterInputs, clusterInputs } from "../cluster-inputs";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { planCluster } from "../../core/plan/cluster";
 import { contentsOf } from "../../core/plan/contents";
 import { recipesOf, withPasswords } from "../../core/plan/generated";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../known-value";
-import { clusterType, typeAndName } from "../../core/plan/logical-names";
+import { clusterType, typeAndName } from "../../core/model/logical-names";
 import { dockerUrnsOf } from "../../core/inventory/resource-history";
 import { isInState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";

@@ -1,4 +1,4 @@
-import type { ClusterSpec } from "../../core/config/spec";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import type { MesosClusterArgs } from "../cluster-args";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 

@@ -2,14 +2,14 @@
 import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { Problem } from "../../core/config/problems/problem";
-import { withRuleDangers } from "../../core/plan/changes/dangers";
-import type { Change } from "../../core/plan/changes/types";
-import type { Impact } from "../../core/plan/changes/losses/types";
-import { type ClusterChange, readdressedIn } from "../../core/plan/cluster-change";
-import { billingNotes, buildNotes, ttlNotes } from "../../core/plan/notes";
-import type { ClusterPlan } from "../../core/plan/types";
-import { crowdingNotes } from "../../core/plan/hosts/crowding";
+import type { Problem } from "../../core/validation/problem";
+import { withRuleDangers } from "../../core/update/changes/dangers";
+import type { Change } from "../../core/model/changes";
+import type { Impact } from "../../core/model/losses";
+import { type ClusterChange, readdressedIn } from "../../core/model/cluster-change";
+import { billingNotes, buildNotes, ttlNotes } from "../../core/change/notes";
+import type { ClusterPlan } from "../../core/model/plan";
+import { crowdingNotes } from "../../core/placement/crowding";
 
 /** Names the folder. The program may have another release than the command, so another format needs another name. */
 export const notesVariable = "MESOS_MATRIX_PREVIEW_NOTES";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../known-value";
-import type { Path } from "../../core/config/problems/fault";
+import type { Path } from "../../core/validation/fault";
 import { isInState } from "../../core/inventory/deployed";
 import { isMocked } from "./mocked-cluster";
 

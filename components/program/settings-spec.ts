@@ -1,10 +1,10 @@
-import { loadSettings } from "../../core/config/load";
-import { startsWith } from "../../core/config/problems/fault";
+import { loadSettings } from "../../core/config/files/load";
+import { startsWith } from "../../core/validation/fault";
 import { isMapping, valueAt } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
-import { isClusterSpec, parseSettings, type Settings } from "../../core/config/settings";
-import type { ClusterSpec } from "../../core/config/spec";
-import { type ClusterInputs, clusterInputs } from "../../core/plan/cluster-inputs";
+import { ConfigError } from "../../core/validation/problem";
+import { isClusterSpec, parseSettings, type Settings } from "../../core/config/cluster/settings";
+import type { ClusterSpec } from "../../core/model/spec/spec";
+import { type ClusterInputs, clusterInputs } from "../cluster-inputs";
 import { writeKeyFile } from "../../core/hosts/hosts-of-stack";
 import { withoutLines } from "../../core/system/argument-checks";
 import { checkShape, type Component, configRefusal, physicalName, shownName } from "./constructor-checks";

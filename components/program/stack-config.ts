@@ -7,10 +7,10 @@ import {
   readConfigText,
   stackKey,
   withFiles,
-} from "../../core/config/load";
+} from "../../core/config/files/load";
 import { forThisShell } from "../../core/system/invocation";
 import { parseJson, valueAt } from "../../core/base/json";
-import { ConfigError } from "../../core/config/problems/problem";
+import { ConfigError } from "../../core/validation/problem";
 import { encryptedPaths } from "../../core/config/stack/encrypted-values";
 import {
   configFileVariable,
@@ -19,7 +19,7 @@ import {
   type GivenConfig,
 } from "../../core/config/stack/program-config";
 import { readSource } from "../../core/config/yaml/source";
-import { expectedFailure } from "../../core/engine/failure";
+import { expectedFailure } from "../../core/connection/failure";
 import type { ClusterArgs } from "../settings/args";
 
 /** The arguments of a `Cluster` that a stack's config describes. */

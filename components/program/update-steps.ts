@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { unknownOutput } from "../known-value";
 import type { ProgramUpdate } from "../update-start";
-import { expectedFailure } from "../../core/engine/failure";
-import { linkOf, withHosts } from "../../core/engine/hosts";
+import { expectedFailure } from "../../core/connection/failure";
+import { linkOf, withHosts } from "../../core/connection/host-links";
 import {
   beginCreation,
   endCreation,
@@ -10,17 +10,17 @@ import {
   removeOrphanedNetwork,
   removeOrphans,
 } from "../../core/engine/orphans";
-import { abandonedApps } from "../../core/plan/abandoned-apps";
-import { appliedPlan } from "../../core/plan/applied-plan";
-import { type ClusterChange, readdressedIn } from "../../core/plan/cluster-change";
-import { localHost } from "../../core/plan/host-choice";
+import { abandonedApps } from "../../core/change/abandoned-apps";
+import { appliedPlan } from "../../core/inventory/applied-plan";
+import { type ClusterChange, readdressedIn } from "../../core/model/cluster-change";
+import { localHost } from "../../core/placement/host-choice";
 import { changingPrograms } from "../../core/plan/living-containers";
-import type { ClusterPlan, HostPlan } from "../../core/plan/types";
-import { hostNetworks } from "../../core/plan/host-networks";
+import type { ClusterPlan, HostPlan } from "../../core/model/plan";
+import { hostNetworks } from "../../core/placement/host-networks";
 import { readSnapshot, readUpdates } from "../../core/inventory/deployed";
-import { deleteDrillJournal } from "../../core/inventory/fault-log";
-import { located } from "../../core/inventory/host-addresses";
-import { recordProgramPlan } from "../../core/inventory/program-record";
+import { deleteDrillJournal } from "../../core/records/fault-log";
+import { located } from "../../core/records/host-addresses";
+import { recordProgramPlan } from "../../core/records/program-record";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { reserveName, releaseName } from "../../core/inventory/name-reservation";
 

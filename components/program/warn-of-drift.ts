@@ -3,7 +3,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { downWarning, movedPortsWarning } from "../../core/change/drift";
-import type { ClusterChange } from "../../core/plan/cluster-change";
+import type { ClusterChange } from "../../core/model/cluster-change";
 import { forThisShell } from "../../core/system/invocation";
 import type { ResourceArgs } from "../cluster-args";
 import { knownValue, settled } from "../known-value";

@@ -1,13 +1,13 @@
 // Brings Marathon's apps in line with a plan. All apps are sent before any is waited for, because one may become healthy
 // only when another runs.
-import type { JsonObject } from "../config/spec";
+import type { JsonObject } from "../model/spec/spec";
 import { stringsOf, valueAt } from "../base/json";
 import { appVariables } from "../config/services/app-env";
-import { redact } from "../engine/redact";
+import { redact } from "../redaction/redact";
 import { list, plural } from "../base/text";
-import type { AppPlan } from "../plan/types";
+import type { AppPlan } from "../model/plan";
 import { waitFor } from "../base/wait";
-import { appDefinitions, appIds, requestBody } from "../config/services/app-definition";
+import { appDefinitions, appIds, requestBody } from "../model/spec/app-definition";
 import { changedSettings, resetsFor } from "./drift";
 import { Steadiness, type AppState } from "./health";
 import { explanations, lastLineOf, statesOf } from "./observe";

@@ -1,7 +1,7 @@
 // Checks the apps of a running cluster without changing them, for `status`, `wait` and `start`.
-import type { AppPlan } from "../plan/types";
+import type { AppPlan } from "../model/plan";
 import { waitFor } from "../base/wait";
-import { appDefinitions, appIds } from "../config/services/app-definition";
+import { appDefinitions, appIds } from "../model/spec/app-definition";
 import { Steadiness } from "./health";
 import { CommandWatch } from "./command-watch";
 import { WaitProgress } from "../readiness/wait-progress";

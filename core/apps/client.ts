@@ -1,10 +1,10 @@
 import { request } from "node:http";
 import { errorMessage } from "../base/errors";
-import type { ReadinessNode, ReadinessPlan } from "../plan/types";
+import type { ReadinessNode, ReadinessPlan } from "../model/plan";
 import { containerStates } from "../engine/container-state";
-import { type HostLinks, linkOf } from "../engine/hosts";
+import { type HostLinks, linkOf } from "../connection/host-links";
 import { directAgent, type Route } from "../engine/http-get";
-import { activeAgentIds } from "../readiness/gone-agents";
+import { activeAgentIds } from "../readiness/rollout/gone-agents";
 import { type AppTask, readOutput } from "./stderr";
 import { parseJson } from "../base/json";
 

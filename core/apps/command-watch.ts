@@ -5,7 +5,7 @@ import {
   commandFaultMilliseconds,
   commandFaultText,
   notExecutableRemedy,
-} from "../readiness/command-fault";
+} from "../observation/command-fault";
 import type { AppState } from "./health";
 import type { ObservedApp } from "./observe";
 import { type AppClient, tryRequest } from "./requests";

@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { withTextValues } from "../config/services/app-values";
-import type { JsonObject, JsonValue } from "../config/spec";
-import { isList, objects } from "../config/services/app-json";
+import { withTextValues } from "../model/spec/app-values";
+import type { JsonObject, JsonValue } from "../model/spec/spec";
+import { isList, objects } from "../model/spec/app-json";
 import { isMapping } from "../base/json";
 
 type Value = JsonValue | undefined;

@@ -1,6 +1,6 @@
 import { advise } from "../base/advice";
-import { objects } from "../config/services/app-json";
-import type { JsonObject } from "../config/spec";
+import { objects } from "../model/spec/app-json";
+import type { JsonObject } from "../model/spec/spec";
 import { list, plural } from "../base/text";
 import { AppError, type AppClient, refusalText, request } from "./requests";
 

@@ -1,7 +1,7 @@
 import { obstacleOf, type QueueEntry } from "./queue";
 import type { AppTask } from "./stderr";
 import { clip, plural, printable } from "../base/text";
-import { commandFault } from "../readiness/command-fault";
+import { commandFault } from "../observation/command-fault";
 
 interface ShownTask {
   readonly id?: string;

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
-import { withHosts } from "../engine/hosts";
+import { withHosts } from "../connection/host-links";
 import { reportVariable } from "../readiness/variables";
 import { updateApps } from "./update";
 import { type AppSecrets, withSecrets } from "../plan/containers/app-secrets";

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
-import type { AppPlan } from "../plan/types";
+import type { AppPlan } from "../model/plan";
 import { waitFor } from "../base/wait";
-import { appIds, groupIds } from "../config/services/app-definition";
+import { appIds, groupIds } from "../model/spec/app-definition";
 import { requireDeletable } from "./guard";
 import { AppError, pauseMilliseconds, refusalText, request, tryRequest, type AppClient } from "./requests";
 

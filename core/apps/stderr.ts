@@ -4,12 +4,12 @@ import { printable, withCounts } from "../base/text";
 import { docker } from "../engine/docker";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
 import type { DockerContainer } from "../engine/docker-types";
-import { type HostLinks, linkOf } from "../engine/hosts";
-import { redact } from "../engine/redact";
+import { type HostLinks, linkOf } from "../connection/host-links";
+import { redact } from "../redaction/redact";
 import { isTaskLine } from "../mesos/log-noise";
-import { LABEL } from "../plan/labels";
-import type { ReadinessNode } from "../plan/types";
-import { commandFault } from "../readiness/command-fault";
+import { LABEL } from "../model/labels";
+import type { ReadinessNode } from "../model/plan";
+import { commandFault } from "../observation/command-fault";
 
 /** A task, as an app's `lastTaskFailure` describes it. */
 export interface AppTask {

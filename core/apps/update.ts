@@ -1,4 +1,4 @@
-import type { AppPlan } from "../plan/types";
+import type { AppPlan } from "../model/plan";
 import { applyApps } from "./apply";
 import type { SentApps } from "./input";
 import { deleteLeftApps } from "./remove";

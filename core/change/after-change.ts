@@ -1,17 +1,17 @@
 import { downLinesNow } from "../checks/stopped-nodes";
 import { PreconditionError, refuseWith } from "../base/errors";
-import { located } from "../inventory/host-addresses";
-import type { ClusterChange } from "../plan/cluster-change";
-import { deletionsOf } from "../plan/guards/deletions";
+import { located } from "../records/host-addresses";
+import type { ClusterChange } from "../model/cluster-change";
+import { deletionsOf } from "../update/losses/deletions";
 import { proveReady } from "../readiness/prove";
-import { rollOut } from "../readiness/rollout";
+import { rollOut } from "../readiness/rollout/rollout";
 import { awaitApps } from "./app-readiness";
 import { sendLostApps } from "./apps";
 import { dismissFormerAgents } from "./vacate";
 import type { RetryOptions, StepOptions } from "./step";
-import { linkOf, withHosts } from "../engine/hosts";
-import { dropStalePids, restartProgram } from "../readiness/keeper";
-import { logExcerpt } from "../readiness/log-excerpt";
+import { linkOf, withHosts } from "../connection/host-links";
+import { dropStalePids, restartProgram } from "../readiness/rollout/keeper";
+import { logExcerpt } from "../observation/log-excerpt";
 import { formerAgents, recreatedAgents } from "./relocation";
 
 /**

@@ -2,20 +2,20 @@
 // nor Marathon notices when the tag moves. A plan cannot pin these images, because a host may be the only machine that can
 // pull them. An image that Mesos' own containerizer has cached cannot be refreshed.
 import { marathonOf } from "../apps/client";
-import { appDefinitions } from "../config/services/app-definition";
+import { appDefinitions } from "../model/spec/app-definition";
 import { tryRequest, type AppClient } from "../apps/requests";
 import { valueAt } from "../base/json";
-import type { ClusterSpec, JsonObject } from "../config/spec";
+import type { ClusterSpec, JsonObject } from "../model/spec/spec";
 import { inspectContainers, inspectImages, listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker";
-import { expectedFailure } from "../engine/failure";
-import { linkOf, withHosts } from "../engine/hosts";
+import { expectedFailure } from "../connection/failure";
+import { linkOf, withHosts } from "../connection/host-links";
 import { same } from "../base/same";
-import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
-import type { ClusterPlan, HostPlan } from "../plan/types";
+import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
+import type { ClusterPlan, HostPlan } from "../model/plan";
 import { registryOf } from "../images/registry/look-up";
 import { pull } from "../images/registry/pull";
-import { located } from "../inventory/host-addresses";
+import { located } from "../records/host-addresses";
 import { awaitApps } from "./app-readiness";
 
 /**

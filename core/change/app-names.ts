@@ -1,9 +1,9 @@
-import { appDefinitions } from "../config/services/app-definition";
-import { withHosts } from "../engine/hosts";
-import type { ClusterPlan } from "../plan/types";
-import { observe } from "../readiness/observe";
+import { appDefinitions } from "../model/spec/app-definition";
+import { withHosts } from "../connection/host-links";
+import type { ClusterPlan } from "../model/plan";
+import { observe } from "../observation/observe";
 import { waitUntil } from "../base/wait";
-import { dnsSettings, marathonFrameworkName } from "../plan/node-settings";
+import { dnsSettings, marathonFrameworkName } from "../model/node-settings";
 
 /** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
 const defaultRefresh = 60;

@@ -1,10 +1,10 @@
 import { withRemedy } from "../base/text";
 import { waitUntil } from "../base/wait";
-import { type HostLinks, withHosts } from "../engine/hosts";
-import { plannedServicePorts, type ServicePort } from "../plan/hosts/service-ports";
-import type { ClusterPlan } from "../plan/types";
-import { askNode } from "../readiness/ask";
-import { observeContainers } from "../readiness/observe";
+import { type HostLinks, withHosts } from "../connection/host-links";
+import { plannedServicePorts, type ServicePort } from "../placement/service-ports";
+import type { ClusterPlan } from "../model/plan";
+import { askNode } from "../observation/ask";
+import { observeContainers } from "../observation/observe";
 
 /** The part of our load balancer's `/status` that is read here (images/load-balancer/bridge/bridge.ts). */
 export interface BalancerStatus {

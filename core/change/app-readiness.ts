@@ -1,9 +1,9 @@
 // A cluster is ready only if the apps of its file are. Unlike `up`, the commands that use this file never restore an app.
 import { checkApps, type AppsCheck } from "../apps/check";
 import { marathonOf } from "../apps/client";
-import { appDefinitions } from "../config/services/app-definition";
-import { type HostLinks, withHosts } from "../engine/hosts";
-import type { NodeObservation } from "../readiness/observation";
+import { appDefinitions } from "../model/spec/app-definition";
+import { type HostLinks, withHosts } from "../connection/host-links";
+import type { NodeObservation } from "../observation/observation";
 import type { VisibleDeployment } from "../inventory/deployed";
 import { waitForNames } from "./app-names";
 import { servicePortProblem } from "./app-ports";

@@ -2,18 +2,18 @@ import { applyApps, restoreApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { deleteLeftApps } from "../apps/remove";
 import { AppError, tryRequest, type AppClient } from "../apps/requests";
-import { abandonedApps } from "../plan/abandoned-apps";
-import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
+import { abandonedApps } from "./abandoned-apps";
+import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
 import { type AppSecrets, needsPassword, secretNamesOf, withSecrets } from "../plan/containers/app-secrets";
 import { contentsOf } from "../plan/contents";
-import type { AppPlan } from "../plan/types";
-import { withHosts } from "../engine/hosts";
+import type { AppPlan } from "../model/plan";
+import { withHosts } from "../connection/host-links";
 import { PreconditionError } from "../base/errors";
 import { remainingPlan } from "../inventory/deployed";
-import { located } from "../inventory/host-addresses";
+import { located } from "../records/host-addresses";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
 import { readContents } from "../system/secrets";
-import { flagFilePath } from "../plan/node-paths";
+import { flagFilePath } from "../model/node-paths";
 
 type OnProgress = (line: string) => void;
 

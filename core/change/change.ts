@@ -1,5 +1,5 @@
 // The one way to plan a cluster, for the CLI, a matrix and a Pulumi program alike. This file gathers the facts, and pure
-// functions in core/plan decide. Nothing here changes a cluster.
+// functions in core/update/ decide. Nothing here changes a cluster.
 import { refuseWith } from "../base/errors";
 import { keepsEngineSocket } from "../checks/direct-socket";
 import { dockerInputs } from "../checks/docker-client";
@@ -12,28 +12,28 @@ import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
 import { openFilesLimit } from "../checks/open-files";
 import { keyLogs } from "../checks/preloads";
 import { chooseSubnet } from "../checks/subnet";
-import { inspectPath } from "../config/load";
-import { withMountedPaths } from "../config/mounted-paths";
-import type { ClusterSpec } from "../config/spec";
+import { inspectPath } from "../config/files/load";
+import { withMountedPaths } from "../config/files/mounted-paths";
+import type { ClusterSpec } from "../model/spec/spec";
 import { listContainers } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker";
-import { withSharedLogins } from "../engine/ssh/link";
+import { withSharedLogins } from "../ssh/link";
 import { forgottenHostWarnings } from "../hosts/forgotten-hosts";
 import { targetPlatform } from "../hosts/platform";
 import type { PortOptions } from "../hosts/reserve-ports";
 import { hostsWithImages } from "../images/on-hosts";
 import { resolveImages } from "../images/resolve";
-import { noteNewAddresses } from "../inventory/host-addresses";
+import { noteNewAddresses } from "../records/host-addresses";
 import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
 import { withoutIdResets } from "../plan/agent-identity";
-import { assessChange } from "../plan/assessment";
-import type { ClusterChange, PreparedCluster } from "../plan/cluster-change";
-import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "../plan/draft";
-import { localHost, sshHostPlan } from "../plan/host-choice";
-import { barredHosts } from "../plan/host-setups";
-import { imageOf, type PlanInputs } from "../plan/inputs";
-import { keptImages, lacksResolver } from "../plan/kept/withheld-features";
-import { LABEL } from "../plan/labels";
+import { assessChange } from "../update/assessment";
+import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
+import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "../update/draft";
+import { localHost, sshHostPlan } from "../placement/host-choice";
+import { barredHosts } from "../placement/host-setups";
+import { imageOf, type PlanInputs } from "../model/inputs";
+import { keptImages, lacksResolver } from "../kept/withheld-features";
+import { LABEL } from "../model/labels";
 import { changingPrograms } from "../plan/living-containers";
 import {
   type ChangeRequest,
@@ -41,16 +41,16 @@ import {
   type RequestOptions,
   requestRefusal,
   withStackContents,
-} from "../plan/request";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
+} from "../update/request";
+import type { ClusterPlan, ContainerPlan } from "../model/plan";
 import { withClusterPasswords } from "../security/passwords";
-import { checkCertificates } from "../system/certificates";
+import { checkCertificates } from "../security/certificates";
 import { inspectEffects, readInStack } from "./effects";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
-import { selectedMachine } from "../engine/remote/selection";
-import type { Review } from "../config/compatibility/rule";
-import { keptNotes } from "../plan/notes";
-import { logsKeys } from "../plan/node-settings";
+import { selectedMachine } from "../system/machine-selection";
+import type { Review } from "../model/spec/rule";
+import { keptNotes } from "./notes";
+import { logsKeys } from "../model/node-settings";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */
@@ -226,7 +226,7 @@ async function reserveAddresses(
       await prepareAccess(spec, work);
       return { subnet: await chooseSubnet(spec), remote: undefined };
     case "gcp": {
-      const { gcpPorts } = await import("../hosts/gcp/ports.js");
+      const { gcpPorts } = await import("../gcp/ports.js");
       return { subnet: undefined, remote: gcpPorts(spec, before) };
     }
     case "ssh": {

@@ -2,9 +2,9 @@ import { appDrift, outdatedApps } from "../apps/apply";
 import { marathonOf } from "../apps/client";
 import { allApps } from "../apps/guard";
 import { AppError, tryRequest } from "../apps/requests";
-import { appIds } from "../config/services/app-definition";
-import { expectedFailure } from "../engine/failure";
-import { withHosts } from "../engine/hosts";
+import { appIds } from "../model/spec/app-definition";
+import { expectedFailure } from "../connection/failure";
+import { withHosts } from "../connection/host-links";
 import {
   type AppDrift,
   type AppUpdate,
@@ -13,11 +13,11 @@ import {
   entriesToCheck,
   type InMarathon,
   withLiveApps,
-} from "../plan/changes/losses/live-apps";
-import type { Change } from "../plan/changes/types";
-import type { PreparedCluster } from "../plan/cluster-change";
+} from "../update/losses/live-apps";
+import type { Change } from "../model/changes";
+import type { PreparedCluster } from "../model/cluster-change";
 import { withSecrets } from "../plan/containers/app-secrets";
-import type { ClusterPlan } from "../plan/types";
+import type { ClusterPlan } from "../model/plan";
 import { secretsOfApps } from "./apps";
 
 /**

@@ -1,8 +1,8 @@
 import { advise } from "../base/advice";
 import { count, printableLines } from "../base/text";
-import { type Row, rowsOf } from "../plan/changes/rows/rows";
-import { rowLines } from "../plan/changes/rows/text";
-import type { ClusterChange } from "../plan/cluster-change";
+import { type Row, rowsOf } from "../update/rows/rows";
+import { rowLines } from "../update/rows/text";
+import type { ClusterChange } from "../model/cluster-change";
 
 type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
 

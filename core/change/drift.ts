@@ -2,14 +2,14 @@
 import { advise } from "../base/advice";
 import { plural } from "../base/text";
 import { findDownNodes } from "../checks/stopped-nodes";
-import { expectedFailure } from "../engine/failure";
-import { withHosts } from "../engine/hosts";
+import { expectedFailure } from "../connection/failure";
+import { withHosts } from "../connection/host-links";
 import { programCluster } from "../inventory/advised-cluster";
-import { located } from "../inventory/host-addresses";
-import { type ClusterChange, readdressedIn } from "../plan/cluster-change";
-import { logicalName } from "../plan/logical-names";
-import type { NodeObservation } from "../readiness/observation";
-import { observeContainers } from "../readiness/observe";
+import { located } from "../records/host-addresses";
+import { type ClusterChange, readdressedIn } from "../model/cluster-change";
+import { logicalName } from "../model/logical-names";
+import type { NodeObservation } from "../observation/observation";
+import { observeContainers } from "../observation/observe";
 
 /**
  * Names the nodes that are down, and that this update does not bring back.

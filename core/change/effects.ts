@@ -5,18 +5,18 @@ import { inspectLosses } from "../checks/holdings";
 import { remainingPlan } from "../inventory/deployed";
 import { isFullyRunning } from "../inventory/engine-labels";
 import { snapshotOfCli } from "../inventory/stack-remains";
-import { diffWithStack, type Inspection, settledPlan } from "../plan/assessment";
-import { volumesNamedBy } from "../plan/changes/losses/nodes";
-import type { Change, ResourceOperation } from "../plan/changes/types";
-import { absentVolumes, droppedSuccessors, repairs, restoredVolumes } from "../plan/changes/unplanned";
-import type { Deployed, PreparedCluster } from "../plan/cluster-change";
+import { diffWithStack, type Inspection, settledPlan } from "../update/assessment";
+import { volumesNamedBy } from "../update/losses/nodes";
+import type { Change, ResourceOperation } from "../model/changes";
+import { absentVolumes, droppedSuccessors, repairs, restoredVolumes } from "../update/changes/unplanned";
+import type { Deployed, PreparedCluster } from "../model/cluster-change";
 import { contentsOf } from "../plan/contents";
-import { type Existing, existingCluster, mayDiffer, withRunningPrograms } from "../plan/existing";
-import { earlierCredentials } from "../plan/kept/credentials";
-import { logicalName } from "../plan/logical-names";
-import type { ChangeRequest } from "../plan/request";
-import type { InStack } from "../plan/stored-contents";
-import type { ClusterPlan } from "../plan/types";
+import { type Existing, existingCluster, mayDiffer, withRunningPrograms } from "../update/existing/existing";
+import { earlierCredentials } from "../security/earlier-credentials";
+import { logicalName } from "../model/logical-names";
+import type { ChangeRequest } from "../update/request";
+import type { InStack } from "../kept/stored-contents";
+import type { ClusterPlan } from "../model/plan";
 import { readContents } from "../system/secrets";
 
 /** Reads the cluster's resources from its stack, and the present contents of its secrets and files. */
@@ -134,7 +134,7 @@ async function findExisting(
   const { snapshot } = inStack;
   const plan = running && remainingPlan({ plan: after, hosts: running.hosts });
   if (plan === undefined || snapshot === undefined || !mayDiffer(deployed, snapshot)) return existing;
-  const { pendingAgents } = await import("../readiness/rollout.js");
+  const { pendingAgents } = await import("../readiness/rollout/rollout.js");
   const programs = await pendingAgents(plan.readiness).catch(unlessUnexpected);
   return programs === undefined ? existing : withRunningPrograms(existing, programs, after);
 }

@@ -3,17 +3,17 @@
 // If the user instead undoes the edit once the state is erased, the old framework's tasks stay until its failover timeout.
 // These steps have been tested only with the simulated Marathon.
 import { advise } from "../base/advice";
-import { postAsUser } from "../engine/authorized-get";
+import { postAsUser } from "../connection/authorized-get";
 import { docker } from "../engine/docker";
 import { errorMessage, PreconditionError } from "../base/errors";
-import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
-import { inZookeeper, removeTree } from "../engine/zookeeper-session";
-import { marathonFlag, marathonFrameworkName, marathonPath } from "../plan/node-settings";
-import type { Deployed } from "../plan/cluster-change";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
-import { askNode, findLeader, queryTarget } from "../readiness/ask";
-import type { NodeObservation } from "../readiness/observation";
-import { observeContainers } from "../readiness/observe";
+import { type HostLinks, linkOf, withHosts } from "../connection/host-links";
+import { inZookeeper, removeTree } from "../connection/zookeeper-session";
+import { marathonFlag, marathonFrameworkName, marathonPath } from "../model/node-settings";
+import type { Deployed } from "../model/cluster-change";
+import type { ClusterPlan, ContainerPlan } from "../model/plan";
+import { askNode, findLeader, queryTarget } from "../observation/ask";
+import type { NodeObservation } from "../observation/observation";
+import { observeContainers } from "../observation/observe";
 import { waitUntil } from "../base/wait";
 import { electionWait, type StepOptions } from "./step";
 

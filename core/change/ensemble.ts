@@ -2,12 +2,12 @@
 // line with a plan before Pulumi starts, so that each server can start and then join.
 import { docker, runAsRoot } from "../engine/docker";
 import { listContainers, listVolumes } from "../engine/docker-queries";
-import { type HostLinks, linkOf } from "../engine/hosts";
+import { type HostLinks, linkOf } from "../connection/host-links";
 import { majorityOf } from "../mesos/majority";
 import { joiningList, volumeScript, withAddresses } from "../plan/containers/zookeeper-members";
-import { LABEL } from "../plan/labels";
-import type { ClusterPlan } from "../plan/types";
-import { observeContainers } from "../readiness/observe";
+import { LABEL } from "../model/labels";
+import type { ClusterPlan } from "../model/plan";
+import { observeContainers } from "../observation/observe";
 import { waitFor } from "../base/wait";
 import {
   dropMembers,
@@ -17,7 +17,7 @@ import {
   joinMembers,
   type EnsembleMember,
   membersOf,
-} from "../readiness/zookeeper-members";
+} from "../readiness/rollout/zookeeper-members";
 import { electionWait, type StepOptions } from "./step";
 
 export interface EnsembleChange extends StepOptions {

@@ -1,5 +1,5 @@
-import { LABEL } from "../plan/labels";
-import type { ClusterPlan } from "../plan/types";
+import { LABEL } from "../model/labels";
+import type { ClusterPlan } from "../model/plan";
 import { docker, DockerError, runAsRoot } from "../engine/docker";
 import { type ContainerSummary, listContainers } from "../engine/docker-queries";
 import { onEngines, onHosts } from "../inventory/all-engines";

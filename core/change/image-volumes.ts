@@ -2,14 +2,14 @@ import { errorMessage, PreconditionError } from "../base/errors";
 import { anonymousVolumes } from "../engine/container-files";
 import { docker } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
-import { linkOf, withHosts } from "../engine/hosts";
+import { linkOf, withHosts } from "../connection/host-links";
 import { remainingPlan } from "../inventory/deployed";
-import type { ClusterChange } from "../plan/cluster-change";
-import { LABEL } from "../plan/labels";
-import { logicalName } from "../plan/logical-names";
-import type { ClusterPlan, ContainerPlan, VolumePlan } from "../plan/types";
+import type { ClusterChange } from "../model/cluster-change";
+import { LABEL } from "../model/labels";
+import { logicalName } from "../model/logical-names";
+import type { ClusterPlan, ContainerPlan, VolumePlan } from "../model/plan";
 import type { StepOptions } from "./step";
-import { successorVolume } from "../plan/volume-names";
+import { successorVolume } from "../model/volume-names";
 
 const copySeconds = 7200;
 

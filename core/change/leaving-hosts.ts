@@ -1,20 +1,20 @@
 // The checks that come before the hosts of a cluster change. Each refuses while nothing has changed yet.
 import { engineVersion } from "../engine/docker-queries";
 import { PreconditionError, refuseWith } from "../base/errors";
-import { HostError } from "../engine/ssh/host-error";
-import { where } from "../engine/ssh/login";
-import type { Deployed } from "../plan/cluster-change";
-import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
-import type { OwnIds } from "../plan/identity";
-import type { ClusterPlan, SshHostPlan } from "../plan/types";
+import { HostError } from "../ssh/host-error";
+import { where } from "../ssh/login";
+import type { Deployed } from "../model/cluster-change";
+import { hostName, isMade, sshHostsOf } from "../model/host-moves";
+import type { OwnIds } from "../model/identity";
+import type { ClusterPlan, SshHostPlan } from "../model/plan";
 import { cleanHostCommand, forgetHostRemedy, silentHostRemedies } from "../hosts/host-remedies";
 import { type AllEnginesResult, onHosts } from "../inventory/all-engines";
-import { located } from "../inventory/host-addresses";
-import { recordedHosts } from "../inventory/host-record";
+import { located } from "../records/host-addresses";
+import { recordedHosts } from "../records/host-record";
 import { lookFor } from "../inventory/sighting";
-import { hostId, isSameHost } from "../plan/logical-names";
-import { draftRefusal, lostNodes } from "../plan/draft";
-import type { RemoteInputs } from "../plan/inputs";
+import { hostId, isSameHost } from "../model/logical-names";
+import { draftRefusal, lostNodes } from "../update/draft";
+import type { RemoteInputs } from "../model/inputs";
 
 /** @throws PreconditionError if too few ZooKeeper servers or masters would keep their data */
 export function requireSafeMoves(

@@ -1,13 +1,13 @@
 // Decides which nodes an update must stop, restart or declare gone. Everything here is pure.
 import type { ContainerSummary } from "../engine/docker-queries";
 import { majorityOf } from "../mesos/majority";
-import { type ClusterChange, type Deployed, readdressedIn } from "../plan/cluster-change";
-import { hostIdOf, movesBetween } from "../plan/hosts/moves";
-import { LABEL } from "../plan/labels";
+import { type ClusterChange, type Deployed, readdressedIn } from "../model/cluster-change";
+import { hostIdOf, movesBetween } from "../model/host-moves";
+import { LABEL } from "../model/labels";
 import { changingPrograms } from "../plan/living-containers";
-import { hostId, logicalName } from "../plan/logical-names";
-import { portsFrom } from "../plan/ports";
-import type { ClusterPlan, HostPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
+import { hostId, logicalName } from "../model/logical-names";
+import { portsFrom } from "../placement/ports";
+import type { ClusterPlan, HostPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
 
 /** How an update changes the places of a cluster's nodes. */
 export interface Relocation {

@@ -1,17 +1,17 @@
 // Pulumi sends an image to a host once, and cannot see that a reinstalled or pruned host has lost it.
 import { inspectImages } from "../engine/docker-queries";
-import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
-import { LABEL } from "../plan/labels";
+import { onlyOn, sshHostsOf } from "../model/host-moves";
+import { LABEL } from "../model/labels";
 import { asCreated, asRecreated } from "../plan/living-containers";
-import type { ClusterChange } from "../plan/cluster-change";
-import type { ResolvedImage } from "../plan/inputs";
-import type { ClusterPlan } from "../plan/types";
+import type { ClusterChange } from "../model/cluster-change";
+import type { ResolvedImage } from "../model/inputs";
+import type { ClusterPlan } from "../model/plan";
 import { deliver } from "../images/deliver";
 import { findPinned } from "../images/on-hosts";
 import { registryOf } from "../images/registry/look-up";
 import { onHosts } from "../inventory/all-engines";
-import { located } from "../inventory/host-addresses";
-import { hostId } from "../plan/logical-names";
+import { located } from "../records/host-addresses";
+import { hostId } from "../model/logical-names";
 
 type Image = Pick<ResolvedImage, "id" | "reference">;
 

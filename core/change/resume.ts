@@ -1,17 +1,17 @@
 // An update stops nodes before Pulumi deletes them. If it is interrupted and its edit undone, Pulumi sees nothing to do.
 import { docker, DockerError, runAsRoot } from "../engine/docker";
-import { type HostLinks, linkOf } from "../engine/hosts";
+import { type HostLinks, linkOf } from "../connection/host-links";
 import { list } from "../base/text";
-import type { ClusterPlan, ReadinessNode } from "../plan/types";
+import type { ClusterPlan, ReadinessNode } from "../model/plan";
 import { findDownNodes } from "../checks/stopped-nodes";
-import { logExcerpt } from "../readiness/log-excerpt";
-import { observe, observeContainers } from "../readiness/observe";
+import { logExcerpt } from "../observation/log-excerpt";
+import { observe, observeContainers } from "../observation/observe";
 import { waitFor } from "../base/wait";
 import { latestAgent, uselessIdIn } from "../mesos/agent-recovery";
 import { inspectContainers } from "../engine/docker-queries";
-import { askNode } from "../readiness/ask";
-import type { ListedAgents } from "../readiness/gone-agents";
-import { leaderAmong, type NodeObservation } from "../readiness/observation";
+import { askNode } from "../observation/ask";
+import type { ListedAgents } from "../readiness/rollout/gone-agents";
+import { leaderAmong, type NodeObservation } from "../observation/observation";
 import { electionWait, type StepOptions } from "./step";
 
 /** An agent that shuts its tasks down logs a few lines for each. */

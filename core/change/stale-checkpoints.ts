@@ -1,9 +1,9 @@
 import { runInWorkDir } from "../checks/work-dir";
-import { linkOf, withHosts } from "../engine/hosts";
+import { linkOf, withHosts } from "../connection/host-links";
 import { newerCheckpoint, readsNewerCheckpoint } from "../mesos/agent-recovery";
-import type { Deployed } from "../plan/cluster-change";
-import type { ClusterPlan, ReadinessNode } from "../plan/types";
-import { observe } from "../readiness/observe";
+import type { Deployed } from "../model/cluster-change";
+import type { ClusterPlan, ReadinessNode } from "../model/plan";
+import { observe } from "../observation/observe";
 import type { RetryOptions } from "./step";
 
 /**

@@ -4,10 +4,10 @@ import { AppError, pauseMilliseconds, tryRequest } from "../apps/requests";
 import { PreconditionError } from "../base/errors";
 import { waitFor } from "../base/wait";
 import { downNodes } from "../checks/stopped-nodes";
-import { appIds } from "../config/services/app-definition";
-import { withHosts } from "../engine/hosts";
-import type { ClusterChange } from "../plan/cluster-change";
-import type { ClusterPlan } from "../plan/types";
+import { appIds } from "../model/spec/app-definition";
+import { withHosts } from "../connection/host-links";
+import type { ClusterChange } from "../model/cluster-change";
+import type { ClusterPlan } from "../model/plan";
 import type { StepOptions } from "./step";
 
 /** How long a Marathon that has just been started gets to answer. */

@@ -3,27 +3,27 @@
 import { advise } from "../base/advice";
 import { docker, DockerError } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
-import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
+import { type HostLinks, linkOf, withHosts } from "../connection/host-links";
 import { PreconditionError } from "../base/errors";
-import { retire } from "../engine/retire";
+import { retire } from "../connection/retire";
 import { list } from "../base/text";
-import type { ClusterChange } from "../plan/cluster-change";
-import { hostName, onlyOn } from "../plan/hosts/moves";
-import { LABEL } from "../plan/labels";
-import type { ClusterPlan, HostPlan } from "../plan/types";
-import { dismissOldIds, markAgentsGone, restartLeader } from "../readiness/gone-agents";
+import type { ClusterChange } from "../model/cluster-change";
+import { hostName, onlyOn } from "../model/host-moves";
+import { LABEL } from "../model/labels";
+import type { ClusterPlan, HostPlan } from "../model/plan";
+import { dismissOldIds, markAgentsGone, restartLeader } from "../readiness/rollout/gone-agents";
 import { isVoting } from "../readiness/judge";
-import { observe } from "../readiness/observe";
+import { observe } from "../observation/observe";
 import { waitFor } from "../base/wait";
-import { isServing } from "../readiness/zookeeper-members";
-import { located } from "../inventory/host-addresses";
+import { isServing } from "../readiness/rollout/zookeeper-members";
+import { located } from "../records/host-addresses";
 import { remainingPlan } from "../inventory/deployed";
 import { stopLeavingAgents } from "./leaving-agents";
 import { reachLeavingHosts } from "./leaving-hosts";
-import { hostId } from "../plan/logical-names";
+import { hostId } from "../model/logical-names";
 import { mendEnsemble } from "./ensemble";
 import { resumeNodes } from "./resume";
-import { HostError } from "../engine/ssh/host-error";
+import { HostError } from "../ssh/host-error";
 import {
   formerAgents,
   planVacating,

@@ -1,13 +1,13 @@
-import { hasLeaderAddress } from "../config/leader-address";
+import { hasLeaderAddress } from "../model/spec/leader-address";
 import * as os from "node:os";
-import type { HostFacts } from "../config/compatibility/rule";
-import type { ClusterSpec } from "../config/spec";
+import type { HostFacts } from "../model/spec/rule";
+import type { ClusterSpec } from "../model/spec/spec";
 import { NoEngineError } from "../engine/docker";
-import type { Role } from "../plan/types";
+import type { Role } from "../model/plan";
 import { engineFacts } from "./engine-review";
 import { availableMemory } from "../system/available-memory";
 import { sum } from "../base/collections";
-import { wantsDockerProxy } from "../config/compatibility/settings";
+import { wantsDockerProxy } from "../model/spec/nodes";
 
 /** The resources that a cell needs while it has a cluster. */
 export interface Needs {

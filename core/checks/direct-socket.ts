@@ -1,9 +1,9 @@
-import { LABEL } from "../plan/labels";
-import type { ClusterSpec } from "../config/spec";
+import { LABEL } from "../model/labels";
+import type { ClusterSpec } from "../model/spec/spec";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
-import { renewalRemedy } from "../plan/kept/withheld-features";
-import { engineSocket, proxyFolder } from "../plan/node-paths";
-import { wantsDockerProxy } from "../config/compatibility/settings";
+import { renewalRemedy } from "../kept/withheld-features";
+import { engineSocket, proxyFolder } from "../model/node-paths";
+import { wantsDockerProxy } from "../model/spec/nodes";
 
 /**
  * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were

@@ -1,20 +1,20 @@
 import { existsSync, realpathSync } from "node:fs";
 import * as path from "node:path";
-import { usesDocker } from "../config/compatibility/settings";
-import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
+import { usesDocker } from "../model/spec/nodes";
+import type { AgentGroupSpec, ClusterSpec } from "../model/spec/spec";
 import { imageTraits } from "../mesos/images/image-quirks";
 import { isVendor } from "../mesos/images/images";
-import type { DockerInputs, PlanInputs } from "../plan/inputs";
-import { localHost } from "../plan/host-choice";
+import type { DockerInputs, PlanInputs } from "../model/inputs";
+import { localHost } from "../placement/host-choice";
 import { bindMountArgs, docker, DockerError, type WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import type { ClusterPlan, ContainerPlan } from "../model/plan";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { dockerProxyImage } from "../images/sources/helper-images";
 import { cgroupViews } from "./preloads";
 import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
-import { perEngine, selectedMachine } from "../engine/remote/selection";
+import { perEngine, selectedMachine } from "../system/machine-selection";
 
 /** The docker client's path on ssh hosts. */
 const defaultClientPath = "/usr/bin/docker";

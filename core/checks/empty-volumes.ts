@@ -2,10 +2,10 @@ import { firstEntry, hasWrittenFiles } from "../engine/container-files";
 import { DockerError } from "../engine/docker";
 import { listVolumes } from "../engine/docker-queries";
 import { offeredBy } from "../plan/agent-identity";
-import { disksOf } from "../plan/agent-resources";
-import { shownVolume } from "../plan/changes/losses/nodes";
-import type { Loss } from "../plan/changes/losses/types";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { disksOf } from "../model/agent-resources";
+import { shownVolume } from "../update/losses/nodes";
+import type { Loss } from "../model/losses";
+import type { ClusterPlan, ContainerPlan } from "../model/plan";
 import { inEachContainer } from "./on-engines";
 
 /**

@@ -1,18 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { PassThrough } from "node:stream";
-import type { ClusterSpec } from "../config/spec";
+import type { ClusterSpec } from "../model/spec/spec";
 import { bindMountArgs, docker, dockerStream, isMissingBindSource, type WorkOptions } from "../engine/docker";
 import { engineAddress } from "../engine/docker-address";
 import { inspectNetworks } from "../engine/docker-queries";
 import { PreconditionError } from "../base/errors";
-import { isRouted } from "../engine/routed";
-import { ipNumber, ipText } from "../plan/subnet";
+import { isRouted } from "../connection/routed";
+import { ipNumber, ipText } from "../model/subnet";
 import { baseImage } from "../images/debian-base";
 import { registryOf } from "../images/registry/look-up";
 import type { PullOptions } from "../images/registry/pull";
 import { provideRelayImage } from "../images/sources/helper-images";
 import { engineFacts } from "./engine-review";
-import { selectedMachine } from "../engine/remote/selection";
+import { selectedMachine } from "../system/machine-selection";
 
 /** Caches the mount sources that have already been verified as accessible to the engine. */
 const visible = new Set<string>();

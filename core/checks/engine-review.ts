@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { release } from "node:os";
 import { reviewCluster } from "../config/compatibility/review";
-import { upgradedCell, withUpgradeReview } from "../config/test-upgrade";
-import { type HostFacts, noteLine, type Review } from "../config/compatibility/rule";
-import { usesDocker } from "../config/compatibility/settings";
-import type { DrillSpec } from "../config/drills/drill-spec";
-import type { CellSpec, ClusterSpec } from "../config/spec";
+import { upgradedCell, withUpgradeReview } from "../config/matrix/test-upgrade";
+import { type HostFacts, noteLine, type Review } from "../model/spec/rule";
+import { usesDocker } from "../model/spec/nodes";
+import type { DrillSpec } from "../model/spec/drill-spec";
+import type { CellSpec, ClusterSpec } from "../model/spec/spec";
 import { NoEngineError } from "../engine/docker";
 import { answersPing, engineInfo, engineVersion } from "../engine/docker-queries";
 import type { DockerInfo } from "../engine/docker-types";
@@ -14,7 +14,7 @@ import { PreconditionError } from "../base/errors";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";
-import { perEngine, selectedMachine } from "../engine/remote/selection";
+import { perEngine, selectedMachine } from "../system/machine-selection";
 
 /** The timeout for the engine's first answer. A healthy engine responds in well under a second, even under load. */
 export const firstAnswerSeconds = 8;

@@ -1,11 +1,11 @@
-import type { ClusterSpec } from "../config/spec";
+import type { ClusterSpec } from "../model/spec/spec";
 import { bindMountArgs, docker, DockerError, type WorkOptions } from "../engine/docker";
 import { type Right, rights } from "../mesos/rights";
 import { neededRights } from "../plan/containers/agent-rights";
-import { imageOf, type PlanInputs } from "../plan/inputs";
-import type { ContainerPlan } from "../plan/types";
+import { imageOf, type PlanInputs } from "../model/inputs";
+import type { ContainerPlan } from "../model/plan";
 import { engineFacts } from "./engine-review";
-import { perEngine } from "../engine/remote/selection";
+import { perEngine } from "../system/machine-selection";
 
 /** A test container that checks whether the engine can grant a privilege. */
 interface Trial {

@@ -5,7 +5,7 @@ import { clientSocket, defaultSocket } from "../engine/docker-address";
 import { PreconditionError } from "../base/errors";
 import { packageRoot } from "../system/paths";
 import { engineFacts } from "./engine-review";
-import { perEngine } from "../engine/remote/selection";
+import { perEngine } from "../system/machine-selection";
 
 /** Caches the socket path, because the engine does not change while this process runs. */
 const cache = perEngine((): { socket?: string } => ({}));

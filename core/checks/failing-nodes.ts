@@ -1,9 +1,9 @@
-import type { ClusterPlan } from "../plan/types";
-import { HostError } from "../engine/ssh/link";
-import { withHosts } from "../engine/hosts";
-import { observe } from "../readiness/observe";
+import type { ClusterPlan } from "../model/plan";
+import { HostError } from "../ssh/link";
+import { withHosts } from "../connection/host-links";
+import { observe } from "../observation/observe";
 import { waitUntil } from "../base/wait";
-import { located } from "../inventory/host-addresses";
+import { located } from "../records/host-addresses";
 
 /**
  * How many seconds to wait for a node to respond. This allows for an in-place upgrade, during which an agent is

@@ -1,9 +1,9 @@
 import { advise } from "../base/advice";
 import { PreconditionError } from "../base/errors";
 import { list, plural } from "../base/text";
-import { linkOf, withHosts } from "../engine/hosts";
+import { linkOf, withHosts } from "../connection/host-links";
 import { resourcesCheckpoint } from "../mesos/agent-recovery";
-import type { ClusterPlan } from "../plan/types";
+import type { ClusterPlan } from "../model/plan";
 import { runInWorkDir } from "./work-dir";
 
 /**

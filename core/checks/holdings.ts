@@ -1,23 +1,23 @@
 // Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
 import { errorMessage } from "../base/errors";
-import { HostError } from "../engine/ssh/link";
+import { HostError } from "../ssh/link";
 import { remainingPlan } from "../inventory/deployed";
 import { offeredBy } from "../plan/agent-identity";
-import { flagOf } from "../plan/node-settings";
-import { fitsIn, type Resource } from "../plan/agent-resources";
-import { type Findings, withFindings } from "../plan/changes/losses/findings";
-import type { Holding, Loss } from "../plan/changes/losses/types";
-import { type Change, changesMesos } from "../plan/changes/types";
+import { flagOf } from "../model/node-settings";
+import { fitsIn, type Resource } from "../model/agent-resources";
+import { type Findings, withFindings } from "../update/losses/findings";
+import type { Holding, Loss } from "../model/losses";
+import { type Change, changesMesos } from "../model/changes";
 import { count } from "../base/text";
-import type { Deployed } from "../plan/cluster-change";
-import type { ClusterPlan } from "../plan/types";
-import { shrinkingAgents } from "../plan/work-dirs";
-import { queryLeader } from "../readiness/ask";
+import type { Deployed } from "../model/cluster-change";
+import type { ClusterPlan } from "../model/plan";
+import { shrinkingAgents } from "../update/work-dirs";
+import { queryLeader } from "../observation/ask";
 import { emptyAmong } from "./empty-volumes";
 import { requireNoHiddenReservations } from "./hidden-reservations";
 import { withImageVolumes } from "./image-volumes";
-import { whyOf } from "../plan/changes/losses/nodes";
-import { isPidOf } from "../readiness/operator-state";
+import { whyOf } from "../update/losses/nodes";
+import { isPidOf } from "../observation/operator-state";
 import { shareCgroupRoot } from "../plan/containers/agent-rights";
 
 /** An agent in a master's `/slaves`. */

@@ -1,11 +1,11 @@
 // Up to 0.9, a volume that only an image declares was anonymous, and Docker deletes such a volume with its container.
 import { anonymousVolumes, firstEntry } from "../engine/container-files";
-import { together, withImpact } from "../plan/changes/losses/impacts";
-import type { Held, Impact, Loss } from "../plan/changes/losses/types";
-import type { Change } from "../plan/changes/types";
-import type { ClusterPlan } from "../plan/types";
+import { together, withImpact } from "../update/losses/impacts";
+import type { Held, Impact, Loss } from "../model/losses";
+import type { Change } from "../model/changes";
+import type { ClusterPlan } from "../model/plan";
 import { inEachContainer } from "./on-engines";
-import { successorVolume } from "../plan/volume-names";
+import { successorVolume } from "../model/volume-names";
 
 /** Adds each anonymous volume of a container that ends: as kept if its successor takes it over, or else as lost. */
 export async function withImageVolumes(

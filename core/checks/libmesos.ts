@@ -1,6 +1,6 @@
 import { existsSync, utimesSync } from "node:fs";
 import * as path from "node:path";
-import type { ClusterSpec, MountSpec } from "../config/spec";
+import type { ClusterSpec, MountSpec } from "../model/spec/spec";
 import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
@@ -8,13 +8,13 @@ import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { same } from "../base/same";
 import { list } from "../base/text";
-import type { TestLibmesos } from "../plan/test-libmesos";
-import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../plan/types";
+import type { TestLibmesos } from "../model/test-libmesos";
+import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../model/plan";
 import { isDefaultBridgeRouted } from "./engine-access";
-import { selectedMachine } from "../engine/remote/selection";
+import { selectedMachine } from "../system/machine-selection";
 import { asCreated } from "../plan/living-containers";
 import { mastersVersion } from "../plan/cluster";
-import { libmesosMountPoint } from "../plan/node-paths";
+import { libmesosMountPoint } from "../model/node-paths";
 
 type Environment = Readonly<Record<string, unknown>>;
 

@@ -1,9 +1,9 @@
 import { listContainers, listVolumes } from "../engine/docker-queries";
-import { expectedFailure } from "../engine/failure";
-import { linkOf, withHosts } from "../engine/hosts";
+import { expectedFailure } from "../connection/failure";
+import { linkOf, withHosts } from "../connection/host-links";
 import { remainingPlan } from "../inventory/deployed";
-import type { OnEngine } from "../plan/changes/unplanned";
-import type { ClusterPlan, ContainerPlan, HostPlan } from "../plan/types";
+import type { OnEngine } from "../update/changes/unplanned";
+import type { ClusterPlan, ContainerPlan, HostPlan } from "../model/plan";
 
 /**
  * Lists the containers and volumes that have the cluster's name, by the key of their host.

@@ -1,7 +1,7 @@
-import type { ClusterSpec } from "../config/spec";
+import type { ClusterSpec } from "../model/spec/spec";
 import { docker, DockerError } from "../engine/docker";
 import { engineFacts } from "./engine-review";
-import { perEngine } from "../engine/remote/selection";
+import { perEngine } from "../system/machine-selection";
 
 /** All cells of a run share the answer. */
 const cache = perEngine((): { limit?: number } => ({}));

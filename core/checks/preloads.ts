@@ -1,15 +1,15 @@
-import type { ClusterSpec } from "../config/spec";
+import type { ClusterSpec } from "../model/spec/spec";
 import { inspectImages } from "../engine/docker-queries";
 import type { WorkOptions } from "../engine/docker";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { needsCgroupView } from "../plan/containers/cgroup-view";
 import { deployedLibrary, otherPreloads } from "../plan/containers/preload";
-import { imageOf, type PlanInputs, type PreloadInputs, type ResolvedImage } from "../plan/inputs";
-import type { ClusterPlan } from "../plan/types";
+import { imageOf, type PlanInputs, type PreloadInputs, type ResolvedImage } from "../model/inputs";
+import type { ClusterPlan } from "../model/plan";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
 import { preloadLibrary } from "../images/sources/preload";
-import { sectionsWithTls } from "../config/compatibility/settings";
-import type { Preloaded } from "../plan/node-paths";
+import { sectionsWithTls } from "../model/spec/nodes";
+import type { Preloaded } from "../model/node-paths";
 
 /** A library for each config section that needs it. */
 export type Preloads = Readonly<Record<string, PreloadInputs>>;

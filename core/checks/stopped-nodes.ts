@@ -1,14 +1,14 @@
 import { advisedCluster } from "../inventory/advised-cluster";
 import { advise } from "../base/advice";
-import { type HostLinks, withHosts } from "../engine/hosts";
+import { type HostLinks, withHosts } from "../connection/host-links";
 import { PreconditionError } from "../base/errors";
-import { hostIdOf } from "../plan/hosts/moves";
-import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
-import type { NodeObservation } from "../readiness/observation";
-import { observeContainers } from "../readiness/observe";
-import { hasFinished } from "../readiness/judge-user";
+import { hostIdOf } from "../model/host-moves";
+import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
+import type { NodeObservation } from "../observation/observation";
+import { observeContainers } from "../observation/observe";
+import { hasFinished } from "../observation/judge-user";
 import type { VisibleDeployment } from "../inventory/deployed";
-import { hostId } from "../plan/logical-names";
+import { hostId } from "../model/logical-names";
 import { silentHostRemedies } from "../hosts/host-remedies";
 import { plural } from "../base/text";
 

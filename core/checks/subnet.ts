@@ -1,14 +1,14 @@
 import { advise } from "../base/advice";
 import { advisedCluster } from "../inventory/advised-cluster";
-import type { ClusterSpec } from "../config/spec";
-import { networkName } from "../plan/logical-names";
-import { subnetBits } from "../plan/subnet";
-import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../plan/subnet-choice";
+import type { ClusterSpec } from "../model/spec/spec";
+import { networkName } from "../model/logical-names";
+import { subnetBits } from "../model/subnet";
+import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../model/subnet-choice";
 import { listNetworks } from "../engine/docker-queries";
 import { PreconditionError } from "../base/errors";
 import { blockResource, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
-import { lastingAddress, selectedMachine } from "../engine/remote/selection";
+import { lastingAddress, selectedMachine } from "../system/machine-selection";
 import { shortDigest } from "../base/short-digest";
 
 const reservations = "subnets";

@@ -1,7 +1,7 @@
 // Looks into a container without running anything in it, so that it may be stopped, or lack a shell.
 import { checkedApiVariable, docker, dockerArgs, dockerFailure } from "./docker";
 import { inspectContainers } from "./docker-queries";
-import { startProgram } from "./program";
+import { startProgram } from "../system/program";
 
 const timeoutSeconds = 30;
 

@@ -1,6 +1,6 @@
-import type { ReadinessNode } from "../plan/types";
+import type { ReadinessNode } from "../model/plan";
 import { docker, DockerError, lastLines } from "./docker";
-import { redact } from "./redact";
+import { redact } from "../redaction/redact";
 
 /**
  * Returns the last lines of a node's log. Secrets are redacted, because Mesos prints the whole value of any flag that

@@ -1,5 +1,5 @@
-import { LABEL } from "../plan/labels";
-import { networkName } from "../plan/logical-names";
+import { LABEL } from "../model/labels";
+import { networkName } from "../model/logical-names";
 import { inspectContainers, type QueryOptions } from "./docker-queries";
 import type { DockerContainer } from "./docker-types";
 

@@ -1,7 +1,7 @@
 import { docker } from "./docker";
 import { clientConfigFolder, contextName } from "./engine-choice";
 import { PreconditionError } from "../base/errors";
-import { forwardedAddress, selectedMachine } from "./remote/selection";
+import { forwardedAddress, selectedMachine } from "../system/machine-selection";
 
 /** The Docker engine's default socket. */
 export const defaultSocket = "/var/run/docker.sock";

@@ -3,7 +3,7 @@ import { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { DockerError } from "./docker";
 import { clientSocket } from "./docker-address";
-import { startProgram } from "./program";
+import { startProgram } from "../system/program";
 
 const timeoutSeconds = 120;
 

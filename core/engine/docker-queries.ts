@@ -13,7 +13,7 @@ import type {
 } from "./docker-types";
 import { httpGet } from "./http-get";
 import { dockerState, PodmanClientError, withShortNames, runsOnPodman } from "./podman";
-import type { Labels } from "../plan/labels";
+import type { Labels } from "../model/labels";
 
 export type QueryOptions = Pick<DockerOptions, "engine" | "signal" | "timeout">;
 

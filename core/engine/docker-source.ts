@@ -1,6 +1,6 @@
 import { PassThrough, type Readable } from "node:stream";
 import { checkedApiVariable, dockerArgs, type DockerOptions } from "./docker";
-import { startProgram } from "./program";
+import { startProgram } from "../system/program";
 import { within } from "../base/wait";
 
 /** A docker command, such as `docker save`, whose output is streamed to another command. */

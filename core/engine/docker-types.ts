@@ -1,4 +1,4 @@
-import type { Labels } from "../plan/labels";
+import type { Labels } from "../model/labels";
 
 // The parts of the Docker Engine API's responses that we read. Source: moby/moby api/swagger.yaml.
 

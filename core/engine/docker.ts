@@ -1,10 +1,10 @@
 import { advise } from "../base/advice";
-import { collectOutput, type ProgramEnd, runProgram, startProgram } from "./program";
+import { collectOutput, type ProgramEnd, runProgram, startProgram } from "../system/program";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import type { MountSpec } from "../config/spec";
+import type { MountSpec } from "../model/spec/spec";
 import { type EngineChoice, engineChoice } from "./engine-choice";
-import { perEngine, selectedMachine } from "./remote/selection";
+import { perEngine, selectedMachine } from "../system/machine-selection";
 
 /** Thrown if a docker command fails. The message includes the client's error output. */
 export class DockerError extends Error {

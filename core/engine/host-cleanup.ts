@@ -4,12 +4,12 @@ import { errorMessage } from "../base/errors";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rights } from "../mesos/rights";
 import { cgroupRootOf } from "../plan/containers/agent-rights";
-import { LABEL } from "../plan/labels";
-import type { HostCleanupPlan } from "../plan/types";
+import { LABEL } from "../model/labels";
+import type { HostCleanupPlan } from "../model/plan";
 import { bindMountArgs, docker } from "./docker";
 import { inspectContainers, listContainers, liveStates } from "./docker-queries";
 import type { DockerContainer, DockerVolume } from "./docker-types";
-import { isDiskVolume } from "../plan/volume-names";
+import { isDiskVolume } from "../model/volume-names";
 
 /**
  * The cleanup script's path, resolved from dist/engine. The script's text is passed as an argument, so that any image

@@ -1,5 +1,5 @@
 import { Agent, get, type RequestOptions } from "node:http";
-import { ownUserAgent } from "../plan/own-requests";
+import { ownUserAgent } from "../model/own-requests";
 
 /** A loopback port or a Unix socket on this machine. */
 export type Route = ({ readonly port: number } | { readonly socketPath: string }) & {

@@ -3,11 +3,11 @@
 // leaves a note that it is creating containers, and deletes the note once Pulumi has recorded them. The note is an empty
 // volume, so that the next update finds it from any machine. Its name is random, and only this stack's state has it.
 import { randomBytes } from "node:crypto";
-import { LABEL } from "../plan/labels";
-import type { ClusterPlan } from "../plan/types";
+import { LABEL } from "../model/labels";
+import type { ClusterPlan } from "../model/plan";
 import { docker } from "./docker";
 import { type ContainerSummary, listContainers, listNetworks, listVolumes } from "./docker-queries";
-import type { Labelled } from "../plan/identity";
+import type { Labelled } from "../model/identity";
 
 /** The label of the note. Its value lists the short ids of the containers that existed before the update. */
 const existingLabel = "mesos-matrix.existing";

@@ -1,6 +1,6 @@
 import * as path from "node:path";
-import { type ProgramResult, runProgram } from "./program";
-import { environment } from "./own-environment";
+import { type ProgramResult, runProgram } from "../system/program";
+import { environment } from "../system/own-environment";
 
 type Variables = Readonly<Record<string, string>>;
 

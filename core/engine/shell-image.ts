@@ -1,4 +1,4 @@
-import { LABEL } from "../plan/labels";
+import { LABEL } from "../model/labels";
 import type { ContainerSummary } from "./docker-queries";
 
 /** Finds an image that can run a script. ZooKeeper and Mesos need a shell themselves, but other images may have none. */

@@ -1,4 +1,4 @@
-import { LABEL } from "../plan/labels";
+import { LABEL } from "../model/labels";
 import { docker } from "./docker";
 import { inspectContainers, listContainers } from "./docker-queries";
 import type { DockerContainer } from "./docker-types";

@@ -1,7 +1,7 @@
-import { closedPorts } from "../engine/ssh/closed-ports";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
-import type { Traffic } from "../plan/hosts/traffic";
+import { closedPorts } from "../ssh/closed-ports";
+import { HostError, type SshLink } from "../ssh/link";
+import { where } from "../ssh/login";
+import type { Traffic } from "./traffic";
 
 /** The details that the other hosts in a cluster need in order to reach a host. */
 interface Neighbour {

@@ -1,9 +1,9 @@
 import { script } from "./script";
-import type { ClusterSpec } from "../config/spec";
-import { checkVariables } from "../plan/hosts/preparation";
-import { hostNeeds } from "../plan/hosts/needs";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
+import type { ClusterSpec } from "../model/spec/spec";
+import { checkVariables } from "../placement/preparation";
+import { hostNeeds } from "../placement/needs";
+import { HostError, type SshLink } from "../ssh/link";
+import { where } from "../ssh/login";
 
 /** The result of checking whether a host meets a cluster's requirements. */
 export interface HostCheck {

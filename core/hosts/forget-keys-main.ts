@@ -2,11 +2,11 @@
 import { rmSync } from "node:fs";
 import { DockerError } from "../engine/docker";
 import { onEngines } from "../inventory/all-engines";
-import { readRecord } from "../inventory/cluster-record";
+import { readRecord } from "../records/cluster-record";
 import { leftoversOf } from "../inventory/engine-labels";
-import { removeRecordedHosts, recordedHosts } from "../inventory/host-record";
-import { removeUnusedLoginFiles, usesCopiedKey } from "../inventory/login-files";
-import { accessFolder, deleteProgramPlan } from "../inventory/program-record";
+import { removeRecordedHosts, recordedHosts } from "../records/host-record";
+import { removeUnusedLoginFiles, usesCopiedKey } from "../records/login-files";
+import { accessFolder, deleteProgramPlan } from "../records/program-record";
 
 async function main(cluster: string): Promise<void> {
   const keys = recordedHosts(cluster)

@@ -1,12 +1,12 @@
 // A host that ssh cannot reach may still run its nodes. Its master then keeps its ZooKeeper session, and leads on.
-import { reachablePorts } from "../engine/ssh/closed-ports";
-import { recordedHosts } from "../inventory/host-record";
+import { reachablePorts } from "../ssh/closed-ports";
+import { recordedHosts } from "../records/host-record";
 import { list, plural } from "../base/text";
-import { barringForgotten } from "../plan/host-setups";
-import { hostName, isMade, sshHostsOf } from "../plan/hosts/moves";
-import { hostId, isSameHost } from "../plan/logical-names";
-import type { ClusterPlan, SshHostPlan } from "../plan/types";
-import { ifReachable } from "../engine/hosts";
+import { barringForgotten } from "../placement/host-setups";
+import { hostName, isMade, sshHostsOf } from "../model/host-moves";
+import { hostId, isSameHost } from "../model/logical-names";
+import type { ClusterPlan, SshHostPlan } from "../model/plan";
+import { ifReachable } from "../connection/host-links";
 import { loadFirewalls } from "./restore-firewalls";
 
 /**

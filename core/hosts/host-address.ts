@@ -1,8 +1,8 @@
 import { lookup } from "node:dns/promises";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import { sshDestination, where } from "../engine/ssh/login";
-import { sshSettings } from "../engine/ssh/settings";
-import { recordedHosts } from "../inventory/host-record";
+import { HostError, type SshLink } from "../ssh/link";
+import { sshDestination, where } from "../ssh/login";
+import { sshSettings } from "../ssh/settings";
+import { recordedHosts } from "../records/host-record";
 import type { Survey } from "./survey";
 
 /**

@@ -1,11 +1,11 @@
-import type { ClusterSpec, SshHostSpec } from "../config/spec";
+import type { ClusterSpec, SshHostSpec } from "../model/spec/spec";
 import { DockerError } from "../engine/docker";
 import { listContainers } from "../engine/docker-queries";
-import { withOpenedLinks } from "../engine/hosts";
-import { engineProblem } from "../engine/ssh/forwarding";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
-import { LABEL } from "../plan/labels";
+import { withOpenedLinks } from "../connection/host-links";
+import { engineProblem } from "../ssh/forwarding";
+import { HostError, type SshLink } from "../ssh/link";
+import { where } from "../ssh/login";
+import { LABEL } from "../model/labels";
 import { logIn } from "./log-in";
 
 export interface HostLoad {

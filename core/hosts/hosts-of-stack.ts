@@ -1,8 +1,8 @@
 import { z } from "zod";
-import type { SshHostSpec, SshTarget } from "../config/spec";
+import type { SshHostSpec, SshTarget } from "../model/spec/spec";
 import { buildHost } from "../config/targets/target";
 import { hostSchema } from "../config/targets/target-schema";
-import { writeLoginFile } from "../inventory/login-files";
+import { writeLoginFile } from "../records/login-files";
 import { PreconditionError } from "../base/errors";
 import { useStackOf } from "../inventory/find-stack";
 import { backendOf, backendText } from "../pulumi/backend-choice";

@@ -1,13 +1,13 @@
 import * as os from "node:os";
-import type { ClusterSpec, SshHostSpec, SshLogin } from "../config/spec";
+import type { ClusterSpec, SshHostSpec, SshLogin } from "../model/spec/spec";
 import type { WorkOptions } from "../engine/docker";
-import { isDenial, type LoginError, SshLink } from "../engine/ssh/link";
-import type { Reachable } from "../engine/ssh/login";
-import { type SshSettings, sshSettings } from "../engine/ssh/settings";
-import { hasLoginFiles, isSameLogin } from "../engine/ssh/stored-login";
-import { ownFiles, portableLogin } from "../plan/hosts/logins";
-import type { HostLogin } from "../plan/types";
-import { recordedHosts } from "../inventory/host-record";
+import { isDenial, type LoginError, SshLink } from "../ssh/link";
+import type { Reachable } from "../ssh/login";
+import { type SshSettings, sshSettings } from "../ssh/settings";
+import { hasLoginFiles, isSameLogin } from "../ssh/stored-login";
+import { ownFiles, portableLogin } from "../model/logins";
+import type { HostLogin } from "../model/plan";
+import { recordedHosts } from "../records/host-record";
 import { checkHost } from "./check";
 import { usableLogin } from "./logins";
 

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { SshHostSpec, SshLogin } from "../config/spec";
-import { pinnedLine } from "../engine/ssh/login";
-import { writeLoginFile } from "../inventory/login-files";
+import type { SshHostSpec, SshLogin } from "../model/spec/spec";
+import { pinnedLine } from "../ssh/login";
+import { writeLoginFile } from "../records/login-files";
 
 /**
  * Makes an ssh login usable from any process on this machine, by making its paths absolute and writing its

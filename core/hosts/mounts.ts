@@ -1,7 +1,7 @@
-import { containerMountFinding, mountFinding, type MountedPath } from "../config/mounted-paths";
-import type { ClusterSpec, SshHostSpec } from "../config/spec";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
+import { containerMountFinding, mountFinding, type MountedPath } from "../config/files/mounted-paths";
+import type { ClusterSpec, SshHostSpec } from "../model/spec/spec";
+import { HostError, type SshLink } from "../ssh/link";
+import { where } from "../ssh/login";
 
 /**
  * A shell script that prints the file type and resolved path of each argument. The path is empty if the

@@ -1,8 +1,8 @@
 // The mesos-matrix clusters that a host has, whichever machine or release has created them.
 import { inspectContainers, listContainers } from "../engine/docker-queries";
-import { type ExistingNode, type HeldPorts, portsOfExisting } from "../plan/hosts/port-claims";
-import { LABEL } from "../plan/labels";
-import { portsFrom } from "../plan/ports";
+import { type ExistingNode, type HeldPorts, portsOfExisting } from "../placement/port-claims";
+import { LABEL } from "../model/labels";
+import { portsFrom } from "../placement/ports";
 
 /** A mesos-matrix container on a host. */
 export interface HostedNode extends ExistingNode {

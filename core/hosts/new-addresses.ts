@@ -1,17 +1,17 @@
 // Finds the cluster's hosts among the listed machines, whatever their addresses have become.
 import { cleanHostCommand } from "./host-remedies";
 import { listContainers } from "../engine/docker-queries";
-import { expectedFailure } from "../engine/failure";
+import { expectedFailure } from "../connection/failure";
 import { PreconditionError } from "../base/errors";
-import { where } from "../engine/ssh/login";
-import { recordedHosts } from "../inventory/host-record";
-import type { Deployed } from "../plan/cluster-change";
-import { hostName } from "../plan/hosts/moves";
-import { recognizeHosts, type SeenHost } from "../plan/hosts/recognition";
-import type { RemoteHost } from "../plan/inputs";
-import { hostId } from "../plan/logical-names";
-import type { SshHostPlan } from "../plan/types";
-import { withLink } from "../engine/hosts";
+import { where } from "../ssh/login";
+import { recordedHosts } from "../records/host-record";
+import type { Deployed } from "../model/cluster-change";
+import { hostName } from "../model/host-moves";
+import { recognizeHosts, type SeenHost } from "./recognition";
+import type { RemoteHost } from "../model/inputs";
+import { hostId } from "../model/logical-names";
+import type { SshHostPlan } from "../model/plan";
+import { withLink } from "../connection/host-links";
 import { survey } from "./survey";
 
 /**

@@ -1,8 +1,8 @@
-import { appDefinitions } from "../config/services/app-definition";
+import { appDefinitions } from "../model/spec/app-definition";
 import type { Mapping } from "../base/json";
-import { exposedBalancer, openPortLines, openPorts, type ServicePort } from "../plan/hosts/service-ports";
-import type { ClusterPlan } from "../plan/types";
-import { askEach, askNode } from "../readiness/ask";
+import { exposedBalancer, openPortLines, openPorts, type ServicePort } from "../placement/service-ports";
+import type { ClusterPlan } from "../model/plan";
+import { askEach, askNode } from "../observation/ask";
 
 /** The service ports that a cluster's firewall leaves open, and the lines that tell the user. */
 export interface OpenPorts {

@@ -1,8 +1,8 @@
-import type { ClusterSpec } from "../config/spec";
-import { withOpenedLinks } from "../engine/hosts";
+import type { ClusterSpec } from "../model/spec/spec";
+import { withOpenedLinks } from "../connection/host-links";
 import { PreconditionError } from "../base/errors";
-import { engineProblem, forwardingProblem } from "../engine/ssh/forwarding";
-import { HostError, type SshLink } from "../engine/ssh/link";
+import { engineProblem, forwardingProblem } from "../ssh/forwarding";
+import { HostError, type SshLink } from "../ssh/link";
 import { processorOf, x86 } from "../images/platform";
 import { listedHosts } from "./hosts-of-stack";
 import { logIn } from "./log-in";

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
-import { helperCommand, helperVariables } from "../engine/helper-command";
-import { startProgram } from "../engine/program";
-import { bridgeOptions } from "../engine/ssh/helpers";
-import { type Reachable, sshDestination } from "../engine/ssh/login";
-import { isSameLogin } from "../engine/ssh/stored-login";
-import type { HostPlan, SshHostPlan } from "../plan/types";
+import { helperCommand, helperVariables } from "../system/helper-command";
+import { startProgram } from "../system/program";
+import { bridgeOptions } from "../ssh/helpers";
+import { type Reachable, sshDestination } from "../ssh/login";
+import { isSameLogin } from "../ssh/stored-login";
+import type { HostPlan, SshHostPlan } from "../model/plan";
 import { workerVariable } from "../system/leftover-processes";
-import { isSameHost } from "../plan/logical-names";
+import { isSameHost } from "../model/logical-names";
 
 type Bridged = Reachable & Partial<Pick<SshHostPlan, "id" | "ip">>;
 
@@ -20,7 +20,7 @@ export function engineUrl({ login: { user, address, port } }: Reachable): string
 }
 
 /**
- * The options for the Docker provider's ssh, which talks to our bridge (core/engine/ssh/bridge-main.ts). They depend neither
+ * The options for the Docker provider's ssh, which talks to our bridge (core/ssh/bridge-main.ts). They depend neither
  * on this machine nor on its ssh. All of a provider's ssh processes share one bridge, which ends when it is idle.
  * @param socketOf the host that the shared connection is named after
  */

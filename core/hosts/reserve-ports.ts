@@ -1,10 +1,10 @@
 // Chooses a cluster's ports on its hosts, and reserves them until its containers show them to other clusters.
 import { PreconditionError } from "../base/errors";
 import { withRemedy } from "../base/text";
-import type { ClusterSpec } from "../config/spec";
-import { throwCombined } from "../engine/hosts";
-import { HostError } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
+import type { ClusterSpec } from "../model/spec/spec";
+import { throwCombined } from "../connection/host-links";
+import { HostError } from "../ssh/link";
+import { where } from "../ssh/login";
 import {
   type ClaimingNode,
   claimingNodes,
@@ -16,10 +16,10 @@ import {
   portsTakenBy,
   rangeFrom,
   portRangeText,
-} from "../plan/hosts/port-claims";
-import type { RemoteHost, RemoteInputs } from "../plan/inputs";
-import { choosePorts, covers, deployedPorts, type PortTaken, type TakenPorts } from "../plan/ports";
-import type { ClusterPlan } from "../plan/types";
+} from "../placement/port-claims";
+import type { RemoteHost, RemoteInputs } from "../model/inputs";
+import { choosePorts, covers, deployedPorts, type PortTaken, type TakenPorts } from "../placement/ports";
+import type { ClusterPlan } from "../model/plan";
 import { lockReservations, reservationsOf, reserve, type ReservedKind } from "../system/reservation";
 import { type HostedNode, portsHeldBy } from "./neighbours";
 import { shortDigest } from "../base/short-digest";

@@ -1,14 +1,14 @@
 // A host without systemd loses its rules when it reboots, and any host does when they are flushed. Pulumi cannot see
 // that, and would bring the cluster back with its ports open.
 import { asRoot, script, sshPort } from "./script";
-import { ifReachable, withLink } from "../engine/hosts";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import type { CommandResult } from "../engine/ssh/session";
-import { firewallVariables } from "../plan/hosts/firewall";
+import { ifReachable, withLink } from "../connection/host-links";
+import { HostError, type SshLink } from "../ssh/link";
+import type { CommandResult } from "../ssh/session";
+import { firewallVariables } from "../placement/firewall";
 import { withStdin } from "../base/shell";
-import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../plan/types";
-import { isSameHost } from "../plan/logical-names";
-import { sshHostsOf } from "../plan/hosts/moves";
+import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../model/plan";
+import { isSameHost } from "../model/logical-names";
+import { sshHostsOf } from "../model/host-moves";
 
 interface Guarded {
   readonly host: SshHostPlan;

@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
-import { HostError, type SshLink } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
+import { HostError, type SshLink } from "../ssh/link";
+import { where } from "../ssh/login";
 
 /** Facts gathered from a host over ssh. */
 export interface Survey {

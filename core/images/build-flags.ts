@@ -1,14 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { NO_FLAGS } from "../config/compatibility/environment";
-import { nodesOf, variablesOf } from "../config/compatibility/settings";
-import { nearest } from "../config/problems/nearest";
-import { show } from "../config/problems/fault";
-import type { ClusterSpec } from "../config/spec";
+import { nodesOf, variablesOf } from "../model/spec/nodes";
+import { nearest } from "../base/nearest";
+import { show } from "../validation/fault";
+import type { ClusterSpec } from "../model/spec/spec";
 import { docker, DockerError, NoEngineError, type WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { flagOwners, hasFlag, type FlagOwner } from "../plan/containers/user-flags";
-import { imageOf, type PlanInputs } from "../plan/inputs";
-import { agentProgram, masterProgram, programIn } from "../plan/node-paths";
+import { imageOf, type PlanInputs } from "../model/inputs";
+import { agentProgram, masterProgram, programIn } from "../model/node-paths";
 
 type Images = PlanInputs["images"];
 

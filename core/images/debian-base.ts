@@ -1,4 +1,4 @@
-import { referencesFor } from "../config/images/references";
+import { referencesFor } from "../model/spec/image-references";
 import { PreconditionError } from "../base/errors";
 import { enginePlatform, samePlatform } from "./platform";
 import { unavailable } from "./registry/failures";

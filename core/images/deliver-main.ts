@@ -1,8 +1,8 @@
 import { text } from "node:stream/consumers";
-import { HostError, SshLink } from "../engine/ssh/link";
-import type { Reachable } from "../engine/ssh/login";
-import { survivingKill } from "../engine/survive-kill";
-import { recordedHosts } from "../inventory/host-record";
+import { HostError, SshLink } from "../ssh/link";
+import type { Reachable } from "../ssh/login";
+import { survivingKill } from "../system/survive-kill";
+import { recordedHosts } from "../records/host-record";
 import { deliver } from "./deliver";
 import type { Registry } from "./registry/login";
 

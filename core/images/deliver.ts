@@ -1,6 +1,6 @@
-import type { ResolvedImage } from "../plan/inputs";
+import type { ResolvedImage } from "../model/inputs";
 import { PreconditionError } from "../base/errors";
-import type { SshHostPlan } from "../plan/types";
+import type { SshHostPlan } from "../model/plan";
 import { type HostEngine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
 import { findImage } from "./engine-images";

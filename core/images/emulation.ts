@@ -1,7 +1,7 @@
 import { docker, DockerError, NoEngineError } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { architectureOf, enginePlatform, processorOf, samePlatform } from "./platform";
-import { perEngine } from "../engine/remote/selection";
+import { perEngine } from "../system/machine-selection";
 
 /** The kernel's errors if no emulator is registered, or if containers cannot see the emulator's file. */
 const noEmulator = /exec format error|exec (?:\/bin\/sh|user process caused): no such file/;

@@ -6,7 +6,7 @@ import {
   onThisMachine,
   perEngine,
   selectedMachine,
-} from "../engine/remote/selection";
+} from "../system/machine-selection";
 import { type EngineImage, findImage } from "./engine-images";
 import { enginePlatform, samePlatform } from "./platform";
 import type { Registry } from "./registry/login";

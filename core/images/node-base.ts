@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage, PreconditionError } from "../base/errors";
-import { referencesFor } from "../config/images/references";
+import { referencesFor } from "../model/spec/image-references";
 import { launchScript } from "../system/launch";
 import { packageRoot } from "../system/paths";
 import { baseImage } from "./debian-base";
@@ -11,7 +11,7 @@ import { withBuildLock } from "./one-builder";
 import { architectureOf, enginePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
 import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "./registry/look-up";
-import { onThisMachine } from "../engine/remote/selection";
+import { onThisMachine } from "../system/machine-selection";
 
 const officialNode = "node:24-bookworm-slim";
 

@@ -1,9 +1,9 @@
-import type { ClusterSpec } from "../config/spec";
-import { machineDescription } from "../plan/hosts/gcp";
-import type { ResolvedImage } from "../plan/inputs";
-import type { ClusterPlan, SshHostPlan } from "../plan/types";
+import type { ClusterSpec } from "../model/spec/spec";
+import { machineDescription } from "../placement/gcp";
+import type { ResolvedImage } from "../model/inputs";
+import type { ClusterPlan, SshHostPlan } from "../model/plan";
 import { onHosts } from "../inventory/all-engines";
-import { located } from "../inventory/host-addresses";
+import { located } from "../records/host-addresses";
 import { buildPrefix } from "./build/docker-build";
 import { type EngineImage, findImage } from "./engine-images";
 

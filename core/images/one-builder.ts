@@ -6,7 +6,7 @@ import type { WorkOptions } from "../engine/docker";
 import { LockedError, lockHolderOf, takeLock, type Lock, type LockFileHolder } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { livenessOf } from "../system/process-name";
-import { lastingAddress, selectedMachine } from "../engine/remote/selection";
+import { lastingAddress, selectedMachine } from "../system/machine-selection";
 
 /** Milliseconds between attempts to take a lock. */
 const retryDelay = 300;

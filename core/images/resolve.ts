@@ -1,10 +1,10 @@
-import { hasLeaderAddress } from "../config/leader-address";
-import type { ClusterSpec, MountSpec } from "../config/spec";
+import { hasLeaderAddress } from "../model/spec/leader-address";
+import type { ClusterSpec, MountSpec } from "../model/spec/spec";
 import { isPortable } from "../config/images/image-source";
 import { clusterdVersions } from "../mesos/images/clusterd";
 import { isPatchedMesosDns } from "../mesos/services/mesos-dns";
-import type { PlanInputs, ResolvedImage } from "../plan/inputs";
-import type { SshHostPlan } from "../plan/types";
+import type { PlanInputs, ResolvedImage } from "../model/inputs";
+import type { SshHostPlan } from "../model/plan";
 import { DockerError, NoEngineError, type WorkOptions } from "../engine/docker";
 import { isError, PreconditionError } from "../base/errors";
 import { withBuildFlags } from "./build-flags";
@@ -13,7 +13,7 @@ import { requireRunnable } from "./emulation";
 import { findImage } from "./engine-images";
 import { isOnHosts } from "./on-hosts";
 import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
-import { jsonIn } from "../plan/hidden/values";
+import { jsonIn } from "../redaction/values";
 import { requireEmulation } from "./sources/apache/apache";
 import { withSoftware } from "./sources/agent-software";
 import { carrierImage } from "./sources/carrier";
@@ -35,9 +35,9 @@ import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/us
 import { zookeeperImage } from "./sources/zookeeper";
 import { nonEmpty } from "../base/json";
 import { imageFor, withDeclaredVolumes } from "./sources/container-image";
-import { usesTaskImage } from "../config/services/app-definition";
-import { wantsDockerProxy } from "../config/compatibility/settings";
-import { sectionOf } from "../plan/logical-names";
+import { usesTaskImage } from "../model/spec/app-definition";
+import { wantsDockerProxy } from "../model/spec/nodes";
+import { sectionOf } from "../model/logical-names";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */

@@ -1,10 +1,10 @@
 import { docker } from "../engine/docker";
 import { imageHistory, inspectImages, listContainers } from "../engine/docker-queries";
 import type { DockerImage } from "../engine/docker-types";
-import { relayRepository } from "../engine/relay/relay";
-import { LABEL } from "../plan/labels";
+import { relayRepository } from "../connection/relay/relay";
+import { LABEL } from "../model/labels";
 import { localPlan } from "../inventory/deployed";
-import { programClusterNames, programPlan } from "../inventory/program-record";
+import { programClusterNames, programPlan } from "../records/program-record";
 import { stackNames } from "../pulumi/stack-folder";
 import { inBatches } from "../base/collections";
 import { buildPrefix } from "./build/docker-build";

@@ -9,9 +9,9 @@ import {
   requestedBackend,
 } from "../pulumi/backend-choice";
 import { isService } from "../pulumi/stack-name";
-import { readRecord } from "./cluster-record";
-import { programPlace, programPlan } from "./program-record";
-import { readWarm } from "./warm-record";
+import { readRecord } from "../records/cluster-record";
+import { programPlace, programPlan } from "../records/program-record";
+import { readWarm } from "../records/warm-record";
 
 /** Finds out from this machine's records which commands accept a cluster. Finding a program's cluster leaves such a record. */
 export function advisedCluster(name: string): AdvisedCluster {

@@ -1,8 +1,8 @@
-import type { SshHostPlan } from "../plan/types";
+import type { SshHostPlan } from "../model/plan";
 import { DockerError, NoEngineError } from "../engine/docker";
-import { HostError, SshLink, lacksKey } from "../engine/ssh/link";
-import { where } from "../engine/ssh/login";
-import { recordedHosts } from "./host-record";
+import { HostError, SshLink, lacksKey } from "../ssh/link";
+import { where } from "../ssh/login";
+import { recordedHosts } from "../records/host-record";
 
 /** The address of a Docker engine and the host that it runs on. Both are undefined for the local engine. */
 export interface HostEngine {

@@ -1,12 +1,12 @@
 import { PreconditionError } from "../base/errors";
-import { restoreObjection } from "../plan/guards/recovery";
+import { restoreObjection } from "../pulumi/state-recovery";
 import { shellWord } from "../base/shell";
 import { pulumiCommandLine } from "../pulumi/stack-folder";
 import { dockerIdsIn } from "../pulumi/state";
 import { onHosts } from "./all-engines";
 import { listObjects } from "./engine-labels";
 import { hasMachines, type StackOfCluster } from "./find-stack";
-import { recordedHosts } from "./host-record";
+import { recordedHosts } from "../records/host-record";
 import { withoutStateCommand } from "./namesakes";
 
 type Found = Omit<StackOfCluster, "kind">;

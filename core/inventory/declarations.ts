@@ -5,7 +5,7 @@ import {
   hasPartsAtRoot,
   hasRemoteCommands,
 } from "../../legacy/data/declarations";
-import type { ClusterPlan } from "../plan/types";
+import type { ClusterPlan } from "../model/plan";
 import { ownState } from "../pulumi/program-state";
 
 /** How a cluster's resources must be declared, so that Pulumi recognises those of earlier updates. */

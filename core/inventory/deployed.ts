@@ -3,26 +3,26 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import { advise } from "../base/advice";
 import { programCluster } from "./advised-cluster";
 import { PreconditionError } from "../base/errors";
-import { HostError } from "../engine/ssh/host-error";
-import { withReplacements } from "../plan/applied-plan";
+import { HostError } from "../ssh/host-error";
+import { withReplacements } from "./applied-plan";
 import { same } from "../base/same";
-import type { Deployed, Snapshot } from "../plan/cluster-change";
+import type { Deployed, Snapshot } from "../model/cluster-change";
 import { generatedType } from "../plan/generated";
-import { unseenText } from "../plan/guards/unseen";
-import { onlyOn, sshHostsOf } from "../plan/hosts/moves";
-import { ownershipIn, withIdentity } from "../plan/identity";
-import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../plan/logical-names";
-import type { ClusterPlan } from "../plan/types";
+import { unseenText } from "./unseen-stack";
+import { onlyOn, sshHostsOf } from "../model/host-moves";
+import { ownershipIn, withIdentity } from "../model/identity";
+import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../model/logical-names";
+import type { ClusterPlan } from "../model/plan";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { OwnResource } from "../pulumi/program-state";
 import { privateState, requireKnown } from "../pulumi/stack-state";
 import { hostsWithResources, type StackState } from "../pulumi/state";
-import { recordedPlan } from "./cluster-record";
+import { recordedPlan } from "../records/cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
 import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack";
 import { requireRestorable } from "./damaged-state";
-import { located } from "./host-addresses";
-import { noteStoredHosts } from "./host-record";
+import { located } from "../records/host-addresses";
+import { noteStoredHosts } from "../records/host-record";
 import { snapshotIn } from "./remains";
 import { snapshotInState } from "./stack-remains";
 import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
@@ -36,10 +36,10 @@ import {
   type Updates,
   updatesIn,
 } from "./stored-plans";
-import { readWarm } from "./warm-record";
-import { localHost } from "../plan/host-choice";
+import { readWarm } from "../records/warm-record";
+import { localHost } from "../placement/host-choice";
 import { requireFreeName } from "./name-reservation";
-import { isPool } from "./record-kinds";
+import { isPool } from "../records/record-kinds";
 
 /**
  * Selects which Pulumi stack to read:

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { errorMessage } from "../base/errors";
-import { LABEL } from "../plan/labels";
+import { LABEL } from "../model/labels";
 import { docker } from "../engine/docker";
 import {
   engineVersion,
@@ -14,8 +14,8 @@ import { hasEndpointCountBug, networkRemovalFailure } from "../engine/networks";
 import { isPodman } from "../engine/podman";
 import { type AgentObjects, cleanAfterAgents } from "../engine/host-cleanup";
 import { taskContainers } from "../engine/task-containers";
-import type { ClusterPlan } from "../plan/types";
-import { byOwner, type Labelled, type OwnIds } from "../plan/identity";
+import type { ClusterPlan } from "../model/plan";
+import { byOwner, type Labelled, type OwnIds } from "../model/identity";
 
 /** A container, network or volume that has a cluster's label. */
 export interface Leftover {

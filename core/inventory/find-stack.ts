@@ -1,6 +1,6 @@
 // The first half of `findCluster`: which backend has a cluster's stack, and what that stack and the record say.
-import { isUnseen, type UnseenStack } from "../plan/guards/unseen";
-import { identityOf, type OwnIds, ownIdsWith } from "../plan/identity";
+import { isUnseen, type UnseenStack } from "./unseen-stack";
+import { identityOf, type OwnIds, ownIdsWith } from "../model/identity";
 import {
   backendAt,
   backendText,
@@ -17,15 +17,15 @@ import type { ProgramStack } from "../pulumi/stack-folder";
 import { fullName, givenFullName, isService } from "../pulumi/stack-name";
 import type { Unknown } from "../pulumi/stack-state";
 import { hasCluster, project, type StackState } from "../pulumi/state";
-import { readRecord, type RecordedPlan, recordedPlan, recordStack } from "./cluster-record";
-import { noteStoredHosts, recordedHosts } from "./host-record";
+import { readRecord, type RecordedPlan, recordedPlan, recordStack } from "../records/cluster-record";
+import { noteStoredHosts, recordedHosts } from "../records/host-record";
 import { findInPrograms } from "./program-stack";
 import { reconcile, type Stored } from "./reconcile";
 import { clusterIn, storedIdentity, type StoredIdentity } from "./stored-identity";
 import { plansIn } from "./stored-plans";
 import { shellWord } from "../base/shell";
 import { orUndefined } from "../base/errors";
-import type { ClusterRecord } from "./record-kinds";
+import type { ClusterRecord } from "../records/record-kinds";
 
 export interface FindOptions {
   /** Whether the caller creates the cluster if it is absent. Its backend need not exist yet. */

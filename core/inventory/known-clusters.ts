@@ -1,19 +1,19 @@
 import { namesNoEngine, otherEngineOf, selectedEngine } from "./own-engine";
-import { mesosKind, type MesosKind } from "../plan/mesos-kind";
+import { mesosKind, type MesosKind } from "../model/mesos-kind";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
 import { stackNames } from "../pulumi/stack-folder";
-import { readRecord } from "./cluster-record";
+import { readRecord } from "../records/cluster-record";
 import { localPlan } from "./deployed";
-import { holdersOf } from "./holds/hold";
+import { holdersOf } from "../records/holds/hold";
 import type { FoundCluster } from "./find-cluster";
-import { identityOf, ownershipIn } from "../plan/identity";
-import type { Identity } from "../plan/inputs";
+import { identityOf, ownershipIn } from "../model/identity";
+import type { Identity } from "../model/inputs";
 import { groupBy } from "../base/collections";
-import type { Holder } from "./holds/purpose";
-import { warmStatus, type WarmStatus } from "./warm-record";
+import type { Holder } from "../records/holds/purpose";
+import { warmStatus, type WarmStatus } from "../records/warm-record";
 import { NoEngineError } from "../engine/docker";
-import { selectedMachine } from "../engine/remote/selection";
-import { type ClusterRecord, isPool } from "./record-kinds";
+import { selectedMachine } from "../system/machine-selection";
+import { type ClusterRecord, isPool } from "../records/record-kinds";
 
 /** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
 export interface KnownCluster extends Identity {

@@ -1,6 +1,6 @@
-import { identityIn } from "../plan/identity";
-import { LABEL } from "../plan/labels";
-import { kindOfImage, type MesosKind } from "../plan/mesos-kind";
+import { identityIn } from "../model/identity";
+import { LABEL } from "../model/labels";
+import { kindOfImage, type MesosKind } from "../model/mesos-kind";
 import { groupBy } from "../base/collections";
 import { type ClusterObject, listObjects } from "./engine-labels";
 

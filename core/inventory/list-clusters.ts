@@ -1,18 +1,18 @@
-import { nameRule } from "../config/fields/name";
+import { nameRule } from "../validation/name";
 import { containerStates } from "../engine/container-state";
-import { unseenText } from "../plan/guards/unseen";
-import { identityOf } from "../plan/identity";
-import type { ReadinessNode } from "../plan/types";
-import { hasFinished } from "../readiness/judge-user";
+import { unseenText } from "./unseen-stack";
+import { identityOf } from "../model/identity";
+import type { ReadinessNode } from "../model/plan";
+import { hasFinished } from "../observation/judge-user";
 import { localBackend, pointerTo } from "../pulumi/backend-choice";
 import { searchedBackends } from "../pulumi/backend-search";
 import { shortName } from "../pulumi/stack-name";
 import { listStacks } from "../pulumi/stack-state";
 import { onEngines } from "./all-engines";
-import { readRecord } from "./cluster-record";
+import { readRecord } from "../records/cluster-record";
 import { findCluster, type FoundCluster } from "./find-cluster";
 import { inventory, type KnownCluster, knownOf } from "./known-clusters";
-import { programClusterNames } from "./program-record";
+import { programClusterNames } from "../records/program-record";
 import { inBatches } from "../base/collections";
 import { localPlan } from "./deployed";
 

@@ -1,8 +1,8 @@
 // What to tell the user about another stack's cluster of the same name.
 import { advise } from "../base/advice";
 import { printable } from "../base/text";
-import { someOf } from "../plan/guards/recovery";
-import type { SshHostPlan } from "../plan/types";
+import { someOf } from "../pulumi/state-recovery";
+import type { SshHostPlan } from "../model/plan";
 import type { LabelledCluster } from "./labelled-clusters";
 
 /** Another stack's cluster of the same name. */

@@ -2,14 +2,14 @@ import { realpathSync } from "node:fs";
 import { advise } from "../base/advice";
 import { clientAddress } from "../engine/docker-address";
 import { orUndefined, PreconditionError, refuseWith } from "../base/errors";
-import { localHost } from "../plan/host-choice";
+import { localHost } from "../placement/host-choice";
 import { shellWord } from "../base/shell";
-import { readRecord } from "./cluster-record";
+import { readRecord } from "../records/cluster-record";
 import { leftoversOf } from "./engine-labels";
 import { labelledClusters, type LabelledCluster } from "./labelled-clusters";
-import { readWarm } from "./warm-record";
-import { identityOf } from "../plan/identity";
-import { lastingAddress, type RemoteMachine, selectedMachine } from "../engine/remote/selection";
+import { readWarm } from "../records/warm-record";
+import { identityOf } from "../model/identity";
+import { lastingAddress, type RemoteMachine, selectedMachine } from "../system/machine-selection";
 
 /** The address of the selected Docker engine, as a cluster's record stores it. */
 export async function selectedEngine(): Promise<string> {

@@ -2,8 +2,8 @@
 // in which this machine last saw it.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import type { UnseenStack } from "../plan/guards/unseen";
-import { ownerOf } from "../plan/logical-names";
+import type { UnseenStack } from "./unseen-stack";
+import { ownerOf } from "../model/logical-names";
 import { unlessDiskFull } from "../system/full-disk";
 import { backendText, pointerTo } from "../pulumi/backend-choice";
 import {
@@ -19,7 +19,7 @@ import type { ProgramStack } from "../pulumi/stack-folder";
 import { isService, namesOrganization, shortName } from "../pulumi/stack-name";
 import { listStacks, type Unknown } from "../pulumi/stack-state";
 import { project as ownProject, type StackState, type StateResource } from "../pulumi/state";
-import { programPlace, type ProgramPlace, recordProgramPlace } from "./program-record";
+import { programPlace, type ProgramPlace, recordProgramPlace } from "../records/program-record";
 import { clusterIn } from "./stored-identity";
 import { plansIn } from "./stored-plans";
 

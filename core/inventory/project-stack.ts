@@ -1,14 +1,14 @@
 // Opens a stack of a user's Pulumi project by its name, for a preview.
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../base/errors";
-import { unseenText } from "../plan/guards/unseen";
+import { unseenText } from "./unseen-stack";
 import { backendText } from "../pulumi/backend-choice";
 import { projectAround, warnOf } from "../pulumi/backend-search";
 import { locateStack } from "../pulumi/locate-stack";
 import { openProjectStack } from "../pulumi/stack";
 import { givenFullName, namesOrganization, shortName } from "../pulumi/stack-name";
 import { findCluster } from "./find-cluster";
-import { programClusterNames, programPlace } from "./program-record";
+import { programClusterNames, programPlace } from "../records/program-record";
 import { requireKnown } from "../pulumi/stack-state";
 
 /**

@@ -2,11 +2,11 @@
 // tried to apply. The state takes precedence, unless the record shows that its plan was never applied.
 import { createHash } from "node:crypto";
 import { same } from "../base/same";
-import type { Deployed } from "../plan/cluster-change";
-import { COMMAND, ownerOf, typeAndName } from "../plan/logical-names";
-import type { ClusterPlan } from "../plan/types";
+import type { Deployed } from "../model/cluster-change";
+import { COMMAND, ownerOf, typeAndName } from "../model/logical-names";
+import type { ClusterPlan } from "../model/plan";
 import { hostsWithResources, type StackState, type StateResource } from "../pulumi/state";
-import type { RecordedPlan } from "./cluster-record";
+import type { RecordedPlan } from "../records/cluster-record";
 import { checkState, withRecreated } from "./state-check";
 import { inheritedApps, plansIn } from "./stored-plans";
 

@@ -2,12 +2,12 @@
 import { secretsVariable } from "../apps/input";
 import { valueAt } from "../base/json";
 import type { AppSecrets } from "../plan/containers/app-secrets";
-import { LABEL } from "../plan/labels";
-import { COMMAND, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
-import type { ReadinessPlan, Role } from "../plan/types";
+import { LABEL } from "../model/labels";
+import { COMMAND, kindOf, ownerOf, typeAndName } from "../model/logical-names";
+import type { ReadinessPlan, Role } from "../model/plan";
 import type { StateResource } from "../pulumi/state";
 import { deployedApps, updatesIn } from "./stored-plans";
-import type { Snapshot, StoredContainer } from "../plan/cluster-change";
+import type { Snapshot, StoredContainer } from "../model/cluster-change";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
 

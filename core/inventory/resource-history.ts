@@ -1,8 +1,8 @@
-import { protectedError } from "../engine/retire";
-import { hostsInState, knownFiles, type LoginFiles } from "../engine/ssh/stored-login";
-import { hostIdOf } from "../plan/hosts/moves";
-import { hostOfResource, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
-import type { ClusterPlan, HostLogin, RetirementPlan } from "../plan/types";
+import { protectedError } from "../connection/retire";
+import { hostsInState, knownFiles, type LoginFiles } from "../ssh/stored-login";
+import { hostIdOf } from "../model/host-moves";
+import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
+import type { ClusterPlan, HostLogin, RetirementPlan } from "../model/plan";
 import { clusterIn } from "./stored-identity";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 

@@ -1,4 +1,4 @@
-import { kindOf } from "../plan/logical-names";
+import { kindOf } from "../model/logical-names";
 
 /** Whether a resource type is a component, which has no provider and creates nothing itself. */
 export function isComponent(type: string): boolean {

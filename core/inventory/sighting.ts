@@ -1,11 +1,11 @@
-import { byOwner, type OwnIds } from "../plan/identity";
-import type { SshHostPlan } from "../plan/types";
+import { byOwner, type OwnIds } from "../model/identity";
+import type { SshHostPlan } from "../model/plan";
 import { type AllEnginesResult, onHosts } from "./all-engines";
 import { type ClusterObject, listObjects } from "./engine-labels";
 import { clustersAmong, describeCluster, type LabelledCluster } from "./labelled-clusters";
-import { readRecord } from "./cluster-record";
+import { readRecord } from "../records/cluster-record";
 import { NoEngineError } from "../engine/docker";
-import { isPool } from "./record-kinds";
+import { isPool } from "../records/record-kinds";
 import type { Namesake } from "./namesakes";
 
 /** What some engines have under one cluster name. */

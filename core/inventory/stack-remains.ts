@@ -4,7 +4,7 @@ import { backendOf, nameInPulumi } from "../pulumi/backend-choice";
 import { exportWithSecrets, readStack, requireKnown } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { snapshotIn } from "./remains";
-import type { Snapshot } from "../plan/cluster-change";
+import type { Snapshot } from "../model/cluster-change";
 
 /** The key with which Pulumi marks a secret, among other special values. */
 const signature = "4dabf18193072939515e22adb298388d";

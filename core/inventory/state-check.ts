@@ -1,9 +1,9 @@
 import { same } from "../base/same";
-import type { Deployed } from "../plan/cluster-change";
-import { LABEL } from "../plan/labels";
+import type { Deployed } from "../model/cluster-change";
+import { LABEL } from "../model/labels";
 import { asCreated, asRecreated } from "../plan/living-containers";
-import { kindOf, logicalName, typeAndName } from "../plan/logical-names";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
+import { kindOf, logicalName, typeAndName } from "../model/logical-names";
+import type { ClusterPlan, ContainerPlan } from "../model/plan";
 import type { StackState } from "../pulumi/state";
 import { idOf, isComponent } from "./resource-ids";
 

@@ -1,9 +1,9 @@
 import { noteVariable } from "../engine/orphans";
-import { sshHostType } from "../engine/ssh/stored-login";
-import { identityIn, idVariable, isUnique, type OwnIds } from "../plan/identity";
-import type { Identity } from "../plan/inputs";
-import { LABEL } from "../plan/labels";
-import { ownerOf } from "../plan/logical-names";
+import { sshHostType } from "../ssh/stored-login";
+import { identityIn, idVariable, isUnique, type OwnIds } from "../model/identity";
+import type { Identity } from "../model/inputs";
+import { LABEL } from "../model/labels";
+import { ownerOf } from "../model/logical-names";
 import type { StateResource } from "../pulumi/state";
 
 /** How a stack knows its cluster. */

@@ -2,10 +2,10 @@ import { plansInOutputs } from "../../legacy/data/plan-outputs";
 import type { AppInput } from "../apps/input";
 import { hasDigest } from "../pulumi/short-diff";
 import { noteVariable } from "../engine/orphans";
-import { type AppliedPlan, storedPlanType } from "../plan/applied-plan";
-import type { Deployed } from "../plan/cluster-change";
-import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../plan/logical-names";
-import type { AppPlan, ClusterPlan } from "../plan/types";
+import { type AppliedPlan, storedPlanType } from "./applied-plan";
+import type { Deployed } from "../model/cluster-change";
+import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../model/logical-names";
+import type { AppPlan, ClusterPlan } from "../model/plan";
 import type { StateResource } from "../pulumi/state";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;

@@ -19,8 +19,7 @@ const bundles = {
 
 /** The modules that are replaced by a bundle of the packages that they import, with a credit. Their first comments say why. */
 const inlined = {
-  "core/hosts/gcp/google-sdk":
-    "parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0",
+  "core/gcp/google-sdk": "parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0",
   "automation/terminal/string-width":
     "string-width and its dependencies, by Sindre Sorhus, under the MIT licence",
 };
@@ -30,8 +29,8 @@ const storedPaths = {
   "automation/hosts/forget-keys-main": "core/hosts/forget-keys-main",
   "automation/images/deliver-main": "core/images/deliver-main",
   "components/apps/main": "core/apps/main",
-  "engine/ssh/bridge-main": "core/engine/ssh/bridge-main",
-  "engine/ssh/script-main": "core/engine/ssh/script-main",
+  "engine/ssh/bridge-main": "core/ssh/bridge-main",
+  "engine/ssh/script-main": "core/ssh/script-main",
   "readiness/main": "core/readiness/main",
   "readiness/orphans-main": "core/readiness/orphans-main",
   "readiness/retire-main": "core/readiness/retire-main",

@@ -8,9 +8,9 @@
 import { shortDigest } from "../base/short-digest";
 import { type IdentityFlag, identityFlags, latestAgent } from "../mesos/agent-recovery";
 import { acceptsFlag } from "../mesos/flags/flags";
-import { hasAllOf, includesRanges, type Offered } from "./agent-resources";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
-import { flagOf } from "./node-settings";
+import { hasAllOf, includesRanges, type Offered } from "../model/agent-resources";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../model/plan";
+import { flagOf } from "../model/node-settings";
 
 type Identity = Readonly<Record<IdentityFlag["flag"], string | undefined>>;
 

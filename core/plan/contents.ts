@@ -1,4 +1,4 @@
-import type { ClusterSpec, ContainerSpec, EnvValue, SecretValue } from "../config/spec";
+import type { ClusterSpec, ContainerSpec, EnvValue, SecretValue } from "../model/spec/spec";
 import { appSecretSources } from "./containers/app-secrets";
 import { secretName } from "./containers/environment";
 import { marathonFiles, type MarathonFile } from "./containers/marathon";

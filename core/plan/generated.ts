@@ -1,4 +1,4 @@
-import type { ClusterPlan, Recipe, UploadPlan } from "./types";
+import type { ClusterPlan, Recipe, UploadPlan } from "../model/plan";
 
 /**
  * The principals of a cluster with `authentication: true`. Users write them in ACLs, so they must not change. Our own

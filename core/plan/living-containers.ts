@@ -1,11 +1,11 @@
 import { refusesId } from "./agent-identity";
 import { firstMembers, joiningList } from "./containers/zookeeper-members";
-import { movesBetween, readdressedHosts, successionOf } from "./hosts/moves";
-import { LABEL } from "./labels";
+import { movesBetween, readdressedHosts, successionOf } from "../model/host-moves";
+import { LABEL } from "../model/labels";
 import { same } from "../base/same";
-import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
-import { differences } from "./changes/differences";
-import { keeperProgram, waiting } from "./node-paths";
+import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "../model/plan";
+import { differences } from "../model/differences";
+import { keeperProgram, waiting } from "../model/node-paths";
 
 /**
  * Marks the existing containers that need not be replaced. If only the Mesos release or flags change, Mesos is

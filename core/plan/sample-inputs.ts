@@ -1,20 +1,20 @@
-import { hasLeaderAddress } from "../config/leader-address";
-import type { ClusterSpec, ImageSource, SshHostSpec } from "../config/spec";
+import { hasLeaderAddress } from "../model/spec/leader-address";
+import type { ClusterSpec, ImageSource, SshHostSpec } from "../model/spec/spec";
 import { isPortable } from "../config/images/image-source";
-import { referencesFor } from "../config/images/references";
-import { placements } from "../config/targets/agent-placement";
+import { referencesFor } from "../model/spec/image-references";
+import { placements } from "../model/spec/agent-placement";
 import { vendorImage } from "../mesos/images/images";
 import { javaEnvironment } from "../mesos/images/java";
 import type { MesosRole } from "../mesos/flags/flags";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
-import type { PlanInputs, RemoteInputs, ResolvedImage } from "./inputs";
-import { hostsOf } from "./host-choice";
-import { onEmptyHosts } from "./ports";
-import type { ClusterPlan } from "./types";
-import { subnetBits } from "./subnet";
-import { usesTaskImage } from "../config/services/app-definition";
-import { wantsDockerProxy } from "../config/compatibility/settings";
-import { sectionOf } from "./logical-names";
+import type { PlanInputs, RemoteInputs, ResolvedImage } from "../model/inputs";
+import { hostsOf } from "../placement/host-choice";
+import { onEmptyHosts } from "../placement/ports";
+import type { ClusterPlan } from "../model/plan";
+import { subnetBits } from "../model/subnet";
+import { usesTaskImage } from "../model/spec/app-definition";
+import { wantsDockerProxy } from "../model/spec/nodes";
+import { sectionOf } from "../model/logical-names";
 
 /** A placeholder for the free subnet that is chosen when the cluster is created. */
 const sampleSubnet = "10.192.0.0/20";

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import type { PlanInputs } from "./inputs";
-import type { HostMountPlan } from "./types";
+import type { PlanInputs } from "../model/inputs";
+import type { HostMountPlan } from "../model/plan";
 
 // In most images, /var/run is a link to /run. Current Docker engines cannot upload files to a container that has a
 // mount under that link (moby/moby#52653). Earlier mesos-matrix releases mounted the Docker socket under /var/run.

@@ -1,7 +1,7 @@
 // Runs Pulumi's CLI without its SDK, which is slow to load.
-import { helperVariables } from "../engine/helper-command";
+import { helperVariables } from "../system/helper-command";
 import { PreconditionError } from "../base/errors";
-import { type ProgramOptions, runProgram } from "../engine/program";
+import { type ProgramOptions, runProgram } from "../system/program";
 import { pulumiProgram } from "../engine/pulumi-cli";
 import { shortened } from "./failure";
 

@@ -1,4 +1,4 @@
-import { environment, setOwnVariables } from "../engine/own-environment";
+import { environment, setOwnVariables } from "../system/own-environment";
 import { PreconditionError } from "../base/errors";
 import { launchScript } from "../system/launch";
 import { ownVariables } from "../system/child-process";

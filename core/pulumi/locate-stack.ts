@@ -1,5 +1,5 @@
 // Every command finds a stack here, whether it is the CLI's or that of a user's program.
-import { nameRule } from "../config/fields/name";
+import { nameRule } from "../validation/name";
 import { defaultBackend, isPrivate, isSameBackend } from "./backend-choice";
 import { projectAround, type Search, searchBackends, warnOf } from "./backend-search";
 import { givenFullName, isService, namesOrganization, shortName } from "./stack-name";

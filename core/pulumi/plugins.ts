@@ -3,14 +3,14 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
-import type { ClusterSpec } from "../config/spec";
+import type { ClusterSpec } from "../model/spec/spec";
 import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { hasSetUp, setUpCommand } from "../system/set-up-command";
-import { runProgram } from "../engine/program";
+import { runProgram } from "../system/program";
 import { type Lock, LockedError, takeLock } from "../system/lock-file";
 import { livenessOf } from "../system/process-name";
-import { environment } from "../engine/own-environment";
+import { environment } from "../system/own-environment";
 
 /** The versions that the providers' SDKs ask for. */
 export const pluginVersions = { docker: "5.2.0", command: "1.2.1", gcp: "9.37.0", tls: "5.6.1" } as const;

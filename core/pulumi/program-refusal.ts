@@ -1,6 +1,6 @@
 import { getStack, type Resource, ResourceError, RunError } from "@pulumi/pulumi";
 import { forThisShell } from "../system/invocation";
-import { isPrecondition } from "../engine/failure";
+import { isPrecondition } from "../connection/failure";
 import { shortName } from "./stack-name";
 
 /** The errors that inline programs threw, keyed by stack name. */

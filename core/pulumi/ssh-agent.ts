@@ -1,5 +1,5 @@
 import { PreconditionError } from "../base/errors";
-import { runProgram } from "../engine/program";
+import { runProgram } from "../system/program";
 
 /** The timeout for querying the ssh agent, in seconds. An agent that hangs or prompts its user counts as alive. */
 const agentTimeout = 5;

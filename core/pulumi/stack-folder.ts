@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { nameRule } from "../config/fields/name";
-import { helperVariables } from "../engine/helper-command";
+import { nameRule } from "../validation/name";
+import { helperVariables } from "../system/helper-command";
 import { pulumiProgram } from "../engine/pulumi-cli";
 import { shellWord } from "../base/shell";
 import { unlessDiskFull } from "../system/full-disk";
@@ -13,9 +13,9 @@ import { replaceFile } from "../system/replace-file";
 import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-choice";
 import { withoutPassword } from "./backend-url";
 import { project, type StackState } from "./state";
-import { environment } from "../engine/own-environment";
+import { environment } from "../system/own-environment";
 import { namesIn } from "../system/try-read";
-import { machineFile, selectedMachine } from "../engine/remote/selection";
+import { machineFile, selectedMachine } from "../system/machine-selection";
 
 /** A stack of a user's own Pulumi project. */
 export interface ProgramStack {

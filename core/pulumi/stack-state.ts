@@ -3,8 +3,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { withPresentHelpers } from "../../legacy/data/moved-helpers";
-import { failureMessage } from "../engine/failure";
-import { newestCopy } from "../plan/guards/recovery";
+import { failureMessage } from "../connection/failure";
+import { newestCopy } from "./state-recovery";
 import { isNearlyFull } from "../system/full-disk";
 import { stateDir } from "../system/paths";
 import { backendOf, backendText, isPrivate, nameInPulumi, variablesFor } from "./backend-choice";

@@ -10,13 +10,13 @@ import {
   Stack,
   StackAlreadyExistsError,
 } from "@pulumi/pulumi/automation";
-import type { Ownership } from "../plan/inputs";
-import { typeAndName } from "../plan/logical-names";
+import type { Ownership } from "../model/inputs";
+import { typeAndName } from "../model/logical-names";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../base/errors";
 import { noPulumi } from "./plugins";
-import { helperVariables } from "../engine/helper-command";
+import { helperVariables } from "../system/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";
 import { withoutDeadAgent } from "./ssh-agent";
 import { prepareStackFolder } from "./stack-folder";
@@ -28,7 +28,7 @@ import { inDefaultOrganization, readStack, requireKnown } from "./stack-state";
 import { concurrentChangeText } from "./up-outcome";
 import { project, type StackState } from "./state";
 import { guardedFolder } from "../system/temp-folders";
-import { addedVariables, environment } from "../engine/own-environment";
+import { addedVariables, environment } from "../system/own-environment";
 
 /** The `run` method of PulumiCommand, which the SDK's type declarations omit. */
 interface Runner {

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
-import type { LockHolder, StackLock } from "../plan/guards/locks";
+import type { LockHolder, StackLock } from "./lock-decision";
 import { launchScript } from "../system/launch";
 import { project, type StackState } from "./state";
 import { namesIn, entryPaths } from "../system/try-read";

@@ -1,6 +1,6 @@
-import type { Guard } from "../plan/guards/removal";
-import { hostOfResource, kindOf, ownerOf, typeAndName } from "../plan/logical-names";
-import type { Deployed } from "../plan/cluster-change";
+import type { Guard } from "./removal-guards";
+import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
+import type { Deployed } from "../model/cluster-change";
 
 /** The project name in Pulumi.yaml, shared by the stacks of `pulumi up` and of the CLI. */
 export const project = "mesos-matrix";

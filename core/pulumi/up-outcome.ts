@@ -1,4 +1,4 @@
-import type { PreparedCluster } from "../plan/cluster-change";
+import type { PreparedCluster } from "../model/cluster-change";
 
 /** How the creation or update of a stack ended. */
 export type UpOutcome =

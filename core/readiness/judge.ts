@@ -1,10 +1,10 @@
 import { isMarathonFailover } from "../mesos/services/marathon-exit-codes";
 import { atLeast, isVersion } from "../mesos/versions";
 import { count } from "../base/text";
-import type { ReadinessNode } from "../plan/types";
+import type { ReadinessNode } from "../model/plan";
 import { versionMismatch } from "./reported-version";
-import { unmetMarathonConditions } from "./marathon";
-import { isElected, leaderAmong, type Missing, type NodeObservation } from "./observation";
+import { unmetMarathonConditions } from "../observation/marathon";
+import { isElected, leaderAmong, type Missing, type NodeObservation } from "../observation/observation";
 
 export interface ReadinessJudgement {
   readonly missing: readonly Missing[];

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { errorMessage } from "../base/errors";
-import { survivingKill } from "../engine/survive-kill";
-import type { ReadinessPlan } from "../plan/types";
+import { survivingKill } from "../system/survive-kill";
+import type { ReadinessPlan } from "../model/plan";
 import { proveReady } from "./prove";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "./variables";
 
@@ -22,7 +22,7 @@ async function main(): Promise<number> {
 
 async function check(plan: ReadinessPlan, isNew: boolean, signal: AbortSignal): Promise<number> {
   const options = { signal, onProgress: (line: string) => void process.stderr.write(`${line}\n`) };
-  const failure = isNew ? undefined : await (await import("./rollout.js")).rollOut(plan, options);
+  const failure = isNew ? undefined : await (await import("./rollout/rollout.js")).rollOut(plan, options);
   const starts = process.env[cellStartsVariable] === "true" ? "before-apps" : "all";
   let proof = failure ?? (await proveReady(plan, { ...options, starts }));
   // This must not wait for the end of the update: the apps are deployed next, and the update may fail.
@@ -30,7 +30,7 @@ async function check(plan: ReadinessPlan, isNew: boolean, signal: AbortSignal): 
   const isMesosReady =
     "ready" in proof || plan.nodes.some(({ user, container }) => user !== undefined && container === culprit);
   if (!isNew && isMesosReady) {
-    const hasRestarted = await (await import("./gone-agents.js")).dismissOldIds(plan, [], options);
+    const hasRestarted = await (await import("./rollout/gone-agents.js")).dismissOldIds(plan, [], options);
     if (hasRestarted && "ready" in proof) proof = await proveReady(plan, { ...options, starts });
   }
   if ("ready" in proof) {

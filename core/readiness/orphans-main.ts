@@ -1,8 +1,8 @@
 import { text } from "node:stream/consumers";
 import { errorMessage } from "../base/errors";
-import { linkOf, withHosts } from "../engine/hosts";
+import { linkOf, withHosts } from "../connection/host-links";
 import { noteVariable, removeOrphans } from "../engine/orphans";
-import type { HostPlan } from "../plan/types";
+import type { HostPlan } from "../model/plan";
 
 /** The JSON that this program reads from stdin. */
 interface Order {

@@ -1,11 +1,11 @@
 import { marathonExit } from "../mesos/services/marathon-exit-codes";
 import { count, withCounts } from "../base/text";
-import type { ReadinessNode, ReadinessPlan } from "../plan/types";
+import type { ReadinessNode, ReadinessPlan } from "../model/plan";
 import { judge, type ReadinessJudgement } from "./judge";
-import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
-import { logExcerpt } from "./log-excerpt";
-import { observe } from "./observe";
-import type { NodeObservation, Unready } from "./observation";
+import { type HostLinks, linkOf, withHosts } from "../connection/host-links";
+import { logExcerpt } from "../observation/log-excerpt";
+import { observe } from "../observation/observe";
+import type { NodeObservation, Unready } from "../observation/observation";
 import { waitFor } from "../base/wait";
 import { awaitUserContainers, type Starts } from "./user-containers";
 

@@ -1,6 +1,6 @@
 import { printable } from "../base/text";
 import { allVersions, compareVersions, findVersion, isVersion, tagKind, releaseOf } from "../mesos/versions";
-import type { NodeObservation } from "./observation";
+import type { NodeObservation } from "../observation/observation";
 
 /** How many characters of a commit hash to show in messages. */
 const shown = 12;

@@ -1,8 +1,8 @@
 import { text } from "node:stream/consumers";
 import { errorMessage } from "../base/errors";
-import type { HostPlan, RetirementPlan } from "../plan/types";
+import type { HostPlan, RetirementPlan } from "../model/plan";
 import { listNetworks } from "../engine/docker-queries";
-import { retire } from "../engine/retire";
+import { retire } from "../connection/retire";
 import { newClusterVariable } from "./variables";
 import { waitFor } from "../base/wait";
 

@@ -1,7 +1,7 @@
 import { docker } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
-import type { ReadinessNode } from "../plan/types";
-import { withDependencies } from "../plan/user-dependencies";
+import type { ReadinessNode } from "../model/plan";
+import { withDependencies } from "../model/user-dependencies";
 
 /** Half of Compose's default, because every cell waits this long for a container that ignores its stop signal. */
 const graceSeconds = 5;

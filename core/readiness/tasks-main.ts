@@ -1,14 +1,14 @@
 import { text } from "node:stream/consumers";
-import type { HostPlan, TaskRemovalPlan } from "../plan/types";
+import type { HostPlan, TaskRemovalPlan } from "../model/plan";
 import { DockerError } from "../engine/docker";
 import { cleanHost } from "../engine/host-cleanup";
-import { linkOf, withHosts } from "../engine/hosts";
-import { HostError } from "../engine/ssh/link";
+import { linkOf, withHosts } from "../connection/host-links";
+import { HostError } from "../ssh/link";
 import { agentOn, removeTaskContainers } from "../engine/task-containers";
 import { listVolumes } from "../engine/docker-queries";
-import { LABEL } from "../plan/labels";
-import { readHostRecord } from "../engine/ssh/stored-login";
-import { isSameHost } from "../plan/logical-names";
+import { LABEL } from "../model/labels";
+import { readHostRecord } from "../ssh/stored-login";
+import { isSameHost } from "../model/logical-names";
 
 /** The JSON that this program reads from stdin: the agent whose tasks are to be removed, and its host. */
 interface Order extends Omit<TaskRemovalPlan, "host"> {

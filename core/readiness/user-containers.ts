@@ -2,8 +2,8 @@
 // and in a cell for the recording.
 import { redactSecretsOf } from "../engine/container-log";
 import { docker, DockerError } from "../engine/docker";
-import { type HostLinks, linkOf } from "../engine/hosts";
-import type { ReadinessNode, ReadinessPlan } from "../plan/types";
+import { type HostLinks, linkOf } from "../connection/host-links";
+import type { ReadinessNode, ReadinessPlan } from "../model/plan";
 import {
   type ExitStreak,
   isUserFailure,
@@ -12,12 +12,17 @@ import {
   withExit,
   withOutdatedJobs,
   withUnawaitedJobs,
-} from "./judge-user";
-import type { Missing, NodeObservation, Unready } from "./observation";
-import { observe } from "./observe";
+} from "../observation/judge-user";
+import type { Missing, NodeObservation, Unready } from "../observation/observation";
+import { observe } from "../observation/observe";
 import { waitFor } from "../base/wait";
-import { commandFault, type CommandFault, commandFaultText, notExecutableRemedy } from "./command-fault";
-import { logExcerpt } from "./log-excerpt";
+import {
+  commandFault,
+  type CommandFault,
+  commandFaultText,
+  notExecutableRemedy,
+} from "../observation/command-fault";
+import { logExcerpt } from "../observation/log-excerpt";
 import { WaitProgress } from "./wait-progress";
 
 /**

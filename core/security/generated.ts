@@ -1,6 +1,6 @@
 import { recipesOf, withPasswords } from "../plan/generated";
-import type { PreparedCluster } from "../plan/cluster-change";
-import type { Recipe } from "../plan/types";
+import type { PreparedCluster } from "../model/cluster-change";
+import type { Recipe } from "../model/plan";
 import { readGenerated } from "../inventory/deployed";
 import { authorityCertificate, newPrivateKey, nodeCertificate, type Authority } from "./authority";
 import { newPassword } from "./passwords";

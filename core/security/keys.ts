@@ -1,9 +1,9 @@
 import { sslSetting } from "../mesos/flags/ssl";
-import { usesTls } from "../plan/scheme";
-import type { ClusterPlan } from "../plan/types";
+import { usesTls } from "../model/scheme";
+import type { ClusterPlan } from "../model/plan";
 import { generatedSecrets } from "../system/secrets";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "./passwords";
-import { flagFilePath, tokenKeyFile } from "../plan/node-paths";
+import { flagFilePath, tokenKeyFile } from "../model/node-paths";
 
 /**
  * Reads what to hide in a test's output: the masters' TLS key, the key that signs the executors' tokens, and the

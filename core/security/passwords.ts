@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { fileText } from "../engine/container-log";
-import { linkOf, withHosts } from "../engine/hosts";
+import { linkOf, withHosts } from "../connection/host-links";
 import { parseCredentials } from "../mesos/flags/credentials";
 import { principals } from "../plan/generated";
-import type { PreparedCluster } from "../plan/cluster-change";
-import type { ClusterPlan, ContainerPlan } from "../plan/types";
-import { located } from "../inventory/host-addresses";
-import { flagFilePath } from "../plan/node-paths";
+import type { PreparedCluster } from "../model/cluster-change";
+import type { ClusterPlan, ContainerPlan } from "../model/plan";
+import { located } from "../records/host-addresses";
+import { flagFilePath } from "../model/node-paths";
 
 type Passwords = Readonly<Record<string, string>>;
 

@@ -1,11 +1,11 @@
 // Checks the arguments of a script, which no compiler may have seen.
-import { parseDuration } from "../config/fields/duration";
-import { formatPath, type Path, show } from "../config/problems/fault";
-import { meantBy, sharingWords } from "../config/problems/other-words";
-import { asBoolean, asNumber } from "../config/problems/scalars";
-import { ConfigError, type Problem } from "../config/problems/problem";
+import { parseDuration } from "../validation/duration";
+import { formatPath, type Path, show } from "../validation/fault";
+import { meantBy, sharingWords } from "../validation/other-words";
+import { asBoolean, asNumber } from "../validation/scalars";
+import { ConfigError, type Problem } from "../validation/problem";
 import { oneOf } from "../base/text";
-import { inJavaScript, literal } from "../config/problems/script-hints";
+import { inJavaScript, literal } from "../validation/script-hints";
 import { isMapping } from "../base/json";
 
 /** What an argument or option must be. */

@@ -1,9 +1,9 @@
 import { constants } from "node:os";
 import { StringDecoder } from "node:string_decoder";
 import { errorMessage, PreconditionError } from "../base/errors";
-import { startProgram } from "../engine/program";
-import { Redactor, type Secrets } from "../engine/redact";
-import { environment } from "../engine/own-environment";
+import { startProgram } from "./program";
+import { Redactor, type Secrets } from "../redaction/redact";
+import { environment } from "./own-environment";
 import { appendFileSync, closeSync, openSync } from "node:fs";
 
 /**

@@ -1,7 +1,7 @@
 // A process that is killed cannot clean up, so a second process waits to do that. This guard reads from a pipe that
 // only the first process has open, and sees the end of that pipe however the process dies.
 import type { Socket } from "node:net";
-import { startProgram } from "../engine/program";
+import { startProgram } from "./program";
 import { workerVariable } from "./leftover-processes";
 
 export interface ProcessGuard {

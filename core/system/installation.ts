@@ -4,7 +4,7 @@ import { packageRoot, stateDir } from "./paths";
 import { orUndefined } from "../base/errors";
 
 /**
- * Links this package into the state folder, where a stack's commands look last (core/engine/helper-command.ts). They need the
+ * Links this package into the state folder, where a stack's commands look last (core/system/helper-command.ts). They need the
  * link if the Pulumi project does not have the package in its node_modules, as with an inline program or a dependency
  * of a dependency under pnpm.
  */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { stateDir } from "../engine/state-folder";
+import { stateDir } from "./state-folder";
 
 /** The package's root folder, which contains `dist/`. */
 export const packageRoot = path.resolve(__dirname, "..", "..", "..");

@@ -1,8 +1,8 @@
 import { getServers } from "node:dns";
 import { isIPv4 } from "node:net";
-import type { UsedRange } from "../plan/subnet-choice";
+import type { UsedRange } from "../model/subnet-choice";
 import { tryReadJson, tryReadText } from "./try-read";
-import { machineFile, selectedMachine } from "../engine/remote/selection";
+import { machineFile, selectedMachine } from "./machine-selection";
 
 /**
  * Lists the IPv4 routes (from all routing tables) and the name servers of this machine, or of the selected one. A cluster's

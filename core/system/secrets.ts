@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { aclFinding } from "../config/flags/closed-acls";
-import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../config/spec";
+import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../model/spec/spec";
 import {
   credentialsFor,
   CredentialsError,
@@ -11,7 +11,7 @@ import {
 import { credentialsIn } from "../mesos/flags/flag-files";
 import type { FlagFile } from "../plan/containers/user-flags";
 import { contentsOf, secretVariables, type Content } from "../plan/contents";
-import { isDistinctive } from "../plan/hidden/values";
+import { isDistinctive } from "../redaction/values";
 
 /** The contents of secrets and files, keyed by their names in the plan. */
 type Texts = Record<"secrets" | "files", Record<string, string>>;

@@ -1,12 +1,12 @@
 // Release 0.5.0 kept a run's own state in the types of the config and in the events, where programs can see it. These
 // types and functions translate it, for the library and for `--log-format json`.
-import type { DrillSpec } from "../../core/config/drills/drill-spec";
-import type { CellSpec, MatrixSpec } from "../../core/config/spec";
-import type { ExpectedOutcome } from "../../automation/observation/claims/outcome/claim";
-import type { Footprint } from "../../automation/observation/claims/outcome/footprint";
-import type { Launch } from "../../automation/observation/claims/outcome/launches";
+import type { DrillSpec } from "../../core/model/spec/drill-spec";
+import type { CellSpec, MatrixSpec } from "../../core/model/spec/spec";
+import type { ExpectedOutcome } from "../../automation/drills/claims/outcome/claim";
+import type { Footprint } from "../../automation/drills/claims/outcome/footprint";
+import type { Launch } from "../../automation/drills/claims/outcome/launches";
 import { lostLine, type ReleasedEvent, type RunEvent } from "../../automation/runs/events";
-import type { RunCell } from "../../automation/runs/planned-cells";
+import type { RunCell } from "../../automation/runs/selection/planned-cells";
 
 /** Counts of tasks at the end of a test, by their name without its numbers and ids. */
 type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;

@@ -11,7 +11,7 @@ import { declareCluster, declareWhenPlanned } from "../../components/cluster";
 import { type Declaration, deploy } from "../../components/deployment";
 import { storePlan, withPlanHidden } from "../../components/stored-plan";
 import { isMapping } from "../../core/base/json";
-import { clusterType } from "../../core/plan/logical-names";
+import { clusterType } from "../../core/model/logical-names";
 import type { MesosClusterSettings } from "./settings-types";
 
 type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;

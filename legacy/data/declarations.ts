@@ -1,8 +1,8 @@
 import { hasDigest } from "../../core/pulumi/short-diff";
 import { same } from "../../core/base/same";
-import { LABEL } from "../../core/plan/labels";
-import { kindOf, ownerOf, scopedName, typeAndName } from "../../core/plan/logical-names";
-import type { ClusterPlan, ReadinessPlan } from "../../core/plan/types";
+import { LABEL } from "../../core/model/labels";
+import { kindOf, ownerOf, scopedName, typeAndName } from "../../core/model/logical-names";
+import type { ClusterPlan, ReadinessPlan } from "../../core/model/plan";
 import type { OwnResource } from "../../core/pulumi/program-state";
 import { isOurs } from "../../core/inventory/resource-history";
 

@@ -11,7 +11,7 @@ import {
   type LockFileHolder,
 } from "../../core/system/lock-file";
 import { locksFolder, warmFolder } from "../../core/system/paths";
-import { isPurpose, type Holder, type Purpose } from "../../core/inventory/holds/purpose";
+import { isPurpose, type Holder, type Purpose } from "../../core/records/holds/purpose";
 
 /** The purposes of the stack lock, by the first word of its `work`. Any other word means an update. */
 const stackWork: Readonly<Record<string, Purpose>> = { cell: "test", down: "removal", reset: "reset" };

@@ -9,13 +9,13 @@ const path = require("node:path");
 const { isBuilt, markBuilt } = require("../../core/launch/build");
 const { root, ownPulumiHome } = require("../../core/launch/layout");
 const { packagesPresent } = require("../../core/launch/packages");
-const { restorePart, savePart } = require("./cache-archives");
-const { currentKey } = require("./cache-key");
-const { cacheableImages, folderPart, imagesPart } = require("./cache-parts");
-const { ownPluginsPresent } = require("./plugins");
-const { downloadedPulumi, downloadedPulumiPresent } = require("./pulumi");
+const { restorePart, savePart } = require("./action/cache-archives");
+const { currentKey } = require("./action/cache-key");
+const { cacheableImages, folderPart, imagesPart } = require("./action/cache-parts");
+const { ownPluginsPresent } = require("./set-up/plugins");
+const { downloadedPulumi, downloadedPulumiPresent } = require("./set-up/pulumi");
 
-/** @typedef {import("./cache-archives").Part} Part */
+/** @typedef {import("./action/cache-archives").Part} Part */
 
 /** @param {string[]} args @returns {Promise<number>} exit code */
 async function main([action, given, ...rest]) {

@@ -1,5 +1,5 @@
 // @ts-check
-// The test runner behind `npm test` and its sibling scripts; test-request.js has the usage. It sets up what the chosen
+// The test runner behind `npm test` and its sibling scripts; test-runner/request.js has the usage. It sets up what the chosen
 // suites need, and runs them in parallel where possible.
 "use strict";
 const { setMaxListeners } = require("node:events");
@@ -7,19 +7,19 @@ const path = require("node:path");
 const { nodeBinary } = require("../../core/launch/layout");
 const { packagesPresent } = require("../../core/launch/packages");
 const { run } = require("../../core/launch/run");
-const { mostProcesses } = require("./test-clusters");
-const { check } = require("./test-jobs");
-const { suiteList } = require("./test-list");
-const { runJobs } = require("./test-queue");
-const { readRequest, usage } = require("./test-request");
-const { openSandbox, countClusters } = require("./test-sandbox");
-const { jobsOf, batchesOf } = require("./test-selection");
-const { allSuites, suiteNamed, setUpCalls } = require("./test-suites");
-const { printSummary } = require("./test-summary");
-const { secondsOf, saveTimes } = require("./test-times");
+const { mostProcesses } = require("./test-runner/clusters");
+const { check } = require("./test-runner/jobs");
+const { suiteList } = require("./test-runner/list");
+const { runJobs } = require("./test-runner/queue");
+const { readRequest, usage } = require("./test-runner/request");
+const { openSandbox, countClusters } = require("./test-runner/sandbox");
+const { jobsOf, batchesOf } = require("./test-runner/selection");
+const { allSuites, suiteNamed, setUpCalls } = require("./test-runner/suites");
+const { printSummary } = require("./test-runner/summary");
+const { secondsOf, saveTimes } = require("./test-runner/times");
 
-/** @typedef {import("./test-queue").Result} Result */
-/** @typedef {import("./test-request").Request} Request */
+/** @typedef {import("./test-runner/queue").Result} Result */
+/** @typedef {import("./test-runner/request").Request} Request */
 
 /** @param {string[]} args @returns {Promise<number>} the exit code */
 async function main(args) {
@@ -87,7 +87,7 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
     const repeated = Array.from({ length: repeat }, () => some).flat();
     results.push(...(await runJobs(repeated, { most: mostProcesses, signal })));
   };
-  /** @param {string} suite @param {import("./test-counts").Counts} counts */
+  /** @param {string} suite @param {import("./test-runner/counts").Counts} counts */
   const hasFailed = (suite, counts) => {
     if (counts.failed > 0 || jobs.some((job) => job.suite === suite)) results.push({ suite, ...counts });
     return counts.failed > 0;
@@ -121,7 +121,7 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
 
 /**
  * Runs the setup script outside the sandbox, because a Docker engine that it starts must outlive the run.
- * @param {string[][]} calls @param {AbortSignal} signal @returns {Promise<import("./test-counts").Counts>}
+ * @param {string[][]} calls @param {AbortSignal} signal @returns {Promise<import("./test-runner/counts").Counts>}
  */
 async function setUp(calls, signal) {
   for (const args of calls) {

@@ -16,7 +16,7 @@ import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
-import { engineSocket } from "../../core/plan/node-paths";
+import { engineSocket } from "../../core/model/node-paths";
 
 /**
  * The kinds of external call that these tests count. Each call is logged as a line that starts with its kind.

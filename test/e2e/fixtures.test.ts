@@ -10,7 +10,7 @@ import { root, type Ended } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const { toolPrograms } = createRequire(__filename)(
-  path.join(root, "packages", "toolchain", "build-tools.js"),
+  path.join(root, "packages/toolchain/rigs/build-tools.js"),
 ) as {
   toolPrograms: (name: string) => string;
 };

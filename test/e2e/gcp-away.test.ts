@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord, recordCluster, recordPool } from "../../core/inventory/cluster-record";
-import { recordedHosts, recordMadeHost } from "../../core/inventory/host-record";
+import { readRecord, recordCluster, recordPool } from "../../core/records/cluster-record";
+import { recordedHosts, recordMadeHost } from "../../core/records/host-record";
 import { ownProcess } from "../../core/system/process-name";
 import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";

@@ -5,7 +5,7 @@ import { apacheImage } from "../../core/images/sources/apache/apache";
 import { withJava } from "../../core/images/sources/java";
 import { withCluster } from "../../automation/library/cluster";
 import type { RunReport } from "../../automation/report/run-report";
-import { parseCluster } from "../../core/config/cluster-file";
+import { parseCluster } from "../../core/config/cluster/cluster-file";
 import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
 import { cli, quietOptions, root, Scratch, start, uniqueName } from "../helpers/harness";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import * as path from "node:path";
-import { allWarm } from "../../core/inventory/warm-record";
+import { allWarm } from "../../core/records/warm-record";
 import type { CellResult } from "../../automation/report/run-report";
 import { workerOf } from "../../core/system/leftover-processes";
 import { docker } from "../../core/engine/docker";

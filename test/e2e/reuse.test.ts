@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
 import { cellMemory } from "../../core/checks/capacity";
 import { WarmClusters } from "../../automation/clusters/warm/warm-clusters";
-import { loadMatrixFile } from "../../core/config/load";
+import { loadMatrixFile } from "../../core/config/files/load";
 import { withEnv } from "../helpers/with-env";
 import { livenessOf, processName } from "../../core/system/process-name";
 import { docker } from "../../core/engine/docker";

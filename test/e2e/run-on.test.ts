@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { onMachine } from "../../core/engine/remote/selection";
+import { onMachine } from "../../core/system/machine-selection";
 import { reconnect } from "../../core/hosts/machines/connect";
 import { BuildError } from "../../core/images/build/build-error";
 import { buildOnce } from "../../core/images/build/build-once";
@@ -16,7 +16,7 @@ import { eventually } from "../helpers/mesos";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, loginTo, runOn, startMachines } from "../lab/machines";
 import { planChange } from "../../core/change/change";
-import { loadMatrixFile } from "../../core/config/load";
+import { loadMatrixFile } from "../../core/config/files/load";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js")];
 

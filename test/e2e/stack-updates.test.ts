@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { typeAndName } from "../../core/plan/logical-names";
+import { typeAndName } from "../../core/model/logical-names";
 import { docker } from "../../core/engine/docker";
 import { labelled, vendorMesos } from "../helpers/harness";
 import { addressOf, leadingState } from "../helpers/mesos";

@@ -6,7 +6,7 @@ import { deployedPlan } from "../../core/inventory/deployed";
 import { readResults } from "../../automation/runs/results/previous-runs";
 import { localBase } from "../../core/images/debian-base";
 import { resolveImages } from "../../core/images/resolve";
-import { loadClusterFile } from "../../core/config/load";
+import { loadClusterFile } from "../../core/config/files/load";
 import { docker } from "../../core/engine/docker";
 import { serviceAddress } from "../../core/plan/cluster";
 import { eventually } from "../helpers/mesos";

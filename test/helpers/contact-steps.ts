@@ -5,9 +5,9 @@ import { recordExchange } from "../../automation/observation/recorder/recording"
 import type { Reach } from "../../automation/observation/exchange/recording";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { readDeployed } from "../../core/inventory/deployed";
-import { withHosts } from "../../core/engine/hosts";
-import type { ClusterPlan } from "../../core/plan/types";
-import { observe } from "../../core/readiness/observe";
+import { withHosts } from "../../core/connection/host-links";
+import type { ClusterPlan } from "../../core/model/plan";
+import { observe } from "../../core/observation/observe";
 import { readNode, writeNode } from "./zookeeper-client";
 import { quietOptions } from "./harness";
 

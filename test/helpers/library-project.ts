@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { plansIn } from "../../core/inventory/stored-plans";
 import type { StackState } from "../../core/pulumi/state";
 import { listContainers } from "../../core/engine/docker-queries";
-import type { ClusterPlan } from "../../core/plan/types";
+import type { ClusterPlan } from "../../core/model/plan";
 import { type Ended, root, type Running, Scratch, start } from "./harness";
 import { settings as usual } from "./library-stack";
 

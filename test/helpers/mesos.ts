@@ -30,7 +30,7 @@ export async function leadingState(
 ): Promise<(MasterState & { address: string }) | undefined> {
   for (const address of masters) {
     // Query /health first, because Mesos can crash if its metrics are requested before it has finished
-    // starting (see core/readiness/observe.ts).
+    // starting (see core/observation/observe.ts).
     if ((await get(`http://${address}/health`).catch(() => undefined))?.status !== 200) continue;
     const metrics = await getJson(`http://${address}/metrics/snapshot`);
     if ((metrics as Record<string, number> | undefined)?.["master/elected"] !== 1) continue;

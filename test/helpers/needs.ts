@@ -6,7 +6,7 @@ import type { AsyncFunc, Func, Suite, Test } from "mocha";
 import { packageRoot } from "../../core/system/paths";
 
 const { waitForClusters } = createRequire(__filename)(
-  path.join(packageRoot, "packages/toolchain/test-clusters.js"),
+  path.join(packageRoot, "packages/toolchain/test-runner/clusters.js"),
 ) as {
   waitForClusters: AsyncFunc;
 };

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { ClusterSpec } from "../../core/config/spec";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { planChange } from "../../core/change/change";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
-import type { ClusterPlan, ContainerPlan } from "../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../core/model/plan";
 import { docker } from "../../core/engine/docker";
 
 /** A fault to inject into a container by overriding parts of its plan. */

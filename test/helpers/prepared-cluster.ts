@@ -1,9 +1,9 @@
-import type { ClusterSpec } from "../../core/config/spec";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { planCluster } from "../../core/plan/cluster";
-import type { PlanInputs } from "../../core/plan/inputs";
-import { planUpdate } from "../../core/plan/kept/update";
-import type { PreparedCluster } from "../../core/plan/cluster-change";
-import type { ClusterPlan } from "../../core/plan/types";
+import type { PlanInputs } from "../../core/model/inputs";
+import { planUpdate } from "../../core/update/plan-update";
+import type { PreparedCluster } from "../../core/model/cluster-change";
+import type { ClusterPlan } from "../../core/model/plan";
 
 /** Plans a new cluster, or the update of a deployed one, without asking any engine. */
 export function preparedCluster(

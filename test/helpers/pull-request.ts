@@ -32,8 +32,7 @@ export class PullRequest implements Disposable {
   /** @param workflows the folder of the workflows, relative to our repository */
   constructor(workflows: string) {
     this.#workflows = path.join(root, workflows);
-    const scripts = ["action", "cache-key.js", "cache-archives.js"].map((one) => `packages/toolchain/${one}`);
-    for (const name of ["core/launch", ...scripts])
+    for (const name of ["core/launch", "packages/toolchain/action"])
       cpSync(path.join(root, name), path.join(this.#hub, name), { recursive: true });
     for (const name of ["cache", "setup"]) this.#write(`packages/toolchain/${name}.js`, "");
     this.#write("bin/mesos-matrix", product);

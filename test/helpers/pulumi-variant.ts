@@ -9,7 +9,7 @@ import { packageRoot } from "../../core/system/paths";
  */
 export function pulumiVariant(variant: "s3Pulumi" | "cloudPulumi", folder: string): string {
   const load = (name: string): unknown =>
-    createRequire(__filename)(path.join(packageRoot, "packages/toolchain", name));
+    createRequire(__filename)(path.join(packageRoot, "packages/toolchain/pulumi-builds", name));
   const { goBinaryPath } = load("go-build.js") as { goBinaryPath: (binary: unknown) => string };
   const { binaries } = load("binaries.js") as { binaries: Record<string, unknown> };
   const usual = path.join(process.env.MESOS_MATRIX_PULUMI_ROOT ?? "", "bin");

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import * as runtimeState from "@pulumi/pulumi/runtime/state";
-import { typeAndName } from "../../core/plan/logical-names";
+import { typeAndName } from "../../core/model/logical-names";
 
 /** Gives a function its own Pulumi settings, as the Automation API does for a program. The SDK's types omit it. */
 const { withLocalStorage } = runtimeState as unknown as { withLocalStorage: <T>(work: () => T) => T };

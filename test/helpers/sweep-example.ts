@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { exchangeFile, type Message, readExchange } from "../../automation/observation/exchange/message";
-import { allWarm } from "../../core/inventory/warm-record";
+import { allWarm } from "../../core/records/warm-record";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { exampleContainers } from "./containers-example";
 import { cli, patient, root, Scratch } from "./harness";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import type { KnownCluster } from "../../core/inventory/known-clusters";
-import { allWarm, readWarm, warmStatus } from "../../core/inventory/warm-record";
+import { allWarm, readWarm, warmStatus } from "../../core/records/warm-record";
 import { caretakerLock } from "../../automation/clusters/warm/caretaker";
 import { lockHolderOf } from "../../core/system/lock-file";
 import type { CellResult, RunReport } from "../../automation/report/run-report";

@@ -1,6 +1,6 @@
 import { promisify } from "node:util";
 import { ACL, CreateMode } from "node-zookeeper-client";
-import { inZookeeper } from "../../core/engine/zookeeper-session";
+import { inZookeeper } from "../../core/connection/zookeeper-session";
 
 /** Creates a persistent znode. @param server `host:port` */
 export async function writeNode(server: string, path: string, content: string): Promise<void> {

@@ -8,8 +8,11 @@ import { pack } from "../helpers/image-archive";
 
 type Action = (folder: string, key: string, part: unknown) => Promise<string>;
 const toolchain = createRequire(path.join(root, "packages", "toolchain", "cache.js"));
-const { restorePart, savePart } = toolchain("./cache-archives") as Record<"restorePart" | "savePart", Action>;
-const { imagesPart } = toolchain("./cache-parts") as {
+const { restorePart, savePart } = toolchain("./action/cache-archives") as Record<
+  "restorePart" | "savePart",
+  Action
+>;
+const { imagesPart } = toolchain("./action/cache-parts") as {
   imagesPart: (isOfJob: (image: string) => boolean) => unknown;
 };
 

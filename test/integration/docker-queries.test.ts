@@ -15,7 +15,7 @@ import {
   listVolumes,
   liveStates,
 } from "../../core/engine/docker-queries";
-import { LABEL } from "../../core/plan/labels";
+import { LABEL } from "../../core/model/labels";
 import { Scratch, uniqueName } from "../helpers/harness";
 import { withEnv } from "../helpers/with-env";
 

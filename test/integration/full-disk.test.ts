@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { ClusterHeldError, holdCluster } from "../../core/inventory/holds/hold";
+import { ClusterHeldError, holdCluster } from "../../core/records/holds/hold";
 import { locksFolder, stateDir } from "../../core/system/paths";
-import { failureMessage } from "../../core/engine/failure";
+import { failureMessage } from "../../core/connection/failure";
 import { needsRoot } from "../helpers/needs";
 import { SmallDisk } from "../helpers/small-disk";
 import { withEnv } from "../helpers/with-env";

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
-import { firewallVariables } from "../../core/plan/hosts/firewall";
-import { checkVariables, prepareVariables } from "../../core/plan/hosts/preparation";
+import { firewallVariables } from "../../core/placement/firewall";
+import { checkVariables, prepareVariables } from "../../core/placement/preparation";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { closedPorts, listeners, openPorts } from "../lab/ports";
 import { needsCgroupV1, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
-import type { FirewallPlan, HostNeeds } from "../../core/plan/types";
+import type { FirewallPlan, HostNeeds } from "../../core/model/plan";
 
 const needs: HostNeeds = { cgroupV1: false, engineBelow: undefined };
 

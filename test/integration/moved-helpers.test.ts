@@ -8,7 +8,7 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
 import { openStack } from "../../core/pulumi/stack";
-import { helperCommand } from "../../core/engine/helper-command";
+import { helperCommand } from "../../core/system/helper-command";
 import { root, Scratch, uniqueName } from "../helpers/harness";
 
 describe("the state of one of the CLI's stacks", () => {

@@ -8,7 +8,7 @@ import { cli, Scratch, uniqueName } from "../helpers/harness";
 import { engine29 } from "../helpers/engine-29";
 import { TestScheduler } from "../helpers/scheduler";
 import { until } from "../helpers/until";
-import { engineSocket } from "../../core/plan/node-paths";
+import { engineSocket } from "../../core/model/node-paths";
 
 interface Printed {
   readonly leader: { readonly published: string };

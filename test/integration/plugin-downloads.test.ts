@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { pluginVersions } from "../../core/pulumi/plugins";
 import { packageRoot } from "../../core/system/paths";
-import { collectOutput, startProgram } from "../../core/engine/program";
+import { collectOutput, startProgram } from "../../core/system/program";
 import { cli, Scratch, uniqueName } from "../helpers/harness";
 import { until } from "../helpers/until";
 

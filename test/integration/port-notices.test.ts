@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { withLink } from "../../core/engine/hosts";
+import { withLink } from "../../core/connection/host-links";
 import { announcedPorts, announcePorts } from "../../core/hosts/port-notices";
 import { needsLab } from "../helpers/needs";
 import { until } from "../helpers/until";

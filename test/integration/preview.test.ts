@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { parseCluster } from "../../core/config/cluster-file";
-import type { ClusterSpec } from "../../core/config/spec";
+import { parseCluster } from "../../core/config/cluster/cluster-file";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
 import { clusterSpec } from "../../components/program/cluster-spec";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
-import { changesBetween } from "../../core/plan/changes/changes";
+import { changesBetween } from "../../core/update/changes/changes";
 import { planCluster } from "../../core/plan/cluster";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../core/model/plan";
 import { cli, labelled, Scratch, uniqueName, vendorImage } from "../helpers/harness";
 import { services, servicesScenes } from "../unit/plan/change-scenes-services";
 import {

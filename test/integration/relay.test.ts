@@ -8,9 +8,9 @@ import { chooseSubnet } from "../../core/checks/subnet";
 import { relayImage } from "../../core/images/sources/helper-images";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
 import { docker } from "../../core/engine/docker";
-import { Relay, type ClusterNetwork } from "../../core/engine/relay/relay";
-import { RelayTunnels } from "../../core/engine/relay/tunnels";
-import { Addresses } from "../../core/plan/subnet";
+import { Relay, type ClusterNetwork } from "../../core/connection/relay/relay";
+import { RelayTunnels } from "../../core/connection/relay/tunnels";
+import { Addresses } from "../../core/model/subnet";
 import { labelled, quietOptions, uniqueName } from "../helpers/harness";
 import { finish } from "../lab/run";
 import { until } from "../helpers/until";
@@ -115,7 +115,7 @@ describe("the cluster network relay", function () {
 
   it("stops when its owner process is killed, even with an open connection", async () => {
     const before = await labelled(label);
-    const script = `require(${JSON.stringify(require.resolve("../../core/engine/relay/relay"))})
+    const script = `require(${JSON.stringify(require.resolve("../../core/connection/relay/relay"))})
       .Relay.open(${JSON.stringify(network)}, "${image}")
       .then((relay) => relay.connect("${server}", 7)).then(() => console.log("open"))`;
     const owner = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "pipe", "inherit"] });

@@ -6,7 +6,7 @@ import { localBase } from "../../core/images/debian-base";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
 import { docker } from "../../core/engine/docker";
 import { defaultSocket } from "../../core/engine/docker-address";
-import { LABEL } from "../../core/plan/labels";
+import { LABEL } from "../../core/model/labels";
 import { labelled, Scratch, uniqueName } from "../helpers/harness";
 
 /**

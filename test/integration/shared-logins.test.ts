@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { docker } from "../../core/engine/docker";
-import { withLinks } from "../../core/engine/hosts";
-import { withSharedLogins } from "../../core/engine/ssh/link";
+import { withLinks } from "../../core/connection/host-links";
+import { withSharedLogins } from "../../core/ssh/link";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
 

@@ -14,7 +14,7 @@ import { StackLockedError } from "../../core/pulumi/stack-lock";
 import * as state from "../../core/pulumi/stack-state";
 import { guardsIn, type StackState } from "../../core/pulumi/state";
 import { packageRoot } from "../../core/system/paths";
-import { runProgram, startProgram } from "../../core/engine/program";
+import { runProgram, startProgram } from "../../core/system/program";
 import { Scratch } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { PulumiCloud, tokenOf } from "../helpers/pulumi-cloud";
@@ -53,7 +53,7 @@ function folder(scratch: Scratch, isCompressed: boolean): Backend {
 /** Starts moto on loopback, and uses the slim CLI that has Pulumi's S3 driver. */
 async function s3(scratch: Scratch): Promise<Backend> {
   const load = (name: string): unknown =>
-    createRequire(__filename)(path.join(packageRoot, "packages/toolchain", name));
+    createRequire(__filename)(path.join(packageRoot, "packages/toolchain/rigs", name));
   const { toolPrograms } = load("build-tools.js") as { toolPrograms: (name: string) => string };
   const server = startProgram(path.join(toolPrograms("moto"), "moto_server"), ["-H", "127.0.0.1", "-p", "0"]);
   let log = "";

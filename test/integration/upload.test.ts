@@ -7,7 +7,7 @@ import { findImage } from "../../core/images/engine-images";
 import { resolveImages } from "../../core/images/resolve";
 import { docker, dockerStream } from "../../core/engine/docker";
 import { dockerSource } from "../../core/engine/docker-source";
-import { SshLink } from "../../core/engine/ssh/link";
+import { SshLink } from "../../core/ssh/link";
 import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import type { HostOptions } from "../lab/host";
 import { Lab } from "../lab/lab";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { inZookeeper } from "../../core/engine/zookeeper-session";
+import { inZookeeper } from "../../core/connection/zookeeper-session";
 import { ZookeeperServer } from "../helpers/zookeeper-server";
 
 describe("a session with ZooKeeper", () => {

@@ -5,7 +5,7 @@ import { packageRoot } from "../../core/system/paths";
 import type { LabHost } from "./host";
 
 const { docker29Programs } = createRequire(__filename)(
-  path.join(packageRoot, "packages", "toolchain", "lab-docker-29.js"),
+  path.join(packageRoot, "packages/toolchain/rigs/lab-docker-29.js"),
 ) as { docker29Programs: () => { engine: string[]; client: string } };
 
 /**

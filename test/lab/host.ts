@@ -55,14 +55,14 @@ type HostNetwork = Pick<LabNetwork, "address" | "plug" | "cable" | "hostNamespac
 
 /** Helpers for the hosts' file system layers, which the setup script builds. */
 const { labBase, cloudSources } = createRequire(__filename)(
-  path.join(packageRoot, "packages", "toolchain", "lab-base.js"),
+  path.join(packageRoot, "packages/toolchain/rigs/lab-base.js"),
 ) as {
   labBase: { docker: string; system: string };
   cloudSources: string;
 };
 
 const { currentSystem } = createRequire(__filename)(
-  path.join(packageRoot, "packages", "toolchain", "lab-current.js"),
+  path.join(packageRoot, "packages/toolchain/rigs/lab-current.js"),
 ) as { currentSystem: (release: Release) => string };
 
 const shell = [

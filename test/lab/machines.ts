@@ -2,7 +2,7 @@
 import { createServer, connect, type AddressInfo, type Socket } from "node:net";
 import { once } from "node:events";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
-import { withLink } from "../../core/engine/hosts";
+import { withLink } from "../../core/connection/host-links";
 import { deliver } from "../../core/images/deliver";
 import { programsImage } from "../../core/images/sources/apache/apache";
 import { quietOptions } from "../helpers/harness";

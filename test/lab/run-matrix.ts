@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { CommandInterruption } from "../../automation/cli/interruption";
 import { runMatrixSpec } from "../../automation/runs/run";
-import { loadMatrixFile } from "../../core/config/load";
+import { loadMatrixFile } from "../../core/config/files/load";
 import { plainView } from "../../automation/terminal/plain";
 
 /**

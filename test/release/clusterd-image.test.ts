@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { clusterdImage } from "../../core/images/sources/clusterd";
 import { localBase } from "../../core/images/debian-base";
-import type { ClusterdSource } from "../../core/config/spec";
+import type { ClusterdSource } from "../../core/model/spec/spec";
 import { docker } from "../../core/engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../core/inventory/deployed";
 import { serviceAddress } from "../../core/plan/cluster";
-import { queryLeader } from "../../core/readiness/ask";
+import { queryLeader } from "../../core/observation/ask";
 import { bringUp } from "../helpers/drills/scenes";
 import { until } from "../helpers/until";
 import { cli, patient, start, uniqueName } from "../helpers/harness";

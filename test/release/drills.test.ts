@@ -1,4 +1,4 @@
-import { clusterDrills } from "../../core/config/drills/drill-spec";
+import { clusterDrills } from "../../core/model/spec/drill-spec";
 import { bringUp, drillCluster, passesDrill } from "../helpers/drills/scenes";
 import { cli, uniqueName } from "../helpers/harness";
 

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../core/system/paths";
 import { asUser, script } from "../../core/hosts/script";
-import { gcpUser, planGcp, startupVariables } from "../../core/plan/hosts/gcp";
+import { gcpUser, planGcp, startupVariables } from "../../core/placement/gcp";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { needsCgroupV1, needsLab } from "../helpers/needs";

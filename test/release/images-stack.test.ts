@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { refreshVariable } from "../../components/program/plan-in-program";
-import { typeAndName } from "../../core/plan/logical-names";
+import { typeAndName } from "../../core/model/logical-names";
 import { simulatorImage } from "../../core/images/sources/simulator";
 import { docker } from "../../core/engine/docker";
 import { quietOptions, Scratch, uniqueName } from "../helpers/harness";

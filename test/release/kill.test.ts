@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { deployedPlan } from "../../core/inventory/deployed";
 import { docker } from "../../core/engine/docker";
 import { serviceAddress } from "../../core/plan/cluster";
-import { queryLeader } from "../../core/readiness/ask";
+import { queryLeader } from "../../core/observation/ask";
 import { until } from "../helpers/until";
 import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync } from "node:fs";
 import * as path from "node:path";
 import { resolveImages } from "../../core/images/resolve";
 import { simulatorImage } from "../../core/images/sources/simulator";
-import type { ImageSource } from "../../core/config/spec";
+import type { ImageSource } from "../../core/model/spec/spec";
 import { docker } from "../../core/engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";

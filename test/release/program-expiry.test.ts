@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../core/engine/docker";
-import { LABEL } from "../../core/plan/labels";
+import { LABEL } from "../../core/model/labels";
 import { root, uniqueName } from "../helpers/harness";
 import { mesos, now } from "../helpers/team";
 import { Project } from "../helpers/library-project";

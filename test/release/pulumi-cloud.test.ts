@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { runProgram } from "../../core/engine/program";
+import { runProgram } from "../../core/system/program";
 import { labelledClusters } from "../../core/inventory/labelled-clusters";
 import { storedFile } from "../fixtures/stored/stacks";
 import { type Ended, labelled, Scratch, uniqueName } from "../helpers/harness";

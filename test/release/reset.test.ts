@@ -6,7 +6,7 @@ import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-t
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { containerProcesses, inspectContainers, listContainers } from "../../core/engine/docker-queries";
-import { inZookeeper } from "../../core/engine/zookeeper-session";
+import { inZookeeper } from "../../core/connection/zookeeper-session";
 import { TestScheduler } from "../helpers/scheduler";
 import { until } from "../helpers/until";
 import { writeNode } from "../helpers/zookeeper-client";

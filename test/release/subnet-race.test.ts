@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
-import { overlaps } from "../../core/plan/subnet-choice";
+import { overlaps } from "../../core/model/subnet-choice";
 import { cli, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";

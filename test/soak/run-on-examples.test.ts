@@ -4,7 +4,7 @@ import { cpSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import type { RunReport } from "../../automation/report/run-report";
-import { loadMatrixFile } from "../../core/config/load";
+import { loadMatrixFile } from "../../core/config/files/load";
 import { resolveImages } from "../../core/images/resolve";
 import { withCompose } from "../helpers/compose-project";
 import { cli, type Ended, quietOptions, root, type Running, Scratch, start } from "../helpers/harness";

@@ -1,5 +1,5 @@
-import type { ClusterSpec, SshTarget } from "../../core/config/spec";
-import type { PlanInputs, ResolvedImage } from "../../core/plan/inputs";
+import type { ClusterSpec, SshTarget } from "../../core/model/spec/spec";
+import type { PlanInputs, ResolvedImage } from "../../core/model/inputs";
 
 /** Builds a small, valid cluster spec. Tests override only the fields that they exercise. */
 export function clusterSpec(change: Partial<ClusterSpec> = {}): ClusterSpec {

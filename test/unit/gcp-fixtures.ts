@@ -1,4 +1,4 @@
-import type { GcpTargetSpec } from "../../core/config/spec";
+import type { GcpTargetSpec } from "../../core/model/spec/spec";
 
 /** Builds a valid Google Cloud target. Tests override only the fields that they exercise. */
 export function gcpTarget(change: Partial<GcpTargetSpec> = {}): GcpTargetSpec {

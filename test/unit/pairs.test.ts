@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { parseWithoutFiles } from "../../core/config/load";
+import { parseWithoutFiles } from "../../core/config/files/load";
 import { type Choice, coverPairs, pairsIn } from "../helpers/pairs/cover";
 import { type Configuration, configuration, configurations, features } from "../helpers/pairs/features";
 import { isMatrix, refused, titleOf } from "../helpers/pairs/features";

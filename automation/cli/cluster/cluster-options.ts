@@ -1,8 +1,8 @@
 // What `up` and `lend` have in common.
 import { InvalidArgumentError } from "commander";
 import type { UpgradeBuildInput } from "../../../core/config/inferred.generated";
-import { defaultCluster, loadClusterFile } from "../../../core/config/load";
-import type { ClusterSpec } from "../../../core/config/spec";
+import { defaultCluster, loadClusterFile } from "../../../core/config/files/load";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 
 /** The command-line options that describe a cluster, or override its file. */
 export interface ClusterOptions {

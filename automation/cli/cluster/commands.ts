@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { looksLikeVersion } from "../corrections";
 import { currentCommandLine } from "../typed";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { claimIds, drillMoments, drillNames } from "../../../core/config/drills/drill-spec";
+import { claimIds, drillMoments, drillNames } from "../../../core/model/spec/drill-spec";
 import { defaultOut } from "../../../core/system/paths";
 import {
   type Act,

@@ -1,6 +1,6 @@
 import { clientAddress } from "../../../core/engine/docker-address";
-import { holdWhenIdle, ignoreHeld } from "../../../core/inventory/holds/hold";
-import { allWarm, type WarmRecord } from "../../../core/inventory/warm-record";
+import { holdWhenIdle, ignoreHeld } from "../../../core/records/holds/hold";
+import { allWarm, type WarmRecord } from "../../../core/records/warm-record";
 import { removeWarm } from "../../clusters/warm/remove-warm";
 import type { Interruption } from "../../terminal/interruption";
 import { print, rest, info, warn, working } from "../messages";

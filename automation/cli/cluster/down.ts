@@ -1,8 +1,8 @@
-import { meantBy } from "../../../core/config/problems/other-words";
+import { meantBy } from "../../../core/validation/other-words";
 import { localCandidates } from "../candidates";
 import { InvalidArgumentError } from "commander";
 import { orUndefined } from "../../../core/base/errors";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { down, type RemoveOptions } from "../../clusters/removal/remove-cluster";
 import { delegateRemoval } from "../../worker/delegate-removal";
 import type { Interruption } from "../../terminal/interruption";
@@ -63,7 +63,7 @@ async function specOf(
   if (withoutState !== true)
     throw new InvalidArgumentError("--file needs --without-state, because a stack knows its hosts");
   const { loadClusterFile, loadMatrixFile, loadStackConfig, stackKey, stackOfFile } =
-    await import("../../../core/config/load.js");
+    await import("../../../core/config/files/load.js");
   // All cells of a matrix have the same hosts.
   const ofCell = orUndefined(() => loadMatrixFile(file))?.cells[0]?.cluster;
   if (ofCell !== undefined) return { ...ofCell, name };

@@ -1,5 +1,5 @@
 import { advise } from "../../../core/base/advice";
-import { buildDrill, type DrillInput } from "../../../core/config/drills/drill-schema";
+import { buildDrill, type DrillInput } from "../../../core/drills/drill-schema";
 import { momentTexts } from "../../drills/moment";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import { recordedRegistry } from "../../drills/registry";

@@ -1,5 +1,5 @@
-import { after } from "../../../core/inventory/expiry";
-import { extendCluster } from "../../../core/inventory/lease";
+import { after } from "../../../core/records/expiry";
+import { extendCluster } from "../../../core/lifetime/lease";
 import { keepInProject } from "../../clusters/machines/project";
 import { answer, warn } from "../messages";
 

@@ -1,8 +1,8 @@
 import { advise } from "../../../core/base/advice";
 import { printableLines } from "../../../core/base/text";
 import { cleanHostCommand } from "../../../core/hosts/host-remedies";
-import { lossLines } from "../../../core/plan/changes/losses/text";
-import { isMade } from "../../../core/plan/hosts/moves";
+import { lossLines } from "../../../core/update/losses/text";
+import { isMade } from "../../../core/model/host-moves";
 import { forgetHost } from "../../clusters/removal/forget-host";
 import { answer, warn } from "../messages";
 

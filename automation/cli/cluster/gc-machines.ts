@@ -1,8 +1,8 @@
-import { defaultCluster } from "../../../core/config/load";
-import { optionError } from "../../../core/config/problems/problem";
+import { defaultCluster } from "../../../core/config/files/load";
+import { optionError } from "../../../core/validation/problem";
 import { parseOnOption } from "../../../core/config/targets/run-on";
-import { onMachine } from "../../../core/engine/remote/selection";
-import { HostError } from "../../../core/engine/ssh/link";
+import { onMachine } from "../../../core/system/machine-selection";
+import { HostError } from "../../../core/ssh/link";
 import { connectMachine, listMachines } from "../../../core/hosts/machines/connect";
 import { info } from "../messages";
 

@@ -1,11 +1,11 @@
 import { PreconditionError } from "../../../core/base/errors";
-import { projectOfEnvironment } from "../../../core/hosts/gcp/refusals";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import type { CloudGroup } from "../../../core/plan/hosts/gcp-groups";
+import { projectOfEnvironment } from "../../../core/gcp/refusals";
+import { readRecord } from "../../../core/records/cluster-record";
+import type { CloudGroup } from "../../../core/gcp/groups";
 import { installPlugins, isInstalled } from "../../../core/pulumi/plugins";
 import { stackNames } from "../../../core/pulumi/stack-folder";
 import { googleFailure } from "../../clusters/machines/project";
-import { type CloudOutcome, collectProject } from "../../runs/cloud-garbage";
+import { type CloudOutcome, collectProject } from "../../runs/machines/cloud-garbage";
 import type { Interruption } from "../../terminal/interruption";
 import { rest, info, warn, working } from "../messages";
 

@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import { expectedFailure, failureMessage } from "../../../core/engine/failure";
+import { expectedFailure, failureMessage } from "../../../core/connection/failure";
 import { PreconditionError } from "../../../core/base/errors";
 import { builders } from "../../../core/images/one-builder";
 import { removeImage, type UnusedImage, unusedImages } from "../../../core/images/unused-images";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { holdersOf } from "../../../core/inventory/holds/hold";
+import { readRecord } from "../../../core/records/cluster-record";
+import { holdersOf } from "../../../core/records/holds/hold";
 import { stackNames } from "../../../core/pulumi/stack-folder";
 import { oldRuns, removeRun, runBytes } from "../../runs/results/old-runs";
 import { lockHolderOf, type LockFileHolder } from "../../../core/system/lock-file";

@@ -1,9 +1,9 @@
 import { advise } from "../../../core/base/advice";
-import { hostName } from "../../../core/plan/hosts/moves";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { hostName } from "../../../core/model/host-moves";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { unguardedHosts } from "../../../core/hosts/restore-firewalls";
 import type { VisibleDeployment } from "../../../core/inventory/deployed";
-import { crowdedHosts, crowdingNotes } from "../../../core/plan/hosts/crowding";
+import { crowdedHosts, crowdingNotes } from "../../../core/placement/crowding";
 
 /** The part of `status` that covers a cluster's hosts. */
 export interface HostStatus {

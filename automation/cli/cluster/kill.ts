@@ -1,7 +1,7 @@
 import { advise } from "../../../core/base/advice";
 import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
 import { deployedPlan } from "../../../core/inventory/deployed";
-import { requireHoldable } from "../../../core/inventory/holds/hold";
+import { requireHoldable } from "../../../core/records/holds/hold";
 import { killNode } from "../../operations/kill";
 import type { Interruption } from "../../terminal/interruption";
 import { answer, commandCaller, warn } from "../messages";

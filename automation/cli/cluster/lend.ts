@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { InvalidArgumentError } from "commander";
 import { forThisShell } from "../../../core/system/invocation";
-import { expectedFailure } from "../../../core/engine/failure";
+import { expectedFailure } from "../../../core/connection/failure";
 import { ClusterError } from "../../library/lending/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
 import { defaultIdleTimeout } from "../../clusters/warm/policy";

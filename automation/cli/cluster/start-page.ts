@@ -1,7 +1,7 @@
 import { advise } from "../../../core/base/advice";
-import { LABEL } from "../../../core/plan/labels";
-import { kindOfImage } from "../../../core/plan/mesos-kind";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { LABEL } from "../../../core/model/labels";
+import { kindOfImage } from "../../../core/model/mesos-kind";
+import type { ClusterPlan } from "../../../core/model/plan";
 import type { VirtualHost } from "../../clusters/access/browser/sites";
 import { type Endpoints, type NodeEndpoint, urlOf } from "../../clusters/access/endpoints";
 import { hasGeneratedLogins } from "../../../core/security/passwords";

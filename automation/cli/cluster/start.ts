@@ -1,5 +1,5 @@
 import { visibleDeployment } from "../../../core/inventory/deployed";
-import { requireHoldable } from "../../../core/inventory/holds/hold";
+import { requireHoldable } from "../../../core/records/holds/hold";
 import { startNodes } from "../../operations/start";
 import type { Interruption } from "../../terminal/interruption";
 import { answer, commandCaller, warn } from "../messages";

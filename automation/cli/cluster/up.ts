@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { advise } from "../../../core/base/advice";
-import { identityOf } from "../../../core/plan/identity";
+import { identityOf } from "../../../core/model/identity";
 import { dangerRefusal } from "../../../core/change/danger-text";
 import { findOpenPorts } from "../../../core/hosts/open-ports";
 import { leftoversOf } from "../../../core/inventory/engine-labels";
-import { holdCluster } from "../../../core/inventory/holds/hold";
+import { holdCluster } from "../../../core/records/holds/hold";
 import { applyUp, planUp, readyEndpoints, type PlannedUp } from "../../operations/up";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import type { Interruption } from "../../terminal/interruption";
@@ -13,7 +13,7 @@ import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import type { ReadyCluster } from "./up-test";
-import { crowdingNotes } from "../../../core/plan/hosts/crowding";
+import { crowdingNotes } from "../../../core/placement/crowding";
 
 export interface UpCommandOptions extends ClusterOptions {
   /** The lifetime in seconds, which overrides the file's `ttl`. */

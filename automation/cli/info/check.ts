@@ -2,14 +2,19 @@ import { existsSync } from "node:fs";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { readSource } from "../../../core/config/yaml/source";
 import { reviewCluster } from "../../../core/config/compatibility/review";
-import { loadAnyFile, readConfigText, requireReadableByPulumi, stackKey } from "../../../core/config/load";
-import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/config/spec";
+import {
+  loadAnyFile,
+  readConfigText,
+  requireReadableByPulumi,
+  stackKey,
+} from "../../../core/config/files/load";
+import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/model/spec/spec";
 import { count, printableLines } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
 import { isMapping, nonEmpty } from "../../../core/base/json";
 import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { answer, print, warn } from "../messages";
-import { checkCertificates } from "../../../core/system/certificates";
+import { checkCertificates } from "../../../core/security/certificates";
 import { readContents } from "../../../core/system/secrets";
 import {
   buildNotes,
@@ -17,7 +22,7 @@ import {
   matrixNotes,
   notesOfCell,
   withoutSharedFolders,
-} from "../../../core/plan/notes";
+} from "../../../core/change/notes";
 import { type Content, contentsOf, secretVariables } from "../../../core/plan/contents";
 import { sum } from "../../../core/base/collections";
 import * as path from "node:path";
@@ -26,8 +31,8 @@ import { imageSources } from "../../../core/images/resolve";
 import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
 import { machinesOf, parseOnOption, runOnNotes } from "../../../core/config/targets/run-on";
 import { setByUser, tunnelsOnlyError } from "../../../core/checks/libmesos";
-import { ConfigError } from "../../../core/config/problems/problem";
-import { noteLine, refusedCell } from "../../../core/config/compatibility/rule";
+import { ConfigError } from "../../../core/validation/problem";
+import { noteLine, refusedCell } from "../../../core/model/spec/rule";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with

@@ -1,4 +1,4 @@
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import type { Command, Option } from "commander";
 import { allVersions } from "../../../core/mesos/versions";
 

@@ -11,10 +11,10 @@ import { rolesOf, selectServices, type ServiceSelection } from "../../../core/co
 import { fixedVersionWarnings } from "../../../core/config/compose/version-variables";
 import { documentOf, mappingAt } from "../../../core/config/compose/file-text";
 import { isMapping, type Mapping, nonEmpty } from "../../../core/base/json";
-import { parseAny } from "../../../core/config/load";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { parseAny } from "../../../core/config/files/load";
+import { ConfigError } from "../../../core/validation/problem";
 import { printableLines } from "../../../core/base/text";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { newestRelease } from "../../../core/mesos/versions";
 import { Project } from "./build-tools/project";

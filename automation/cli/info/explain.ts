@@ -1,4 +1,4 @@
-import { show } from "../../../core/config/problems/fault";
+import { show } from "../../../core/validation/fault";
 import { printable, printableLines } from "../../../core/base/text";
 import { nearTopics, topicsOf } from "../../explain/explain";
 import { topicText } from "../../explain/topic";

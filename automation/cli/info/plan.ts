@@ -1,17 +1,17 @@
-import { LABEL } from "../../../core/plan/labels";
-import { loadAnyFile } from "../../../core/config/load";
-import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { LABEL } from "../../../core/model/labels";
+import { loadAnyFile } from "../../../core/config/files/load";
+import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import { printable } from "../../../core/base/text";
 import { type RightRow, rights } from "../../../core/mesos/rights";
-import { nodeKey } from "../../../core/plan/addresses-and-ports";
+import { nodeKey } from "../../../core/placement/addresses-and-ports";
 import { neededRights } from "../../../core/plan/containers/agent-rights";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan, NetworkPlan } from "../../../core/plan/types";
-import { clusterNotes, matrixNotes } from "../../../core/plan/notes";
+import type { ClusterPlan, ContainerPlan, NetworkPlan } from "../../../core/model/plan";
+import { clusterNotes, matrixNotes } from "../../../core/change/notes";
 import { warn } from "../messages";
-import { noteLine, refusedCell } from "../../../core/config/compatibility/rule";
-import { keeperProgram } from "../../../core/plan/node-paths";
+import { noteLine, refusedCell } from "../../../core/model/spec/rule";
+import { keeperProgram } from "../../../core/model/node-paths";
 
 /**
  * `mesos-matrix plan FILE`: lists the containers that a config file would create. It starts nothing and

@@ -1,4 +1,4 @@
-import { fileJsonSchema } from "../../../core/config/json-schema";
+import { fileJsonSchema } from "../../../core/config/files/json-schema";
 import { reportJsonSchema } from "../../report/run-report";
 import type { schemaNames } from "../options";
 

@@ -1,4 +1,4 @@
-import { ConfigError, optionError } from "../../../core/config/problems/problem";
+import { ConfigError, optionError } from "../../../core/validation/problem";
 import { realSources, sourceHas } from "../../../core/mesos/images/availability";
 import type { ImageVendor } from "../../../core/mesos/images/images";
 import {

@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import { loadMatrixFile, readConfigText } from "../../../core/config/load";
+import { loadMatrixFile, readConfigText } from "../../../core/config/files/load";
 import { bisect, searchName } from "../../runs/bisect/bisect";
 import { bisectionText } from "../../runs/bisect/text";
 import { earlierReports } from "../../runs/bisect/earlier-results";
 import { newestChange } from "../../runs/bisect/newest-change";
-import { CloudPools } from "../../runs/machines";
+import { CloudPools } from "../../runs/machines/cloud-pools";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";

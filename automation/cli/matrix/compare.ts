@@ -1,14 +1,14 @@
 import { existsSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { fileError } from "../../../core/config/problems/problem";
+import { fileError } from "../../../core/validation/problem";
 import { oneOf, printable, printableLines } from "../../../core/base/text";
-import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
-import type { RecordedRun } from "../../observation/exchange/difference/cases";
-import type { RecordComparison } from "../../observation/exchange/difference/result";
+import { explainFailure, listChanges } from "../../observation/difference/compare";
+import type { RecordedRun } from "../../observation/difference/cases";
+import type { RecordComparison } from "../../observation/difference/result";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { confirmingAttempts, lastAttempt, recordOf } from "../../runs/results/differences";
 import { dataFile, readRunReport, runFolders } from "../../runs/results/run-folder";
-import { confoundersOf } from "../../report/confounders";
+import { confoundersOf } from "../../runs/results/confounders";
 import {
   changeLines,
   comparisonLines,

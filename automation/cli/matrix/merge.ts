@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { fileError } from "../../../core/config/problems/problem";
+import { fileError } from "../../../core/validation/problem";
 import {
   baselineFolder,
   beginReports,

@@ -1,13 +1,13 @@
 import { advise } from "../../../core/base/advice";
-import { amongKnownVersions } from "../../../core/config/axes/version-order";
+import { amongKnownVersions } from "../../../core/model/spec/version-order";
 import { findVersion } from "../../../core/mesos/versions";
 import { seriesBetween } from "../../runs/bisect/series";
 import { nearestPassing } from "../../runs/results/differences";
 import { runFolderOf } from "../../runs/results/previous-runs";
 import { isMoot } from "../../runs/results/verdicts";
 import type { RunnerOptions } from "../../runs/run-options";
-import type { Shard } from "../../runs/shard";
-import { readWarm } from "../../../core/inventory/warm-record";
+import type { Shard } from "../../runs/selection/shard";
+import { readWarm } from "../../../core/records/warm-record";
 import { answerLines, hasLead, tiedFindings } from "../../report/explanation";
 import type { CellResult } from "../../report/run-report";
 import { defaultOut } from "../../../core/system/paths";

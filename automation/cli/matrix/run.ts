@@ -1,11 +1,11 @@
 import * as path from "node:path";
-import { loadMatrixFile } from "../../../core/config/load";
+import { loadMatrixFile } from "../../../core/config/files/load";
 import type { RunnerOptions } from "../../runs/run-options";
 import { timingsOf } from "../../runs/scheduling/order";
 import { previousReport, readResults } from "../../runs/results/previous-runs";
-import { plannedRun, plannedRunText } from "../../runs/dry-run";
-import { chooseCells } from "../../runs/selection";
-import type { Shard } from "../../runs/shard";
+import { plannedRun, plannedRunText } from "../../runs/selection/dry-run";
+import { chooseCells } from "../../runs/selection/selection";
+import type { Shard } from "../../runs/selection/shard";
 import { leftoverLines } from "../../terminal/summary";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";
@@ -14,7 +14,7 @@ import { confirmCommand, suggestedCommand, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "../../terminal/run-with-progress";
 import { parseOnOption } from "../../../core/config/targets/run-on";
-import { optionError } from "../../../core/config/problems/problem";
+import { optionError } from "../../../core/validation/problem";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";

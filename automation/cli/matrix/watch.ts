@@ -1,9 +1,9 @@
 import * as path from "node:path";
-import { loadMatrixFile } from "../../../core/config/load";
-import type { MatrixSpec } from "../../../core/config/spec";
-import { expectedFailure } from "../../../core/engine/failure";
+import { loadMatrixFile } from "../../../core/config/files/load";
+import type { MatrixSpec } from "../../../core/model/spec/spec";
+import { expectedFailure } from "../../../core/connection/failure";
 import type { RunnerOptions } from "../../runs/run-options";
-import { chooseCells } from "../../runs/selection";
+import { chooseCells } from "../../runs/selection/selection";
 import { type ProjectListeners, ProjectWatcher } from "../../runs/watch/project-files";
 import { RoundFolders } from "../../runs/watch/round-folders";
 import { isJudged, type Round, WatchSession } from "../../runs/watch/session";
@@ -16,7 +16,7 @@ import { printReport } from "./report";
 import { keysHint, listenToKeys } from "./watch-keys";
 import { gapNote, fileList, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
 import { runWithProgress } from "../../terminal/run-with-progress";
-import { withoutStep } from "../../../core/config/drills/drill-spec";
+import { withoutStep } from "../../../core/model/spec/drill-spec";
 
 /** The options of `mesos-matrix run --watch`. */
 export interface WatchCommand {

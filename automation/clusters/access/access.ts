@@ -3,13 +3,13 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { advise } from "../../../core/base/advice";
-import type { MountSpec, TestSpec } from "../../../core/config/spec";
+import type { MountSpec, TestSpec } from "../../../core/model/spec/spec";
 import { impliedEnvironment } from "../../../core/engine/container-environment";
 import { PreconditionError } from "../../../core/base/errors";
-import { Addresses } from "../../../core/plan/subnet";
-import type { TestLibmesos } from "../../../core/plan/test-libmesos";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { Addresses } from "../../../core/model/subnet";
+import type { TestLibmesos } from "../../../core/model/test-libmesos";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { readRecord } from "../../../core/records/cluster-record";
 import { packageRoot } from "../../../core/system/paths";
 import { plainValue } from "../../../core/system/secrets";
 import { reachCluster, type ReachOptions, requireEndpoints } from "./connect";

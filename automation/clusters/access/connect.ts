@@ -1,19 +1,19 @@
-import { withLinks } from "../../../core/engine/hosts";
+import { withLinks } from "../../../core/connection/host-links";
 import { PreconditionError } from "../../../core/base/errors";
-import { Relay, startSeconds } from "../../../core/engine/relay/relay";
-import { RelayTunnels } from "../../../core/engine/relay/tunnels";
-import type { SshLink } from "../../../core/engine/ssh/link";
-import { ownAddress } from "../../../core/engine/ssh/own-address";
-import { sshTunnels } from "../../../core/engine/ssh/tunnels";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
-import { located } from "../../../core/inventory/host-addresses";
+import { Relay, startSeconds } from "../../../core/connection/relay/relay";
+import { RelayTunnels } from "../../../core/connection/relay/tunnels";
+import type { SshLink } from "../../../core/ssh/link";
+import { ownAddress } from "../../../core/ssh/own-address";
+import { sshTunnels } from "../../../core/ssh/tunnels";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
+import { located } from "../../../core/records/host-addresses";
 import { type Endpoints, findEndpoints, republished } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
-import type { TunnelOpener } from "../../../core/engine/tunnel-opener";
+import type { TunnelOpener } from "../../../core/ssh/tunnel-opener";
 import { serviceAddress, zookeeperUrlAt } from "../../../core/plan/cluster";
-import { zookeeperPathIn } from "../../../core/plan/node-settings";
-import { MachineDialer } from "../../../core/engine/remote/dialer";
-import { selectedMachine } from "../../../core/engine/remote/selection";
+import { zookeeperPathIn } from "../../../core/model/node-settings";
+import { MachineDialer } from "../../../core/connection/machine-dialer";
+import { selectedMachine } from "../../../core/system/machine-selection";
 
 /** A cluster's endpoints as seen from this process. */
 export interface Reached {

@@ -1,6 +1,6 @@
-import { addressVariables } from "../../../core/config/containers/variables";
-import type { NodeObservation } from "../../../core/readiness/observation";
-import { localHost } from "../../../core/plan/host-choice";
+import { addressVariables } from "../../../core/model/spec/container-variables";
+import type { NodeObservation } from "../../../core/observation/observation";
+import { localHost } from "../../../core/placement/host-choice";
 
 /** The addresses of one of the user's containers. */
 export interface ContainerEndpoints {

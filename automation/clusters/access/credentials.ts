@@ -1,17 +1,17 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { MountSpec } from "../../../core/config/spec";
+import type { MountSpec } from "../../../core/model/spec/spec";
 import { fileText } from "../../../core/engine/container-log";
-import { linkOf, withHosts } from "../../../core/engine/hosts";
+import { linkOf, withHosts } from "../../../core/connection/host-links";
 import { schedulerSslVariables, sslSetting, sslVariables } from "../../../core/mesos/flags/ssl";
-import { usesTls } from "../../../core/plan/scheme";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { located } from "../../../core/inventory/host-addresses";
-import { accessFolder } from "../../../core/inventory/program-record";
+import { usesTls } from "../../../core/model/scheme";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
+import { located } from "../../../core/records/host-addresses";
+import { accessFolder } from "../../../core/records/program-record";
 import { guardedFolder } from "../../../core/system/temp-folders";
 import type { Endpoints } from "./endpoints";
 import { hasGeneratedLogins, passwordsIn } from "../../../core/security/passwords";
-import { flagFilePath } from "../../../core/plan/node-paths";
+import { flagFilePath } from "../../../core/model/node-paths";
 
 type Variables = Readonly<Record<string, string>>;
 type Reader = (file: string) => Promise<string>;

@@ -1,15 +1,15 @@
 import { zookeeperUrl } from "../../../core/plan/cluster";
-import { connectCommandOf } from "../../../core/plan/connect-command";
-import { mesosKind, type MesosKind } from "../../../core/plan/mesos-kind";
-import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
-import { withHosts } from "../../../core/engine/hosts";
-import { getFromNode } from "../../../core/engine/authorized-get";
-import { isRouted } from "../../../core/engine/routed";
-import { leadingMarathon } from "../../../core/readiness/marathon";
-import { leaderAmong, type NodeObservation } from "../../../core/readiness/observation";
-import { observe } from "../../../core/readiness/observe";
+import { connectCommandOf } from "../../../core/model/connect-command";
+import { mesosKind, type MesosKind } from "../../../core/model/mesos-kind";
+import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
+import { withHosts } from "../../../core/connection/host-links";
+import { getFromNode } from "../../../core/connection/authorized-get";
+import { isRouted } from "../../../core/connection/routed";
+import { leadingMarathon } from "../../../core/observation/marathon";
+import { leaderAmong, type NodeObservation } from "../../../core/observation/observation";
+import { observe } from "../../../core/observation/observe";
 import { containerEndpoints, type ContainerEndpoints } from "./container-endpoints";
-import { selectedMachine } from "../../../core/engine/remote/selection";
+import { selectedMachine } from "../../../core/system/machine-selection";
 
 /** The addresses of one master or agent. */
 export interface NodeEndpoint {

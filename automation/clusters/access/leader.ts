@@ -1,7 +1,7 @@
-import { meantBy, sharingWords } from "../../../core/config/problems/other-words";
+import { meantBy, sharingWords } from "../../../core/validation/other-words";
 import { advise } from "../../../core/base/advice";
-import { withHosts } from "../../../core/engine/hosts";
-import { findLeader } from "../../../core/readiness/ask";
+import { withHosts } from "../../../core/connection/host-links";
+import { findLeader } from "../../../core/observation/ask";
 import { visiblePlan } from "../../../core/inventory/deployed";
 
 /** The key of a running cluster's leading master. */

@@ -1,4 +1,4 @@
-import { subnetBits } from "../../../core/plan/subnet";
+import { subnetBits } from "../../../core/model/subnet";
 
 interface Node {
   /** `host:port` */

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { LABEL } from "../../../core/plan/labels";
-import type { TestLibmesos } from "../../../core/plan/test-libmesos";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { LABEL } from "../../../core/model/labels";
+import type { TestLibmesos } from "../../../core/model/test-libmesos";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { containerVariables } from "./container-endpoints";
 import { passwordVariable } from "./credentials";
 import type { Endpoints, ServiceEndpoint } from "./endpoints";
-import { isAddressVariable, testVariables } from "../../../core/config/containers/variables";
+import { isAddressVariable, testVariables } from "../../../core/model/spec/container-variables";
 import { mastersVersion } from "../../../core/plan/cluster";
 
 /** The values of a test's variables that do not come from its cluster. */

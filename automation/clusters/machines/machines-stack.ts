@@ -2,18 +2,18 @@ import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { valueAt } from "../../../core/base/json";
 import type { MakeHosts } from "../../../components/hosts/declare-machines";
-import { noMachinesIn, refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
-import { recordPool, recordStack } from "../../../core/inventory/cluster-record";
-import { isPrecondition } from "../../../core/engine/failure";
+import { noMachinesIn, refusalOfUpdate } from "../../../core/gcp/refusals";
+import { recordPool, recordStack } from "../../../core/records/cluster-record";
+import { isPrecondition } from "../../../core/connection/failure";
 import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
 import { exportState } from "../../../core/pulumi/stack-state";
 import type { StateResource } from "../../../core/pulumi/state";
-import type { PoolOrder } from "../../../core/hosts/gcp/hosts-order";
+import type { PoolOrder } from "../../../core/gcp/hosts-order";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
-import { exhaustedZone, placeMachines, type Placements } from "../../../core/plan/hosts/gcp-zones";
-import { scopedName, subjectOf, typeAndName } from "../../../core/plan/logical-names";
+import { exhaustedZone, placeMachines, type Placements } from "../../../core/gcp/zones";
+import { scopedName, subjectOf, typeAndName } from "../../../core/model/logical-names";
 import { refreshAndRepair } from "../removal/deleted-machines";
 
 interface Progress {

@@ -1,12 +1,12 @@
 import { PreconditionError } from "../../../core/base/errors";
-import type { GcpTargetSpec } from "../../../core/config/spec";
-import { failureMessage } from "../../../core/engine/failure";
-import { type GoogleApis, googleApis } from "../../../core/hosts/gcp/google-apis";
-import { googleRefusalsIn } from "../../../core/hosts/gcp/refusals";
-import { listGroups, stampAsKept } from "../../../core/hosts/gcp/stamped-resources";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { gcpHosts } from "../../../core/plan/hosts/gcp";
-import type { CloudGroup } from "../../../core/plan/hosts/gcp-groups";
+import type { GcpTargetSpec } from "../../../core/model/spec/spec";
+import { failureMessage } from "../../../core/connection/failure";
+import { type GoogleApis, googleApis } from "../../../core/gcp/google-apis";
+import { googleRefusalsIn } from "../../../core/gcp/refusals";
+import { listGroups, stampAsKept } from "../../../core/gcp/stamped-resources";
+import { readRecord } from "../../../core/records/cluster-record";
+import { gcpHosts } from "../../../core/placement/gcp";
+import type { CloudGroup } from "../../../core/gcp/groups";
 
 /**
  * Connects to a Google Cloud project. Pulumi's provider supplies the token, so that the credentials are those with which
@@ -14,7 +14,7 @@ import type { CloudGroup } from "../../../core/plan/hosts/gcp-groups";
  */
 export async function openProject(project: string): Promise<GoogleApis> {
   const { inScratchProgram } = await import("../../../core/pulumi/stack.js");
-  const { providerCredentials } = await import("../../../core/hosts/gcp/client-config.js");
+  const { providerCredentials } = await import("../../../core/gcp/client-config.js");
   const { accessToken } = await inScratchProgram(() => providerCredentials());
   if (accessToken === "")
     throw new PreconditionError(

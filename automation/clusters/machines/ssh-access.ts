@@ -2,7 +2,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import { advisedCluster } from "../../../core/inventory/advised-cluster";
 import { advise } from "../../../core/base/advice";
 import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
-import type { GcpTargetSpec } from "../../../core/config/spec";
+import type { GcpTargetSpec } from "../../../core/model/spec/spec";
 import { catchRefusal } from "../../../core/pulumi/program-refusal";
 
 /**

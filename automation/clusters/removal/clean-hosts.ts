@@ -1,12 +1,12 @@
 import { asRoot, script } from "../../../core/hosts/script";
-import { withLinks } from "../../../core/engine/hosts";
-import { HostError } from "../../../core/engine/ssh/link";
-import { chainOf } from "../../../core/plan/hosts/firewall";
+import { withLinks } from "../../../core/connection/host-links";
+import { HostError } from "../../../core/ssh/link";
+import { chainOf } from "../../../core/placement/firewall";
 import { withStdin } from "../../../core/base/shell";
 import { onHosts, type UnreachableHost } from "../../../core/inventory/all-engines";
 import { removeLeftovers } from "../../../core/inventory/engine-labels";
-import type { OwnIds } from "../../../core/plan/identity";
-import type { SshHostPlan } from "../../../core/plan/types";
+import type { OwnIds } from "../../../core/model/identity";
+import type { SshHostPlan } from "../../../core/model/plan";
 
 /**
  * Removes the objects that `ownIds` show to be the cluster's from some hosts, and from the local engine if `here` is set.

@@ -1,7 +1,7 @@
-import { failureMessage } from "../../../core/engine/failure";
-import { belongsTo, COMMAND, typeAndName } from "../../../core/plan/logical-names";
-import { gcpLeftoversMessage, machineUrns } from "../../../core/hosts/gcp/leftovers";
-import { removeRecordedHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { failureMessage } from "../../../core/connection/failure";
+import { belongsTo, COMMAND, typeAndName } from "../../../core/model/logical-names";
+import { gcpLeftoversMessage, machineUrns } from "../../../core/gcp/leftovers";
+import { removeRecordedHosts, recordedHosts } from "../../../core/records/host-record";
 import { isRefusal } from "../../../core/pulumi/failure";
 import {
   destroyStack,

@@ -7,8 +7,8 @@ import {
   hostOfResource,
   kindOf,
   typeAndName,
-} from "../../../core/plan/logical-names";
-import type { SshHostPlan } from "../../../core/plan/types";
+} from "../../../core/model/logical-names";
+import type { SshHostPlan } from "../../../core/model/plan";
 
 /**
  * Drops a cluster's resources on some hosts from a stack's state, so that Pulumi leaves those hosts alone. Its apps go too,

@@ -1,16 +1,16 @@
 // Pulumi can neither update nor destroy a stack that has resources on a dead host, and only the user knows that it is dead.
 import { PreconditionError } from "../../../core/base/errors";
-import { isMade, sshHostsOf } from "../../../core/plan/hosts/moves";
-import { hostTag } from "../../../core/plan/identity";
-import type { SshHostPlan } from "../../../core/plan/types";
+import { isMade, sshHostsOf } from "../../../core/model/host-moves";
+import { hostTag } from "../../../core/model/identity";
+import type { SshHostPlan } from "../../../core/model/plan";
 import {
   findCluster,
   type FoundCluster,
   requireChangeable,
   usable,
 } from "../../../core/inventory/find-cluster";
-import { holdCluster } from "../../../core/inventory/holds/hold";
-import { keepHosts, recordedHosts } from "../../../core/inventory/host-record";
+import { holdCluster } from "../../../core/records/holds/hold";
+import { keepHosts, recordedHosts } from "../../../core/records/host-record";
 import { lookFor } from "../../../core/inventory/sighting";
 import { dropDeletedMachines } from "./deleted-machines";
 import { dropHosts } from "./drop-hosts";
@@ -18,7 +18,7 @@ import { hostCalled, planForgetting } from "./plan-forgetting";
 import { removeEverywhere, undoHostSetup } from "./clean-hosts";
 import { dataOnFormerHost } from "../../../core/checks/former-data";
 import { cutOffForgotten } from "../../../core/hosts/forgotten-hosts";
-import type { Loss } from "../../../core/plan/changes/losses/types";
+import type { Loss } from "../../../core/model/losses";
 
 export type Forgetting = { readonly host: SshHostPlan } & (
   | { readonly did: "forgotten"; readonly warnings: readonly string[] }

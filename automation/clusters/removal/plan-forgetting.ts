@@ -1,13 +1,13 @@
 // The decisions of `forget-host`. Everything here is pure.
 import { advise } from "../../../core/base/advice";
 import { printable } from "../../../core/base/text";
-import type { SshLogin } from "../../../core/config/spec";
-import { destinationOf } from "../../../core/config/targets/destination";
+import type { SshLogin } from "../../../core/model/spec/spec";
+import { destinationOf } from "../../../core/model/spec/destination";
 import { addressRule } from "../../../core/config/targets/target-rules";
 import { PreconditionError } from "../../../core/base/errors";
-import { isMade } from "../../../core/plan/hosts/moves";
-import type { SshHostPlan } from "../../../core/plan/types";
-import { hostId, hostOfResource, isSameHost } from "../../../core/plan/logical-names";
+import { isMade } from "../../../core/model/host-moves";
+import type { SshHostPlan } from "../../../core/model/plan";
+import { hostId, hostOfResource, isSameHost } from "../../../core/model/logical-names";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import type { FoundObjects } from "../../../core/inventory/sighting";
 import { dockerIdsIn, guardsIn, hostsWithResources } from "../../../core/pulumi/state";

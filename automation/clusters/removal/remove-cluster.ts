@@ -3,12 +3,12 @@ import { existsSync } from "node:fs";
 import { programCluster } from "../../../core/inventory/advised-cluster";
 import { PreconditionError, refuseWith } from "../../../core/base/errors";
 import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
-import { expectedFailure, failureMessage } from "../../../core/engine/failure";
+import { expectedFailure, failureMessage } from "../../../core/connection/failure";
 import { removeNodes } from "../../../core/engine/orphans";
-import { withSharedLogins } from "../../../core/engine/ssh/link";
+import { withSharedLogins } from "../../../core/ssh/link";
 import { closeBridges, openBridges } from "../../../core/hosts/provider-connections";
 import { onHosts } from "../../../core/inventory/all-engines";
-import { changeRecord, readRecord, recordStack } from "../../../core/inventory/cluster-record";
+import { changeRecord, readRecord, recordStack } from "../../../core/records/cluster-record";
 import { restoreRefusal } from "../../../core/inventory/damaged-state";
 import { lastUpdateFailed } from "../../../core/inventory/deployed";
 import { leftoversOf, removeLeftovers } from "../../../core/inventory/engine-labels";
@@ -19,16 +19,16 @@ import {
   stackOf,
 } from "../../../core/inventory/find-cluster";
 import { useStackOf, hasMachines, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
-import { type Hold, holdCluster, holdWhenIdle, removeStaleHolds } from "../../../core/inventory/holds/hold";
-import { removeRecordedHosts, recordedHosts } from "../../../core/inventory/host-record";
-import { removeUnusedLoginFiles } from "../../../core/inventory/login-files";
+import { type Hold, holdCluster, holdWhenIdle, removeStaleHolds } from "../../../core/records/holds/hold";
+import { removeRecordedHosts, recordedHosts } from "../../../core/records/host-record";
+import { removeUnusedLoginFiles } from "../../../core/records/login-files";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
-import { deleteProgramPlan } from "../../../core/inventory/program-record";
+import { deleteProgramPlan } from "../../../core/records/program-record";
 import { lookFor, noneIfPool } from "../../../core/inventory/sighting";
-import { changeWarm, deleteWarm, readWarm } from "../../../core/inventory/warm-record";
-import type { LockFacts } from "../../../core/plan/guards/removal";
-import { localHost } from "../../../core/plan/host-choice";
-import { hostTag, identityOf } from "../../../core/plan/identity";
+import { changeWarm, deleteWarm, readWarm } from "../../../core/records/warm-record";
+import type { LockFacts } from "../../../core/pulumi/removal-guards";
+import { localHost } from "../../../core/placement/host-choice";
+import { hostTag, identityOf } from "../../../core/model/identity";
 import { backendOf, defaultBackend, isPrivate, pointerTo } from "../../../core/pulumi/backend-choice";
 import { isPulumiFailure, isRefusal } from "../../../core/pulumi/failure";
 import {
@@ -75,7 +75,7 @@ import {
   type StackFacts,
   stackRefusal,
 } from "./plan-removal";
-import { type ConnectedMachine, onMachine } from "../../../core/engine/remote/selection";
+import { type ConnectedMachine, onMachine } from "../../../core/system/machine-selection";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
 import { type Namesake, namesakeText, withoutStateCommand } from "../../../core/inventory/namesakes";
 

@@ -1,13 +1,13 @@
 // `mesos-matrix down --without-state`, for a cluster whose stack is lost.
-import type { ClusterSpec } from "../../../core/config/spec";
-import { withOpenedLinks } from "../../../core/engine/hosts";
-import { hostTag, identityOf } from "../../../core/plan/identity";
-import type { SshHostPlan } from "../../../core/plan/types";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { withOpenedLinks } from "../../../core/connection/host-links";
+import { hostTag, identityOf } from "../../../core/model/identity";
+import type { SshHostPlan } from "../../../core/model/plan";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
 import { logIn } from "../../../core/hosts/log-in";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import { hasMachines, useStackOf } from "../../../core/inventory/find-stack";
-import { recordedHosts } from "../../../core/inventory/host-record";
+import { recordedHosts } from "../../../core/records/host-record";
 import { lookFor } from "../../../core/inventory/sighting";
 import { removeStack } from "../../../core/pulumi/stack-state";
 import { detachOthers } from "./attached";

@@ -2,8 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../core/base/errors";
-import { guardText } from "../../../core/plan/guards/removal";
-import { typeAndName } from "../../../core/plan/logical-names";
+import { guardText } from "../../../core/pulumi/removal-guards";
+import { typeAndName } from "../../../core/model/logical-names";
 import { pulumiCommandLine } from "../../../core/pulumi/stack-folder";
 import { shortName } from "../../../core/pulumi/stack-name";
 import { guardsIn, type StackState } from "../../../core/pulumi/state";

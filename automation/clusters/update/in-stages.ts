@@ -1,18 +1,18 @@
-import { withHosts } from "../../../core/engine/hosts";
+import { withHosts } from "../../../core/connection/host-links";
 import {
   type HeldBack,
   replacedNodes,
   type Stage,
   stagesOf,
   stageText,
-} from "../../../core/plan/changes/stages";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { portablePlan } from "../../../core/plan/hosts/logins";
+} from "../../../core/update/changes/stages";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { portablePlan } from "../../../core/model/logins";
 import { judge } from "../../../core/readiness/judge";
-import { observe } from "../../../core/readiness/observe";
+import { observe } from "../../../core/observation/observe";
 import { readWithStack } from "../../../core/inventory/deployed";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import { located } from "../../../core/inventory/host-addresses";
+import { located } from "../../../core/records/host-addresses";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import { planChange } from "../../../core/change/change";
 

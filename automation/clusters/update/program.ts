@@ -1,6 +1,6 @@
 import type { Output } from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { masterTurns } from "../../../components/nodes/master-turns";
 import type { NotReady } from "../../../core/readiness/prove";
 import { resourceArgs } from "../../../components/cluster-args";

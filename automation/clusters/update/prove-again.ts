@@ -1,12 +1,12 @@
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { type NotReady, proveReady, proveUserContainers } from "../../../core/readiness/prove";
-import { located } from "../../../core/inventory/host-addresses";
+import { located } from "../../../core/records/host-addresses";
 import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
 import { waitForNames } from "../../../core/change/app-names";
 import { servicePortProblem } from "../../../core/change/app-ports";
 import { deployApps, keepApps } from "../../../core/change/apps";
-import { withHosts } from "../../../core/engine/hosts";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { withHosts } from "../../../core/connection/host-links";
+import type { ClusterPlan } from "../../../core/model/plan";
 
 /** Reports the progress of `up`: image uploads, container counts, and then the unmet readiness conditions. */
 export type OnCreation = (phase: "images" | "create" | "ready", text: string) => void;

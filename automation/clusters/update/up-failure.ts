@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { errorMessage } from "../../../core/base/errors";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { engineVersion } from "../../../core/engine/docker-queries";
-import { isPrecondition } from "../../../core/engine/failure";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import { isPrecondition } from "../../../core/connection/failure";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { NotReady } from "../../../core/readiness/prove";
 import { unreachableMachinesRemedy } from "../machines/ssh-access";
 import { onHosts } from "../../../core/inventory/all-engines";

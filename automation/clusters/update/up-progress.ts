@@ -1,5 +1,5 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { COMMAND, kindOf, type ResourceKind, typeAndName } from "../../../core/plan/logical-names";
+import { COMMAND, kindOf, type ResourceKind, typeAndName } from "../../../core/model/logical-names";
 import type { OnCreation } from "./prove-again";
 
 /** The component that uploads an image to a host. Its output is shown as progress. */

@@ -1,18 +1,18 @@
-import { withHosts } from "../../../core/engine/hosts";
+import { withHosts } from "../../../core/connection/host-links";
 import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
 import { agentsGoFirst } from "../../../core/mesos/upgrades";
 import { mastersVersion } from "../../../core/plan/cluster";
-import { stepsOf } from "../../../core/plan/changes/steps";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { stepsOf } from "../../../core/update/changes/steps";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { changingPrograms } from "../../../core/plan/living-containers";
-import { logicalName } from "../../../core/plan/logical-names";
+import { logicalName } from "../../../core/model/logical-names";
 import { judge } from "../../../core/readiness/judge";
-import { observe } from "../../../core/readiness/observe";
-import { registryRefusal } from "../../../core/readiness/registry-refusal";
-import { rolloutSteps as orderOf } from "../../../core/readiness/rollout-steps";
-import { located } from "../../../core/inventory/host-addresses";
+import { observe } from "../../../core/observation/observe";
+import { registryRefusal } from "../../../core/readiness/rollout/registry-refusal";
+import { rolloutSteps as orderOf } from "../../../core/readiness/rollout/rollout-steps";
+import { located } from "../../../core/records/host-addresses";
 import { findStages } from "./in-stages";
-import { noteLine } from "../../../core/config/compatibility/rule";
+import { noteLine } from "../../../core/model/spec/rule";
 
 /** An upgrade's ordered steps and its warnings. Each entry is one sentence. */
 export interface UpgradeSteps {

@@ -1,9 +1,9 @@
 // The entry point of a warm cluster's background process (see caretaker.ts). It exits when the cluster is
 // gone.
 import { setTimeout as pause } from "node:timers/promises";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { ClusterHeldError, holdCluster, holdersOf } from "../../../core/inventory/holds/hold";
-import { readWarm } from "../../../core/inventory/warm-record";
+import { readRecord } from "../../../core/records/cluster-record";
+import { ClusterHeldError, holdCluster, holdersOf } from "../../../core/records/holds/hold";
+import { readWarm } from "../../../core/records/warm-record";
 import { freeLock } from "../../../core/system/lock-file";
 import { caretakerLock, wakeSignal } from "./caretaker";
 import { saveFailure } from "./failures";

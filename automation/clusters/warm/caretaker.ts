@@ -3,8 +3,8 @@
 // state.
 import { hostname } from "node:os";
 import * as path from "node:path";
-import { startProgram } from "../../../core/engine/program";
-import type { WarmRecord } from "../../../core/inventory/warm-record";
+import { startProgram } from "../../../core/system/program";
+import type { WarmRecord } from "../../../core/records/warm-record";
 import { workerVariable } from "../../../core/system/leftover-processes";
 import { lockHolderOf } from "../../../core/system/lock-file";
 import { warmFolder } from "../../../core/system/paths";

@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { noEngineText } from "../../../core/engine/docker";
-import { expectedFailure, failureMessage } from "../../../core/engine/failure";
-import type { WarmRecord } from "../../../core/inventory/warm-record";
+import { expectedFailure, failureMessage } from "../../../core/connection/failure";
+import type { WarmRecord } from "../../../core/records/warm-record";
 import { warmFolder } from "../../../core/system/paths";
 
 type Cell = Pick<WarmRecord, "folder" | "cell">;

@@ -1,6 +1,6 @@
 // Pure functions that decide when warm clusters are reset, removed or evicted.
-import type { WarmRecord } from "../../../core/inventory/warm-record";
-import { isBusy } from "../../../core/inventory/record-kinds";
+import type { WarmRecord } from "../../../core/records/warm-record";
+import { isBusy } from "../../../core/records/record-kinds";
 
 /** How many seconds an unused cluster is kept, unless `--idle-timeout` overrides that. */
 export const defaultIdleTimeout = 30 * 60;

@@ -1,5 +1,5 @@
 import { removeCluster } from "../removal/remove-cluster";
-import { readWarm } from "../../../core/inventory/warm-record";
+import { readWarm } from "../../../core/records/warm-record";
 
 /**
  * Removes a warm cluster that the caller holds.

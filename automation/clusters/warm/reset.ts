@@ -1,13 +1,13 @@
 import { runsOnPodman } from "../../../core/engine/podman";
-import { copyRole, LABEL } from "../../../core/plan/labels";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { copyRole, LABEL } from "../../../core/model/labels";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { proveReady } from "../../../core/readiness/prove";
 import { detachOthers } from "../removal/attached";
-import { deleteDrillJournal, intendedFaults } from "../../../core/inventory/fault-log";
+import { deleteDrillJournal, intendedFaults } from "../../../core/records/fault-log";
 import { localPlan } from "../../../core/inventory/deployed";
 import { listObjects, removeLeftovers, type ClusterObject } from "../../../core/inventory/engine-labels";
-import { holdCluster } from "../../../core/inventory/holds/hold";
-import { changeWarm, readWarm, type WarmRecord } from "../../../core/inventory/warm-record";
+import { holdCluster } from "../../../core/records/holds/hold";
+import { changeWarm, readWarm, type WarmRecord } from "../../../core/records/warm-record";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { buildFrom, readBlueprint, type Blueprint } from "./blueprint";
 import { emptyZookeeper, soleZookeeper } from "./empty-zookeeper";

@@ -1,16 +1,16 @@
-import type { ClusterChange, PreparedCluster } from "../../../core/plan/cluster-change";
+import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
 import { same } from "../../../core/base/same";
-import type { Ownership } from "../../../core/plan/inputs";
-import { withEarlierWords } from "../../../core/plan/kept/container-settings";
+import type { Ownership } from "../../../core/model/inputs";
+import { withEarlierWords } from "../../../core/kept/container-settings";
 import type { UpProgress } from "../update/prove-again";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
-import { readWarm } from "../../../core/inventory/warm-record";
-import { isPrecondition } from "../../../core/engine/failure";
+import { readWarm } from "../../../core/records/warm-record";
+import { isPrecondition } from "../../../core/connection/failure";
 import { resetCluster, type LastTest } from "./reset";
 import { signatureOf } from "./signature";
 import { hasCurrentContents } from "./uploads";
-import { isBusy } from "../../../core/inventory/record-kinds";
+import { isBusy } from "../../../core/records/record-kinds";
 
 /** Plans the cell's cluster as a new cluster with the given name and owner. */
 export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;

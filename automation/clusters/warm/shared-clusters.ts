@@ -1,14 +1,14 @@
 // The clusters on which the cells of one run take turns. They are reset like warm clusters, but have no warm record and
 // no caretaker. To every other command, they are ordinary clusters of their run, and garbage once it has died.
-import type { ClusterSpec } from "../../../core/config/spec";
-import { failureMessage } from "../../../core/engine/failure";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { failureMessage } from "../../../core/connection/failure";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { cellName } from "../../../core/system/names";
 import type { UpProgress } from "../update/prove-again";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { holdCluster, type Hold } from "../../../core/inventory/holds/hold";
-import { newOwnership } from "../../../core/inventory/ownership";
+import { readRecord } from "../../../core/records/cluster-record";
+import { holdCluster, type Hold } from "../../../core/records/holds/hold";
+import { newOwnership } from "../../../core/lifetime/ownership";
 import type { LastTest } from "./reset";
 import { resetIfCurrent, type ClusterPlanner } from "./reuse";
 import type { Checkout } from "./warm-clusters";

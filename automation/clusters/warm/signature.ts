@@ -2,11 +2,11 @@
 // fingerprint that shows whether anything used or changed it during that time.
 import { statSync } from "node:fs";
 import { inspectContainers } from "../../../core/engine/docker-queries";
-import { withHosts } from "../../../core/engine/hosts";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { withHosts } from "../../../core/connection/host-links";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { judge } from "../../../core/readiness/judge";
-import type { NodeObservation } from "../../../core/readiness/observation";
-import { observe } from "../../../core/readiness/observe";
+import type { NodeObservation } from "../../../core/observation/observation";
+import { observe } from "../../../core/observation/observe";
 import { waitUntil } from "../../../core/base/wait";
 
 export interface ClusterSignature {

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { freeLock, type Lock } from "../../../core/system/lock-file";
 import { warmFolder } from "../../../core/system/paths";
-import { lastingAddress, type RemoteMachine, selectedMachine } from "../../../core/engine/remote/selection";
+import { lastingAddress, type RemoteMachine, selectedMachine } from "../../../core/system/machine-selection";
 import { shortDigest } from "../../../core/base/short-digest";
 
 /**

@@ -3,7 +3,7 @@
 import { engineRequest } from "../../../core/engine/docker-api";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { hasBlueprint } from "./blueprint";
 
 /** Identifies an idle recorder. */

@@ -3,10 +3,10 @@
 import { fileText } from "../../../core/engine/container-log";
 import { privateVariables } from "../../../core/plan/containers/user-containers";
 import { contentsOf } from "../../../core/plan/contents";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/plan/types";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/model/plan";
 import { readContents } from "../../../core/system/secrets";
-import { privateEnvFile } from "../../../core/plan/node-paths";
+import { privateEnvFile } from "../../../core/model/node-paths";
 
 /** Whether the containers have the same secrets and files that a new cluster would get now. */
 export async function hasCurrentContents({ spec, plan }: PreparedCluster): Promise<boolean> {

@@ -1,13 +1,13 @@
 import { errorMessage } from "../../../core/base/errors";
-import type { CellSpec, TestSpec } from "../../../core/config/spec";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { overlaps } from "../../../core/plan/subnet-choice";
+import type { CellSpec, TestSpec } from "../../../core/model/spec/spec";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { overlaps } from "../../../core/model/subnet-choice";
 import type { UpProgress } from "../update/prove-again";
 import { NoSubnetError } from "../../../core/checks/subnet";
 import { localPlan } from "../../../core/inventory/deployed";
-import { after } from "../../../core/inventory/expiry";
-import { holdCluster, holdWhenIdle, ignoreHeld, type Hold } from "../../../core/inventory/holds/hold";
-import { newOwnership } from "../../../core/inventory/ownership";
+import { after } from "../../../core/records/expiry";
+import { holdCluster, holdWhenIdle, ignoreHeld, type Hold } from "../../../core/records/holds/hold";
+import { newOwnership } from "../../../core/lifetime/ownership";
 import {
   allWarm,
   changeWarm,
@@ -17,7 +17,7 @@ import {
   warmStatus,
   writeWarm,
   type WarmRecord,
-} from "../../../core/inventory/warm-record";
+} from "../../../core/records/warm-record";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { cellName } from "../../../core/system/names";
 import {
@@ -33,7 +33,7 @@ import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 import { watchZookeeper } from "./zookeeper-watch";
 import { sum } from "../../../core/base/collections";
-import { machineToRecord } from "../../../core/engine/remote/selection";
+import { machineToRecord } from "../../../core/system/machine-selection";
 
 /** Cells with the same `family` share their warm clusters. */
 type WarmCell = CellSpec & { readonly family?: string };

@@ -7,8 +7,8 @@ import { runsOnPodman } from "../../../core/engine/podman";
 import { clientSocket } from "../../../core/engine/docker-address";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import { LABEL, type Labels } from "../../../core/plan/labels";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { LABEL, type Labels } from "../../../core/model/labels";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { soleZookeeper } from "./empty-zookeeper";
 
 interface EngineEvent {

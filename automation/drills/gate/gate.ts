@@ -1,6 +1,6 @@
-import type { MessageMoment } from "../../../core/config/drills/drill-spec";
-import { stepText } from "../../../core/config/drills/message-moment";
-import { StepReader } from "../../observation/claims/steps";
+import type { MessageMoment } from "../../../core/model/spec/drill-spec";
+import { stepText } from "../../../core/drills/message-moment";
+import { StepReader } from "../claims/steps";
 import { Connection, type WireMessage, type Request } from "../../observation/exchange/capture/connection";
 import type { Definitions } from "../../observation/exchange/capture/protobuf";
 import { Translator } from "../../observation/exchange/capture/translate";

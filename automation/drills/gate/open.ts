@@ -1,9 +1,9 @@
-import type { MessageMoment } from "../../../core/config/drills/drill-spec";
+import type { MessageMoment } from "../../../core/model/spec/drill-spec";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
-import { mesosKind } from "../../../core/plan/mesos-kind";
-import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
+import { mesosKind } from "../../../core/model/mesos-kind";
+import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { messageDefinitions } from "../../observation/recorder/message-definitions";
 import type { FaultSite } from "../network-tools";
 import { Gate } from "./gate";

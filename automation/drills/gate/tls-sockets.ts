@@ -4,8 +4,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect, createServer, type SecureVersion, type TLSSocket } from "node:tls";
 import { fileText } from "../../../core/engine/container-log";
 import { requiresClientCertificates, sslSetting } from "../../../core/mesos/flags/ssl";
-import { ownServerName } from "../../../core/plan/own-requests";
-import type { ContainerPlan } from "../../../core/plan/types";
+import { ownServerName } from "../../../core/model/own-requests";
+import type { ContainerPlan } from "../../../core/model/plan";
 import { isClientHello } from "../../observation/exchange/capture/tls/handshake";
 import type { SocketEvents, Sockets } from "./wire";
 

@@ -2,8 +2,8 @@
 import "../../../core/system/patches";
 import { waitFor } from "../../../core/base/wait";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { readWarm } from "../../../core/inventory/warm-record";
+import { readRecord } from "../../../core/records/cluster-record";
+import { readWarm } from "../../../core/records/warm-record";
 import { ensureCaretaker } from "../../clusters/warm/caretaker";
 import { endLeftoverProcesses, workerOf } from "../../../core/system/leftover-processes";
 

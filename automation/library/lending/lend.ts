@@ -1,11 +1,11 @@
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { clientAddress } from "../../../core/engine/docker-address";
-import { LABEL } from "../../../core/plan/labels";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
-import type { TestLibmesos } from "../../../core/plan/test-libmesos";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { LABEL } from "../../../core/model/labels";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
+import type { TestLibmesos } from "../../../core/model/test-libmesos";
+import type { ClusterPlan } from "../../../core/model/plan";
 import type { Registry } from "../../../core/images/registry/login";
 import { type ClusterAccess, withAccess } from "../../clusters/access/access";
 import type { Endpoints } from "../../clusters/access/endpoints";

@@ -1,5 +1,5 @@
-import { expectedFailure } from "../../../core/engine/failure";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { expectedFailure } from "../../../core/connection/failure";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { type AccessOptions, type ClusterAccess, withAccess } from "../../clusters/access/access";
 import { ClusterError } from "./cluster-error";
 import { keepOpen, type Opened } from "./open";

@@ -1,18 +1,18 @@
 // Where a lent cluster comes from, and what happens to it afterwards.
-import type { ClusterSpec } from "../../../core/config/spec";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import type { Ownership } from "../../../core/plan/inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import type { Ownership } from "../../../core/model/inputs";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { planChange } from "../../../core/change/change";
-import { holdCluster } from "../../../core/inventory/holds/hold";
-import { newOwnership } from "../../../core/inventory/ownership";
+import { holdCluster } from "../../../core/records/holds/hold";
+import { newOwnership } from "../../../core/lifetime/ownership";
 import { installPlugins } from "../../../core/pulumi/plugins";
-import { changeWarm } from "../../../core/inventory/warm-record";
+import { changeWarm } from "../../../core/records/warm-record";
 import { machineCapacity } from "../../../core/checks/capacity";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { WarmClusters } from "../../clusters/warm/warm-clusters";
 import { awaitSignature } from "../../clusters/warm/signature";
-import { clusterNotes } from "../../../core/plan/notes";
+import { clusterNotes } from "../../../core/change/notes";
 import { cellName } from "../../../core/system/names";
 
 /** A cluster that this process holds for a test. It may not exist yet. */

@@ -1,4 +1,4 @@
-import { launchedIn, statusIn } from "../claims/fields";
+import { launchedIn, statusIn } from "../exchange/fields";
 import type { Message } from "../exchange/message";
 import { oneLine, shownId } from "../../report/text";
 

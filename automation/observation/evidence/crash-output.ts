@@ -1,4 +1,4 @@
-import { withoutStackTraces } from "../../../core/readiness/stack-traces";
+import { withoutStackTraces } from "../../../core/observation/stack-traces";
 import { fatalException } from "./exceptions";
 
 /** The relevant part of a failing container's log. */

@@ -1,11 +1,11 @@
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdirSync } from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { apiVariable, docker } from "../../../core/engine/docker";
-import { startProgram } from "../../../core/engine/program";
+import { startProgram } from "../../../core/system/program";
 import type { EngineEvent } from "./evidence";
 import { parseJson } from "../../../core/base/json";
 import { tryReadText } from "../../../core/system/try-read";

@@ -1,7 +1,7 @@
 import type { AllocatorState } from "../../../core/mesos/allocation";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import type { Exchange } from "../exchange/message";
-import type { IntendedFault } from "../../../core/inventory/fault-log";
+import type { IntendedFault } from "../../../core/records/fault-log";
 import type { DriverException } from "./driver-exception";
 import type { EngineStop, TestOutcome } from "./facts";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";

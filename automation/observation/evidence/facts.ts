@@ -1,6 +1,6 @@
 // The facts of an attempt at a cell, as plain values for the judge and the known causes.
-import type { BaselineFacts } from "../claims/baseline-facts";
-import type { DrillName } from "../../../core/config/drills/drill-spec";
+import type { BaselineFacts } from "../../drills/claims/baseline-facts";
+import type { DrillName } from "../../../core/model/spec/drill-spec";
 import type { Crash } from "../exchange/delivery";
 import type { Reach } from "../exchange/recording";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";

@@ -1,9 +1,9 @@
 // Quotes why Mesos ended tasks. These are facts and no cause, because a test may make a task fail on purpose.
-import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import type { SecretFilter } from "../../../core/redaction/filter";
 import type { FailedTask } from "../../report/run-report";
 import { oneLine } from "../../report/text";
 import { groupBy } from "../../../core/base/collections";
-import { statusIn } from "../claims/fields";
+import { statusIn } from "../exchange/fields";
 import { jsonAt, type Message } from "../exchange/message";
 import { longestId, withoutIds } from "../exchange/mask";
 import type { Evidence, TaskOutput } from "./evidence";

@@ -1,13 +1,13 @@
 import * as path from "node:path";
 import { errorMessage } from "../../../core/base/errors";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { containerStates, containerStateOf, withSharedPorts } from "../../../core/engine/container-state";
 import { timedLines } from "../../../core/engine/docker";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import { linkOf, withHosts, type HostLink, type HostLinks } from "../../../core/engine/hosts";
-import { type NodeRequest, send } from "../../../core/readiness/ask";
-import { describeStatus, failureReason } from "../../../core/readiness/observe";
+import { linkOf, withHosts, type HostLink, type HostLinks } from "../../../core/connection/host-links";
+import { type NodeRequest, send } from "../../../core/observation/ask";
+import { describeStatus, failureReason } from "../../../core/observation/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop } from "./facts";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
@@ -184,7 +184,7 @@ async function inspectNode(
     described === undefined ? [] : logOf(name, link, warnings, since),
     ask("state", "/state"),
     // Query /health first, because Mesos can crash if its metrics are requested before /health responds. See
-    // core/readiness/observe.ts.
+    // core/observation/observe.ts.
     answerOf("/health").then((health) =>
       health === undefined ? undefined : ask("metrics", "/metrics/snapshot"),
     ),

@@ -2,8 +2,8 @@
 import { quoteLines } from "../../../core/engine/container-log";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
-import { linkOf, withHosts } from "../../../core/engine/hosts";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { linkOf, withHosts } from "../../../core/connection/host-links";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { crashOutput } from "./crash-output";
 import type { OwnCrash } from "./facts";
 import { linesOf, outputsOnAgents } from "./task-output";

@@ -1,4 +1,4 @@
-import { ownUserAgent } from "../../../core/plan/own-requests";
+import { ownUserAgent } from "../../../core/model/own-requests";
 import type { LogLine } from "./evidence";
 
 /** Mesos logs each request, and from 1.7 on some responses too. Source: apache/mesos src/common/http.cpp. */

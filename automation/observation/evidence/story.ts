@@ -3,7 +3,7 @@ import type { CellEvent } from "../../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
 import { readableLine } from "../../report/text";
 import { clip } from "../../../core/base/text";
-import { testNodeIn } from "../../../core/plan/user-dependencies";
+import { testNodeIn } from "../../../core/model/user-dependencies";
 
 type Topic = "election" | "registration" | "offers" | "tasks" | "zookeeper" | "trouble";
 

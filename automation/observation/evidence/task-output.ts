@@ -1,11 +1,11 @@
 import { isJvmFailureHeading } from "../../../core/mesos/jvm-output";
 import { isTaskLine } from "../../../core/mesos/log-noise";
-import { type HostLinks, withHosts } from "../../../core/engine/hosts";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { askNode, queryTarget, send } from "../../../core/readiness/ask";
-import { observeContainers } from "../../../core/readiness/observe";
+import { type HostLinks, withHosts } from "../../../core/connection/host-links";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { askNode, queryTarget, send } from "../../../core/observation/ask";
+import { observeContainers } from "../../../core/observation/observe";
 import type { MesosState, TaskOutput, TaskState } from "./evidence";
-import { withoutStackTraces } from "../../../core/readiness/stack-traces";
+import { withoutStackTraces } from "../../../core/observation/stack-traces";
 
 /** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
 const maxTasks = 10;

@@ -1,9 +1,9 @@
-import type { HostLinks } from "../../../core/engine/hosts";
-import type { SecretFilter } from "../../../core/plan/hidden/filter";
-import { redactJson } from "../../../core/plan/hidden/in-json";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { type NodeAnswer, askEach, askNode } from "../../../core/readiness/ask";
-import type { NodeObservation } from "../../../core/readiness/observation";
+import type { HostLinks } from "../../../core/connection/host-links";
+import type { SecretFilter } from "../../../core/redaction/filter";
+import { redactJson } from "../../../core/redaction/in-json";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { type NodeAnswer, askEach, askNode } from "../../../core/observation/ask";
+import type { NodeObservation } from "../../../core/observation/observation";
 
 /**
  * Teaches a filter the values that masters and agents still know, in place of a record. Never rejects.

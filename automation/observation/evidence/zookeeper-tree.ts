@@ -1,5 +1,5 @@
 import type { Client } from "node-zookeeper-client";
-import { inZookeeper } from "../../../core/engine/zookeeper-session";
+import { inZookeeper } from "../../../core/connection/zookeeper-session";
 
 /** Limits on the number of znodes to dump and the bytes per znode. Mesos and its frameworks stay well below both. */
 const maxNodes = 2000;

@@ -1,6 +1,6 @@
 // Which agents took part in a test, and how many tasks ran on each. Anything can register with a master, so this
 // relies on what the masters say, and not on the plan.
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import type { CellAgent } from "../../report/run-report";
 import { groupBy, sum } from "../../../core/base/collections";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../exchange/message";

@@ -1,8 +1,8 @@
-import { withHosts, type HostLinks } from "../../../core/engine/hosts";
-import type { ReadinessPlan } from "../../../core/plan/types";
-import { askNode } from "../../../core/readiness/ask";
-import { leaderAmong, type NodeObservation } from "../../../core/readiness/observation";
-import { observe } from "../../../core/readiness/observe";
+import { withHosts, type HostLinks } from "../../../core/connection/host-links";
+import type { ReadinessPlan } from "../../../core/model/plan";
+import { askNode } from "../../../core/observation/ask";
+import { leaderAmong, type NodeObservation } from "../../../core/observation/observation";
+import { observe } from "../../../core/observation/observe";
 import type { Contact } from "../../report/run-report";
 
 /** What the masters know about frameworks at one moment. */

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import type { RegistrySpec } from "../../../core/config/spec";
+import type { RegistrySpec } from "../../../core/model/spec/spec";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { errorMessage } from "../../../core/base/errors";
 import type { Recorder } from "../exchange/recording";

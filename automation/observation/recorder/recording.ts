@@ -1,9 +1,9 @@
 import { errorMessage } from "../../../core/base/errors";
-import { type HostLinks, linkOf, withHosts } from "../../../core/engine/hosts";
+import { type HostLinks, linkOf, withHosts } from "../../../core/connection/host-links";
 import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
-import { ownAddresses } from "../../../core/plan/own-requests";
-import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
+import { ownAddresses } from "../../../core/model/own-requests";
+import type { ClusterPlan, HostPlan } from "../../../core/model/plan";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
 import { ContactWatch } from "../exchange/capture/contact-watch";
@@ -12,9 +12,9 @@ import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
-import { located } from "../../../core/inventory/host-addresses";
+import { located } from "../../../core/records/host-addresses";
 import { findStandby } from "../../clusters/warm/standby-recorders";
-import { keyLogAddress } from "../../../core/plan/node-settings";
+import { keyLogAddress } from "../../../core/model/node-settings";
 
 export interface RecordingOptions extends RecordOptions {
   readonly recorder: Recorder;

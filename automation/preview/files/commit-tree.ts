@@ -1,6 +1,6 @@
 import { readlinkSync } from "node:fs";
 import * as path from "node:path";
-import { decodeText } from "../../../core/config/load";
+import { decodeText } from "../../../core/config/files/load";
 import { diskTree, type TreeEntry, type FileTree, type FoundPath, modes, UnreadableError } from "./file-tree";
 import { type Git, isCheckout } from "./git";
 import { isVersioned } from "./work-tree";

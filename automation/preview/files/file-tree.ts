@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { lstat, readlink } from "node:fs/promises";
 import * as path from "node:path";
-import { inspectPath, readConfigText } from "../../../core/config/load";
+import { inspectPath, readConfigText } from "../../../core/config/files/load";
 import { filesBelow } from "../../../core/images/content-hash";
 
 /** The files that one side of a preview sees: those on disk, or those in a git revision. */

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { PreconditionError } from "../../../core/base/errors";
-import { startProgram } from "../../../core/engine/program";
+import { startProgram } from "../../../core/system/program";
 
 /** The timeout for a git command, in seconds. In a partial clone, git may have to download objects first. */
 const gitTimeout = 120;

@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, parseWithoutFiles, stackOfFile } from "../../../core/config/load";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { type AnyFile, parseWithoutFiles, stackOfFile } from "../../../core/config/files/load";
+import { ConfigError } from "../../../core/validation/problem";
 import { diskTree, type FileTree } from "./file-tree";
 import type { Git } from "./git";
 

@@ -1,11 +1,11 @@
 // The part of a preview that the comment folds away, and that the terminal prints with `--verbose`. It is arranged by the
 // parts of the cluster.
 import { indented } from "../../../core/base/text";
-import { keptLines, lossLines } from "../../../core/plan/changes/losses/text";
-import type { Change, Operation, Reason } from "../../../core/plan/changes/types";
+import { keptLines, lossLines } from "../../../core/update/losses/text";
+import type { Change, Operation, Reason } from "../../../core/model/changes";
 import type { PulumiOperation } from "../pulumi";
 import type { ClusterPreview } from "../report";
-import { noteLine } from "../../../core/config/compatibility/rule";
+import { noteLine } from "../../../core/model/spec/rule";
 
 /** The symbol for each operation, the same as in Pulumi's preview. */
 const signs: Readonly<Record<Operation, string>> = { create: "+", replace: "±", update: "~", delete: "-" };

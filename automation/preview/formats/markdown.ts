@@ -1,6 +1,6 @@
 import { clip, joinRemedy, printable } from "../../../core/base/text";
-import type { Row } from "../../../core/plan/changes/rows/rows";
-import { settingsText } from "../../../core/plan/changes/rows/text";
+import type { Row } from "../../../core/update/rows/rows";
+import { settingsText } from "../../../core/update/rows/text";
 import { commentLimit, fit } from "../../report/formats/markdown";
 import { code, codeBlock, tableRow } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";

@@ -1,11 +1,11 @@
 // What the terminal and the comment say around the rows. Each text may contain user input.
 import { advise } from "../../../core/base/advice";
 import { clip, count } from "../../../core/base/text";
-import { stackOfFile } from "../../../core/config/load";
-import { harmSummary } from "../../../core/plan/changes/rows/harm";
-import { type Row, rowsOf } from "../../../core/plan/changes/rows/rows";
+import { stackOfFile } from "../../../core/config/files/load";
+import { harmSummary } from "../../../core/update/rows/harm";
+import { type Row, rowsOf } from "../../../core/update/rows/rows";
 import { isEmpty, type PreviewReport } from "../report";
-import { noteLine } from "../../../core/config/compatibility/rule";
+import { noteLine } from "../../../core/model/spec/rule";
 
 /** With the comment's prefix, a first line then has 80 characters besides the file's name. */
 const longestVerdict = 64;

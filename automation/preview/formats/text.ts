@@ -1,5 +1,5 @@
 import { indented, printableLines } from "../../../core/base/text";
-import { rowLines } from "../../../core/plan/changes/rows/text";
+import { rowLines } from "../../../core/update/rows/text";
 import type { MatrixPreview, PreviewReport } from "../report";
 import { detailSections } from "./details";
 import { baseLines, baseNotes, cautionsOf, dangerRemedies, previewHeadline, previewRows } from "./summary";

@@ -1,6 +1,6 @@
 import type { CellResult } from "../run-report";
 import { groupBy } from "../../../core/base/collections";
-import { drillAxis, stepAxis } from "../../../core/config/drills/drill-spec";
+import { drillAxis, stepAxis } from "../../../core/model/spec/drill-spec";
 
 /** A two-dimensional grid of cells. The first axis defines the rows, and the second axis defines the columns. */
 export interface Grid {

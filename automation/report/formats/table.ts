@@ -26,7 +26,7 @@ import {
   terminalRemarks,
 } from "../summary";
 import { readableLine } from "../text";
-import { stepAxis, withoutStep } from "../../../core/config/drills/drill-spec";
+import { stepAxis, withoutStep } from "../../../core/model/spec/drill-spec";
 
 export interface TableOptions {
   /** The terminal's width. A log has none. */

@@ -1,6 +1,6 @@
 import { addAbortListener } from "node:events";
 import type { Phase, Progress } from "../../worker/protocol";
-import { redactProgress } from "../hide-secrets";
+import { redactProgress } from "../results/redact-results";
 import type { CellStage } from "../scheduling/next-step";
 import type { RunOnEngine } from "./context";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";

@@ -1,4 +1,4 @@
-import type { RuleNote } from "../../../core/config/spec";
+import type { RuleNote } from "../../../core/model/spec/spec";
 import { mergeByTime } from "../../observation/evidence/story";
 import type { TestOutcome } from "../../observation/evidence/facts";
 import type { CellEvent, CellResult } from "../../report/run-report";
@@ -11,7 +11,7 @@ import { withCleanup } from "../cell/judge";
 import type { Attempt } from "./context";
 import * as path from "node:path";
 import { regularFilesIn, tail } from "../../observation/evidence/files";
-import { noteLine } from "../../../core/config/compatibility/rule";
+import { noteLine } from "../../../core/model/spec/rule";
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
 export interface Ended {

@@ -1,11 +1,11 @@
-import type { ClusterSpec } from "../../../core/config/spec";
-import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
-import type { Ownership, PlanInputs } from "../../../core/plan/inputs";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
+import type { Ownership, PlanInputs } from "../../../core/model/inputs";
 import { planChange } from "../../../core/change/change";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import { readDeployed } from "../../../core/inventory/deployed";
-import { after as later } from "../../../core/inventory/expiry";
-import { newOwnership } from "../../../core/inventory/ownership";
+import { after as later } from "../../../core/records/expiry";
+import { newOwnership } from "../../../core/lifetime/ownership";
 import type { ClusterPlanner } from "../../clusters/warm/reuse";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import type { Phase } from "../../worker/protocol";

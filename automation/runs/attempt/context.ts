@@ -1,10 +1,10 @@
 import type { Phase, Progress } from "../../worker/protocol";
-import type { PreparedRun } from "../prepare-run";
+import type { PreparedRun } from "../prepare/prepare-run";
 import type { CellTimeline } from "../results/timeline";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
-import type { PreparedEngine } from "../prepare-engine";
-import type { PreparedMachine } from "../run-on/prepare-machine";
+import type { PreparedEngine } from "../prepare/prepare-engine";
+import type { PreparedMachine } from "../machines/prepare-machine";
 
 /** A run, with the images and clusters of the engine on which a cell runs. */
 export interface RunOnEngine extends PreparedRun, PreparedEngine {

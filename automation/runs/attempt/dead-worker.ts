@@ -6,7 +6,7 @@ import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import type { CellJob, CellOutcome, JudgedAttempt } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";
 import { outcomeOf } from "../cell/judge";
-import { redactFolder } from "../hide-secrets";
+import { redactFolder } from "../results/redact-results";
 import type { Attempt } from "./context";
 
 interface Death {

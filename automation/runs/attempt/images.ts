@@ -1,4 +1,4 @@
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
 import type { CellResult } from "../../report/run-report";
 
 /** Lists a cell's images, and marks those that contain the simulator instead of Mesos. */

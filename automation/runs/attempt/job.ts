@@ -1,10 +1,10 @@
-import type { TestSpec } from "../../../core/config/spec";
-import { upgradedCluster } from "../../../core/config/test-upgrade";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
+import type { TestSpec } from "../../../core/model/spec/spec";
+import { upgradedCluster } from "../../../core/config/matrix/test-upgrade";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { targetPlatform } from "../../../core/hosts/platform";
 import { resolveImages } from "../../../core/images/resolve";
 import type { CellJob, ClusterUpgrade, Keep, VerdictPolicy } from "../../worker/protocol";
-import type { PreparedRun } from "../prepare-run";
+import type { PreparedRun } from "../prepare/prepare-run";
 import type { AttemptCluster } from "./cluster";
 import type { Attempt } from "./context";
 

@@ -1,10 +1,10 @@
 import { advise } from "../../../core/base/advice";
 import { list, withRemedy } from "../../../core/base/text";
-import type { SshHostSpec, SshTarget } from "../../../core/config/spec";
+import type { SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
-import { recordedHosts } from "../../../core/inventory/host-record";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
-import { canHold } from "../../../core/plan/hosts/cell-hosts";
+import { recordedHosts } from "../../../core/records/host-record";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
+import { canHold } from "./cell-hosts";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import type { CellOutcome } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";

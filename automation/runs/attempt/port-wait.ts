@@ -1,15 +1,15 @@
 import { advise } from "../../../core/base/advice";
 import { PreconditionError } from "../../../core/base/errors";
 import { withRemedy } from "../../../core/base/text";
-import type { SshHostSpec } from "../../../core/config/spec";
+import type { SshHostSpec } from "../../../core/model/spec/spec";
 import type { HostedNode } from "../../../core/hosts/neighbours";
 import type { PortsHeldError } from "../../../core/hosts/reserve-ports";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { chooseHosts } from "../../../core/plan/hosts/cell-hosts";
-import { type Clash, clashRemedy, clashText, type HeldPorts } from "../../../core/plan/hosts/port-claims";
+import { readRecord } from "../../../core/records/cluster-record";
+import { chooseHosts } from "./cell-hosts";
+import { type Clash, clashRemedy, clashText, type HeldPorts } from "../../../core/placement/port-claims";
 import { livenessOf } from "../../../core/system/process-name";
 import { type Attempt, reportProgress } from "./context";
-import { taskBlocks } from "../../../core/plan/ports";
+import { taskBlocks } from "../../../core/placement/ports";
 
 /** How many seconds a cell waits before it asks the hosts again. A cell of its own run that ends wakes it sooner. */
 const recheckSeconds = 10;

@@ -1,10 +1,10 @@
 import { errorMessage } from "../../../core/base/errors";
-import { onMachine } from "../../../core/engine/remote/selection";
-import type { Prepared } from "../preparation";
+import { onMachine } from "../../../core/system/machine-selection";
+import type { Prepared } from "../prepare/prepare-cells";
 import { judgeRefused } from "../results/verdicts";
-import type { PreparedMachine } from "../run-on/prepare-machine";
+import type { PreparedMachine } from "../machines/prepare-machine";
 import { judgeImages, type QueuedMatrixCell } from "../scheduling/queued-cells";
-import type { ChosenCell } from "../selection";
+import type { ChosenCell } from "../selection/selection";
 import type { RunOnEngine } from "./context";
 import type { Judged } from "../../report/judged-cell";
 

@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { usesDocker } from "../../../core/config/compatibility/settings";
+import { usesDocker } from "../../../core/model/spec/nodes";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
-import type { ClusterSpec, TestSpec } from "../../../core/config/spec";
+import type { ClusterSpec, TestSpec } from "../../../core/model/spec/spec";
 import { count } from "../../../core/base/text";
 import { shellWord } from "../../../core/base/shell";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
-import { usesTls } from "../../../core/plan/scheme";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
+import { usesTls } from "../../../core/model/scheme";
 import { ownParts, type Setup } from "../../report/run-report";
 import { packageVersion } from "../../../core/system/paths";
-import { selectedMachine } from "../../../core/engine/remote/selection";
-import { hasCgroupView } from "../../../core/plan/node-settings";
+import { selectedMachine } from "../../../core/system/machine-selection";
+import { hasCgroupView } from "../../../core/model/node-settings";
 
 const places = { local: "on one machine", ssh: "on ssh hosts", gcp: "on Google Cloud" };
 

@@ -1,15 +1,15 @@
 // Plans a cell whose `cluster.target` has ssh hosts, on those of them that answer, are least loaded, and have its ports free.
 import { allWhenSettled } from "../../../core/base/wait";
-import type { ClusterSpec, SshHostSpec, SshTarget } from "../../../core/config/spec";
-import { isPrecondition } from "../../../core/engine/failure";
+import type { ClusterSpec, SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
+import { isPrecondition } from "../../../core/connection/failure";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
 import { announcePorts, type PortNotice } from "../../../core/hosts/port-notices";
 import { PortsHeldError } from "../../../core/hosts/reserve-ports";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { type CellHost, chooseHosts, onlyOnHosts } from "../../../core/plan/hosts/cell-hosts";
-import { sshHostsOf } from "../../../core/plan/hosts/moves";
-import { portsTakenOn } from "../../../core/plan/hosts/port-claims";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { type CellHost, chooseHosts, onlyOnHosts } from "./cell-hosts";
+import { sshHostsOf } from "../../../core/model/host-moves";
+import { portsTakenOn } from "../../../core/placement/port-claims";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { releaseAll } from "../../../core/system/reservation";
 import { type Attempt, reportProgress } from "./context";
 import { PortWait } from "./port-wait";

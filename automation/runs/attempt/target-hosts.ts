@@ -1,10 +1,10 @@
 import { EventEmitter, once } from "node:events";
 import { sum } from "../../../core/base/collections";
 import { within } from "../../../core/base/wait";
-import type { SshHostSpec } from "../../../core/config/spec";
+import type { SshHostSpec } from "../../../core/model/spec/spec";
 import type { HostLoad } from "../../../core/hosts/host-load";
-import type { CandidateHost, CellHost } from "../../../core/plan/hosts/cell-hosts";
-import { type HeldPorts, portsTakenBy } from "../../../core/plan/hosts/port-claims";
+import type { CandidateHost, CellHost } from "./cell-hosts";
+import { type HeldPorts, portsTakenBy } from "../../../core/placement/port-claims";
 
 export interface HostState {
   /** Resolves once `load` or `lost` is set. */

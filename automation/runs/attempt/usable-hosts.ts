@@ -2,13 +2,13 @@
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { list, withRemedy } from "../../../core/base/text";
 import { within } from "../../../core/base/wait";
-import type { SshHostSpec, SshTarget } from "../../../core/config/spec";
-import { HostError } from "../../../core/engine/ssh/link";
+import type { SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
+import { HostError } from "../../../core/ssh/link";
 import { measureLoad } from "../../../core/hosts/host-load";
 import { listedHosts } from "../../../core/hosts/hosts-of-stack";
-import { canHold } from "../../../core/plan/hosts/cell-hosts";
-import type { Pool } from "../machines";
-import { poolOptions } from "../prepare-run";
+import { canHold } from "./cell-hosts";
+import type { Pool } from "../machines/cloud-pools";
+import { poolOptions } from "../prepare/prepare-run";
 import { type Attempt, reportProgress } from "./context";
 
 /** How often a run replaces one cloud machine. The limit stops a test that itself brings its machine down. */

@@ -3,14 +3,14 @@ import * as path from "node:path";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { runReportSchema, type CellResult } from "../../report/run-report";
 import type { RunEvent } from "../events";
-import type { PreparedRun } from "../prepare-run";
+import type { PreparedRun } from "../prepare/prepare-run";
 import { baselineName } from "../results/cell-basics";
 import { baselineFolder, copyCell } from "../results/run-folder";
 import { RunRecord } from "../results/run-record";
 import { isoTime, secondsBetween } from "../results/timeline";
-import type { Obstacle, PlannedCells, RunCell } from "../planned-cells";
+import type { Obstacle, PlannedCells, RunCell } from "../selection/planned-cells";
 import { familyOf, type Baselines } from "./cells";
-import { baselineOf, type Baseline } from "./learn";
+import { baselineOf, type Baseline } from "../../drills/baselines/learn";
 import { onMachineOf } from "../../../core/hosts/machines/of-cluster";
 
 /** Returns the context in which a run's baselines run. They have a report of their own, and all of them must finish. */

@@ -1,18 +1,18 @@
 // The baselines that a drill at a message needs before it, and the cells that a sweep turns into. Pure.
 import { crc32 } from "node:zlib";
-import { drillAxis, type MessageMoment, stepAxis } from "../../../core/config/drills/drill-spec";
-import { momentText } from "../../../core/config/drills/message-moment";
-import { needsBaseline } from "../../../core/config/drills/needs-baseline";
-import type { CellSpec, MatrixSpec } from "../../../core/config/spec";
-import { lingerSeconds } from "../../../core/plan/drills/linger";
+import { drillAxis, type MessageMoment, stepAxis } from "../../../core/model/spec/drill-spec";
+import { momentText } from "../../../core/drills/message-moment";
+import { needsBaseline } from "../../../core/drills/needs-baseline";
+import type { CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
+import { lingerSeconds } from "../../../core/drills/linger";
 import { groupBy } from "../../../core/base/collections";
 import { aboutSweep } from "../../report/summary";
-import type { PlannedCells, RunCell } from "../planned-cells";
-import { chooseCells, type ChosenCell, type Selection } from "../selection";
-import { isInShard } from "../shard";
-import { isLaterStep } from "../later-step";
-import { changesTasks, type Omission } from "./coverage";
-import type { Baseline } from "./learn";
+import type { PlannedCells, RunCell } from "../selection/planned-cells";
+import { chooseCells, type ChosenCell, type Selection } from "../selection/selection";
+import { isInShard } from "../selection/shard";
+import { isLaterStep } from "../results/later-step";
+import { changesTasks, type Omission } from "../../drills/baselines/coverage";
+import type { Baseline } from "../../drills/baselines/learn";
 
 /** The baselines of a run, by the family of cells that shares each. */
 export type Baselines = ReadonlyMap<string, Baseline>;

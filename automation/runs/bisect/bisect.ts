@@ -1,12 +1,12 @@
-import { withDiskFiles } from "../../../core/config/load";
-import { matrixAt, agreeExceptOn, writtenAxis } from "../../../core/config/matrix-of-one-version";
-import { ConfigError, fileError } from "../../../core/config/problems/problem";
-import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { withDiskFiles } from "../../../core/config/files/load";
+import { matrixAt, agreeExceptOn, writtenAxis } from "../../../core/config/matrix/matrix-of-one-version";
+import { ConfigError, fileError } from "../../../core/validation/problem";
+import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import { sourceHas } from "../../../core/mesos/images/availability";
 import { isUnlisted, isVersion, twinOf } from "../../../core/mesos/versions";
 import { oneOf } from "../../../core/base/text";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
-import { chooseCells } from "../selection";
+import { chooseCells } from "../selection/selection";
 import { maxProbes, nextSearchStep, type FoundVersion, type VersionStatus } from "./search";
 import { isNewer, seriesBetween, type SeriesMember } from "./series";
 import {
@@ -18,7 +18,7 @@ import {
   type Tested,
 } from "./earlier-results";
 import { fingerprint } from "../results/cell-basics";
-import { confoundersOf } from "../../report/confounders";
+import { confoundersOf } from "../results/confounders";
 import { differenceOf } from "../results/differences";
 import { hadFramework, judgeContact } from "../results/verdicts";
 import { sum } from "../../../core/base/collections";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { runProgram } from "../../../core/engine/program";
+import { runProgram } from "../../../core/system/program";
 
 /** A changed file, with its time in milliseconds since the epoch. */
 export interface ChangedFile {

@@ -1,7 +1,7 @@
-import { ConfigError } from "../../../core/config/problems/problem";
-import { amongKnownVersions, versionInName } from "../../../core/config/axes/version-order";
+import { ConfigError } from "../../../core/validation/problem";
+import { amongKnownVersions, versionInName } from "../../../core/model/spec/version-order";
 import { findVersion, isVersion, tagKind, nearestVersions } from "../../../core/mesos/versions";
-import { show } from "../../../core/config/problems/fault";
+import { show } from "../../../core/validation/fault";
 import { oneOf } from "../../../core/base/text";
 
 /** One version in the range that is being bisected. */

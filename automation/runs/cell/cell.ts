@@ -1,8 +1,8 @@
-import { expectedFailure, failureMessage } from "../../../core/engine/failure";
-import type { SecretFilter } from "../../../core/plan/hidden/filter";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { expectedFailure, failureMessage } from "../../../core/connection/failure";
+import type { SecretFilter } from "../../../core/redaction/filter";
+import type { ClusterPlan } from "../../../core/model/plan";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
-import { type IntendedFault, intendedFaults } from "../../../core/inventory/fault-log";
+import { type IntendedFault, intendedFaults } from "../../../core/records/fault-log";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { Recording } from "../../observation/exchange/recording";

@@ -1,11 +1,11 @@
-import { learnPlan } from "../../../core/plan/hidden/in-cluster";
+import { learnPlan } from "../../../core/redaction/in-cluster";
 import { startApps } from "../../clusters/update/prove-again";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
 import { cellSecrets } from "../../../core/system/secrets";
 import type { CellJob } from "../../worker/protocol";
 import { asFailure, type Cell } from "./cell";
-import type { CellFilter } from "./cell-filter";
+import type { CellFilter } from "./redact-cell";
 import type { CellRecorder } from "./companions/recorder";
 import { waitForTurn } from "./wait-for-turn";
 

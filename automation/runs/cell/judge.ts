@@ -1,8 +1,8 @@
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import { clip, count, plural } from "../../../core/base/text";
 import { drillDoubt, drillProblem } from "../../drills/problem";
-import { faultLabel } from "../../observation/claims/outcome/account";
-import { executorRemedy } from "../../observation/claims/tasks";
+import { faultLabel } from "../../drills/claims/outcome/account";
+import { executorRemedy } from "../../drills/claims/tasks";
 import { otherAgentRule } from "../../../core/config/compatibility/observed";
 import { strayTasksText, taskTotal } from "../../report/agents";
 import { failedClaims } from "../../report/claims";

@@ -1,6 +1,6 @@
 import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { TestSpec } from "../../../core/config/spec";
+import type { TestSpec } from "../../../core/model/spec/spec";
 import { errorMessage } from "../../../core/base/errors";
 import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";

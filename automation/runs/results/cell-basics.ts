@@ -1,10 +1,10 @@
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
 import { isMapping } from "../../../core/base/json";
-import type { CellSpec, MatrixSpec, TestSpec } from "../../../core/config/spec";
+import type { CellSpec, MatrixSpec, TestSpec } from "../../../core/model/spec/spec";
 import { cellName } from "../../../core/system/names";
-import { isSweep, type ChosenCell } from "../selection";
-import { stepAxis } from "../../../core/config/drills/drill-spec";
+import { isSweep, type ChosenCell } from "../selection/selection";
+import { stepAxis } from "../../../core/model/spec/drill-spec";
 import type { Judged } from "../../report/judged-cell";
 
 /** The fields of a cell's result that are known before the cell starts. */

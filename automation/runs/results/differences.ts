@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { amongKnownVersions } from "../../../core/config/axes/version-order";
+import { amongKnownVersions } from "../../../core/model/spec/version-order";
 import { errorMessage } from "../../../core/base/errors";
 import { findVersion } from "../../../core/mesos/versions";
-import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
-import type { RecordedRun } from "../../observation/exchange/difference/cases";
+import { explainFailure, listChanges } from "../../observation/difference/compare";
+import type { RecordedRun } from "../../observation/difference/cases";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
-import { refusedRequests } from "../../observation/exchange/refusals";
-import { confoundersOf } from "../../report/confounders";
+import { refusedRequests } from "../../observation/difference/refusals";
+import { confoundersOf } from "./confounders";
 import {
   blamesVersion,
   casesOf,
@@ -20,7 +20,7 @@ import {
 import type { CellDifference, CellResult, RunReport } from "../../report/report-types.generated";
 import { unknownCause } from "../../report/summary";
 import { isMoot } from "./verdicts";
-import { drillAxis, stepAxis } from "../../../core/config/drills/drill-spec";
+import { drillAxis, stepAxis } from "../../../core/model/spec/drill-spec";
 import { isPass, type StoredCell } from "../../report/judged-cell";
 
 /**

@@ -1,8 +1,8 @@
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError } from "../../../core/validation/problem";
 import { printable } from "../../../core/base/text";
 import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
-import { isLaterStep } from "../later-step";
+import { isLaterStep } from "./later-step";
 
 /** A report and the folder that it was read from. */
 export interface ShardReport {

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError } from "../../../core/validation/problem";
 import { filesBelow } from "../../../core/images/content-hash";
 import type { RunReport } from "../../report/run-report";
 import { isRunFolder } from "../../../core/system/run-output";

@@ -1,8 +1,8 @@
 import * as path from "node:path";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError } from "../../../core/validation/problem";
 import { dataFile, readRunReport, runFolders } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
-import { withoutStep } from "../../../core/config/drills/drill-spec";
+import { withoutStep } from "../../../core/model/spec/drill-spec";
 
 /** How many older runs to search for cells that the latest run did not include. */
 const maxRuns = 50;

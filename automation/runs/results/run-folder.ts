@@ -10,8 +10,8 @@ import {
 } from "node:fs";
 import * as path from "node:path";
 import { errorMessage, orUndefined, PreconditionError } from "../../../core/base/errors";
-import { ConfigError, type Problem } from "../../../core/config/problems/problem";
-import { show } from "../../../core/config/problems/fault";
+import { ConfigError, type Problem } from "../../../core/validation/problem";
+import { show } from "../../../core/validation/fault";
 import { printable } from "../../../core/base/text";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";

@@ -1,7 +1,7 @@
-import type { RuleNote } from "../../../core/config/spec";
+import type { RuleNote } from "../../../core/model/spec/spec";
 import type { CellResult } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";
-import { noteLine } from "../../../core/config/compatibility/rule";
+import { noteLine } from "../../../core/model/spec/rule";
 import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Returns the verdict for a cell that a compatibility rule refused. With `--strict`, this is a config error. */

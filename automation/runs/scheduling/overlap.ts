@@ -1,6 +1,6 @@
-import { agentSetting, usesDocker, wantsDockerProxy } from "../../../core/config/compatibility/settings";
+import { agentSetting, usesDocker, wantsDockerProxy } from "../../../core/model/spec/nodes";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
-import type { CellSpec, ClusterSpec } from "../../../core/config/spec";
+import type { CellSpec, ClusterSpec } from "../../../core/model/spec/spec";
 import type { Overlap } from "./next-step";
 
 /** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */

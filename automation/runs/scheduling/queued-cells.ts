@@ -1,12 +1,12 @@
 import { cellMemory, cellProcesses, clusterMemory } from "../../../core/checks/capacity";
-import { onPool } from "../machines";
+import { onPool } from "../machines/cloud-pools";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
-import type { Prepared } from "../preparation";
-import { preparedEngines, type PreparedRun } from "../prepare-run";
+import type { Prepared } from "../prepare/prepare-cells";
+import { preparedEngines, type PreparedRun } from "../prepare/prepare-run";
 import { basicsOf } from "../results/cell-basics";
 import { judgeMissing, judgeRefused } from "../results/verdicts";
-import type { PlannedCell, PlannedCells } from "../planned-cells";
+import type { PlannedCell, PlannedCells } from "../selection/planned-cells";
 import type { QueuedCell } from "./schedule";
 import type { Judged } from "../../report/judged-cell";
 

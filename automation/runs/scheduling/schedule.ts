@@ -1,5 +1,5 @@
 import { addAbortListener } from "node:events";
-import type { TestSpec } from "../../../core/config/spec";
+import type { TestSpec } from "../../../core/model/spec/spec";
 import {
   afterRetries,
   combineAttempts,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Family } from "../../clusters/warm/shared-clusters";
 import { familyOf } from "../baselines/cells";
 import type { RunSettings } from "../run-options";
-import { isSweep, type ChosenCell } from "../selection";
+import { isSweep, type ChosenCell } from "../selection/selection";
 
 /**
  * Decides which cells take turns on the same clusters. A sweep's baselines and steps all belong to its family.

@@ -4,7 +4,7 @@ import { containerProcesses } from "../../../core/engine/docker-queries";
 import { dockerStream } from "../../../core/engine/docker";
 import { errorMessage } from "../../../core/base/errors";
 import { announcedMaster, isMasterProcess } from "../../../core/mesos/master-signs";
-import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
+import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import type { OtherMasters } from "../../observation/evidence/facts";
 import { onTheirHost } from "./user-containers";
 import { usableName } from "../../../core/config/containers/names";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import type { TestSpec } from "../../../core/config/spec";
+import type { TestSpec } from "../../../core/model/spec/spec";
 import { PreconditionError } from "../../../core/base/errors";
-import type { SecretFilter } from "../../../core/plan/hidden/filter";
+import type { SecretFilter } from "../../../core/redaction/filter";
 import { runChild, shellCode } from "../../../core/system/child-process";
 import { Newest } from "../../../core/base/collections";
 import { linesForMessage, ownMessage } from "./own-message";

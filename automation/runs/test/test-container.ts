@@ -1,7 +1,7 @@
 import * as path from "node:path";
-import { LABEL } from "../../../core/plan/labels";
-import type { MountSpec } from "../../../core/config/spec";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { LABEL } from "../../../core/model/labels";
+import type { MountSpec } from "../../../core/model/spec/spec";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { bindMountArgs, docker, isMissingBindSource } from "../../../core/engine/docker";
 import { PreconditionError } from "../../../core/base/errors";
 import { testAddress } from "../../clusters/access/access";

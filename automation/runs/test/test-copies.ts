@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { pipeline } from "node:stream/promises";
-import type { MountSpec, TestSpec } from "../../../core/config/spec";
+import type { MountSpec, TestSpec } from "../../../core/model/spec/spec";
 import { docker, type WorkOptions } from "../../../core/engine/docker";
 import { dockerSource } from "../../../core/engine/docker-source";
 import { shellQuoted } from "../../../core/base/shell";
@@ -10,7 +10,7 @@ import { needsCopy } from "../../../core/images/copies/mounts";
 import { readOnlyCopy, writableCopy } from "../../../core/images/copies/send";
 import { type Copy, nameInVolume, isPresent, scriptOnVolumes } from "../../../core/images/copies/volumes";
 import type { PullOptions } from "../../../core/images/registry/pull";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 
 /** The read-only copies of the project and of `test.mounts`, by their source. */
 export type TestCopies = Readonly<Record<string, Copy>>;

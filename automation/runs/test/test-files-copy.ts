@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { Readable } from "node:stream";
-import type { MountSpec } from "../../../core/config/spec";
+import type { MountSpec } from "../../../core/model/spec/spec";
 import { docker, dockerStream } from "../../../core/engine/docker";
-import { failureMessage } from "../../../core/engine/failure";
+import { failureMessage } from "../../../core/connection/failure";
 import { signs } from "../cell/companions/meanwhile";
 
 /** The timeout for copying one folder, in seconds. */

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import * as path from "node:path";
-import type { MountSpec } from "../../../core/config/spec";
+import type { MountSpec } from "../../../core/model/spec/spec";
 import { bindMountArgs, docker, DockerError } from "../../../core/engine/docker";
 
 /** A margin in milliseconds, because file timestamps come from a coarser clock than `Date.now()`. */

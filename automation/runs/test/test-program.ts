@@ -1,12 +1,12 @@
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { randomBytes } from "node:crypto";
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { TestSpec } from "../../../core/config/spec";
-import { show, yamlText } from "../../../core/config/problems/fault";
-import { nearest } from "../../../core/config/problems/nearest";
-import { folderListing, similarPath } from "../../../core/config/similar-files";
+import type { TestSpec } from "../../../core/model/spec/spec";
+import { show, yamlText } from "../../../core/validation/fault";
+import { nearest } from "../../../core/base/nearest";
+import { folderListing, similarPath } from "../../../core/config/files/similar-files";
 import { docker, DockerError, type WorkOptions } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../../../core/images/registry/look-up";

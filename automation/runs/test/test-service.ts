@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { fixedPart, serviceOut } from "../../../core/config/test-service";
+import { fixedPart, serviceOut } from "../../../core/config/matrix/test-service";
 import {
   apiVariable,
   checkedApiVariable,
@@ -16,7 +16,7 @@ import type { CellJob } from "../../worker/protocol";
 import { copyTimeout, forwardMarkerFiles } from "./test-files-copy";
 import type { TestProcess } from "./test-process";
 import { Readable } from "node:stream";
-import { startProgram } from "../../../core/engine/program";
+import { startProgram } from "../../../core/system/program";
 import type { UnreadFile } from "../../report/run-report";
 
 /** Prepares to run the container of `test.service`, which was created with its cluster but never started. */

@@ -1,8 +1,8 @@
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { observeContact } from "../../observation/recorder/contact";
 import { startUserContainers } from "../../clusters/update/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import { located } from "../../../core/inventory/host-addresses";
+import { located } from "../../../core/records/host-addresses";
 import type { Contact } from "../../report/run-report";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 

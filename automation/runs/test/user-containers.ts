@@ -1,14 +1,14 @@
 import { quoteLines } from "../../../core/engine/container-log";
 import { inspectContainers } from "../../../core/engine/docker-queries";
 import { errorMessage } from "../../../core/base/errors";
-import { linkOf, withHosts } from "../../../core/engine/hosts";
-import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
+import { linkOf, withHosts } from "../../../core/connection/host-links";
+import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
-import { troubleOf } from "../../../core/readiness/user-trouble";
+import { troubleOf } from "../../../core/observation/user-trouble";
 import { containerStatusOf } from "../../observation/evidence/inspect";
 import type { EngineEvent } from "../../observation/evidence/evidence";
-import { intendedFaults, type IntendedFault } from "../../../core/inventory/fault-log";
-import { located } from "../../../core/inventory/host-addresses";
+import { intendedFaults, type IntendedFault } from "../../../core/records/fault-log";
+import { located } from "../../../core/records/host-addresses";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
 import { crashOutput } from "../../observation/evidence/crash-output";
 

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import ignore, { type Ignore } from "ignore";
-import { runProgram } from "../../../core/engine/program";
+import { runProgram } from "../../../core/system/program";
 import { tryReadText } from "../../../core/system/try-read";
 
 /** The ignore files that apply to a folder, in descending order of precedence. */

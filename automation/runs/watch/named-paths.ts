@@ -8,11 +8,11 @@ import {
   locatedValues,
   locatorFor,
   withLocatedFiles,
-} from "../../../core/config/files-beside";
-import { clusterReader, inspectPath, readConfigText, withoutSecrets } from "../../../core/config/load";
-import { parseMatrix } from "../../../core/config/matrix";
-import { ConfigError } from "../../../core/config/problems/problem";
-import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../core/config/spec";
+} from "../../../core/config/files/files-beside";
+import { clusterReader, inspectPath, readConfigText, withoutSecrets } from "../../../core/config/files/load";
+import { parseMatrix } from "../../../core/config/matrix/matrix";
+import { ConfigError } from "../../../core/validation/problem";
+import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../core/model/spec/spec";
 import { isInside } from "../../../core/base/paths";
 
 /** The files and folders that a matrix file names, as absolute paths. They need not exist. */

@@ -1,7 +1,7 @@
 import { fstatSync, type Stats } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { inspectPath } from "../../../core/config/load";
+import { inspectPath } from "../../../core/config/files/load";
 import { PreconditionError } from "../../../core/base/errors";
 import { cacheDir, stateDir } from "../../../core/system/paths";
 import type { RelevantChange, FileOwner } from "./change-filter";

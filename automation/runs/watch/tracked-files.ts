@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { runProgram } from "../../../core/engine/program";
+import { runProgram } from "../../../core/system/program";
 import { foldersUpToRepository } from "./ignore-rules";
 
 export interface TrackedFiles {

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import type { PathInspector } from "../../../core/config/mounted-paths";
+import type { PathInspector } from "../../../core/config/files/mounted-paths";
 import { ifReadable } from "./file-watcher";
 import { hasBuiltInName } from "./ignore-rules";
 import type { NamedPaths } from "./named-paths";

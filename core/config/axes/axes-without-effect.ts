@@ -1,7 +1,7 @@
 import type { Axis } from "./axes";
 import { buildKeys } from "./axis-builds";
-import { type Fault, formatPath, type Path, show, type View } from "../problems/fault";
-import type { CellSpec } from "../spec";
+import { type Fault, formatPath, type Path, show, type View } from "../../validation/fault";
+import type { CellSpec } from "../../model/spec/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { printable } from "../../base/text";
 

@@ -1,9 +1,9 @@
-import { inlineYaml } from "../problems/reshape";
+import { inlineYaml } from "../../validation/reshape";
 import { buildKeys, buildName, withBuild, withSourceName, type BuildValue } from "./axis-builds";
 import { axisTargets, takesBoolean, writtenPath } from "./axis-names";
 import { axisSource, type AxisSource } from "./axis-source";
 import { expandRange, isRange, takesVersions } from "./axis-ranges";
-import { IMAGES } from "../fields/field-rules";
+import { IMAGES } from "../../validation/field-rules";
 import { sourceName } from "../images/image-source";
 import {
   type Fault,
@@ -14,7 +14,7 @@ import {
   startsWith,
   type View,
   viewAt,
-} from "../problems/fault";
+} from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
 import { printable } from "../../base/text";
 

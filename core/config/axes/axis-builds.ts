@@ -1,6 +1,6 @@
-import { type Finding, type Path, show, type View } from "../problems/fault";
+import { type Finding, type Path, show, type View } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
-import { nearest } from "../problems/nearest";
+import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 import { withValue } from "./axis-names";
 

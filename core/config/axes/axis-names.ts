@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { clusterSchema } from "../cluster-schema";
-import { type Finding, formatPath, type Path, show } from "../problems/fault";
-import { meantBy, sharingWords } from "../problems/other-words";
-import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
+import { clusterSchema } from "../cluster/cluster-schema";
+import { type Finding, formatPath, type Path, show } from "../../validation/fault";
+import { meantBy, sharingWords } from "../../validation/other-words";
+import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../../validation/schema-walk";
 import { isMapping, valueAt } from "../../base/json";
-import { drillAxis } from "../drills/drill-spec";
+import { drillAxis } from "../../model/spec/drill-spec";
 
 const SHORT: Readonly<Record<string, Path>> = {
   mesos: ["mesos", "version"],

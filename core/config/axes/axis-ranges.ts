@@ -2,7 +2,7 @@ import { looksLikeRange, parseRange, versionsIn } from "../../mesos/ranges";
 import { nearestVersions } from "../../mesos/versions";
 import { nearestWith } from "../../mesos/images/availability";
 import type { AxisSource } from "./axis-source";
-import { type Finding, type Path, show } from "../problems/fault";
+import { type Finding, type Path, show } from "../../validation/fault";
 import { isMapping } from "../../base/json";
 import { oneOf } from "../../base/text";
 

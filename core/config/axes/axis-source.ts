@@ -1,5 +1,5 @@
 import { sourceHas } from "../../mesos/images/availability";
-import { type Path, startsWith } from "../problems/fault";
+import { type Path, startsWith } from "../../validation/fault";
 import { sourceName } from "../images/image-source";
 import { isMapping, valueAt } from "../../base/json";
 

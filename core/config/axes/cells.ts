@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Axis, type AxisValue, namedApart, readValue } from "./axes";
-import { type Fault, type Finding, type Path, show, type View, viewAt } from "../problems/fault";
-import { meantBy } from "../problems/other-words";
+import { type Fault, type Finding, type Path, show, type View, viewAt } from "../../validation/fault";
+import { meantBy } from "../../validation/other-words";
 import { isMapping } from "../../base/json";
 import { oneOf } from "../../base/text";
 

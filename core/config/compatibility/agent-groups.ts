@@ -1,5 +1,5 @@
-import type { AgentGroupSpec, ClusterSpec } from "../spec";
-import type { Hit } from "./rule";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import type { Hit } from "../../model/spec/rule";
 
 /** A function that checks one agent group. It returns a problem and its remedy, or undefined if the group is fine. */
 export type Judge = (group: AgentGroupSpec) => readonly [why: string, remedy: string] | undefined;

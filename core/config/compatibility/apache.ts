@@ -2,10 +2,10 @@ import { apacheLibrary } from "../../mesos/images/apache";
 import { apacheLimits } from "../../mesos/images/apache-limits";
 import { clusterdVersions } from "../../mesos/images/clusterd";
 import { nearestVersionsOf, realSources } from "../../mesos/images/availability";
-import type { ClusterSpec } from "../spec";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { oneOf } from "../../base/text";
-import type { ClusterRule, Hit } from "./rule";
-import { givenFlags, nodesOn, type Node } from "./settings";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { givenFlags, nodesOn, type Node } from "../../model/spec/nodes";
 
 const library = {
   fact: "the Apache Mesos project publishes its library for 14 releases, and image: apache is built from it",

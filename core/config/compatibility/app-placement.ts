@@ -1,9 +1,9 @@
-import { offeredResources } from "../fields/resource-list";
-import type { AgentGroupSpec, ClusterSpec } from "../spec";
-import { mappedPorts, ownPorts, runningApps, type PlacedApp } from "./placed-apps";
-import { namesPorts, portRanges, type Range } from "./port-ranges";
-import type { ClusterRule, Hit } from "./rule";
-import { agentSetting, resourcesOf } from "./settings";
+import { offeredResources } from "../../model/spec/resource-list";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import { mappedPorts, ownPorts, runningApps, type PlacedApp } from "../../model/spec/placed-apps";
+import { namesPorts, portRanges, type Range } from "../../model/spec/port-ranges";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { agentSetting, resourcesOf } from "../../model/spec/nodes";
 import { orUndefined } from "../../base/errors";
 import { sum } from "../../base/collections";
 
@@ -106,7 +106,7 @@ function missingPorts({ path, id, app }: PlacedApp, spec: ClusterSpec): Hit[] {
 
 /**
  * Returns the ports that an agent offers. Without a `ports` resource, an agent offers Mesos' default range
- * (apache/mesos src/slave/constants.hpp). On a shared host, it offers part of the range in core/plan/ports.ts instead.
+ * (apache/mesos src/slave/constants.hpp). On a shared host, it offers part of the range in core/placement/ports.ts instead.
  */
 function portsOf(group: AgentGroupSpec, spec: ClusterSpec): readonly Range[] {
   const resources = resourcesOf(spec, group);

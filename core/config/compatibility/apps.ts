@@ -1,12 +1,12 @@
-import { show } from "../problems/fault";
-import { meantBy } from "../problems/other-words";
+import { show } from "../../validation/fault";
+import { meantBy } from "../../validation/other-words";
 import { isMapping } from "../../base/json";
-import type { ClusterSpec, JsonObject } from "../spec";
-import { offeredResources } from "../fields/resource-list";
-import { mappedPorts, ownPorts, placedApps, runningApps, type PlacedApp } from "./placed-apps";
-import { scalar } from "./port-ranges";
-import type { ClusterRule, Hit } from "./rule";
-import { resourcesOf, usesDocker } from "./settings";
+import type { ClusterSpec, JsonObject } from "../../model/spec/spec";
+import { offeredResources } from "../../model/spec/resource-list";
+import { mappedPorts, ownPorts, placedApps, runningApps, type PlacedApp } from "../../model/spec/placed-apps";
+import { scalar } from "../../model/spec/port-ranges";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { resourcesOf, usesDocker } from "../../model/spec/nodes";
 import { sum } from "../../base/collections";
 
 /** Describes what each of the load balancers' reserved ports is used for (see core/plan/containers/load-balancer.ts). */

@@ -1,8 +1,8 @@
 import { clusterdOnArm, clusterdProcessors, clusterdVersions } from "../../mesos/images/clusterd";
 import { realSources, sourceHas } from "../../mesos/images/availability";
 import { oneOf } from "../../base/text";
-import type { ClusterRule, Hit } from "./rule";
-import { nodesOn } from "./settings";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { nodesOn } from "../../model/spec/nodes";
 
 const packaged = {
   fact: "Clusterd's build creates packages of its own releases, for x86-64, and from 0.7.0 on for arm64",

@@ -4,14 +4,14 @@ import { flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, flagType } from "../../mesos/flags/flags";
 import { flagOfVariable, flagReadFrom } from "../../mesos/flags/variables";
 import { isUnlisted } from "../../mesos/versions";
-import type { ClusterSpec } from "../spec";
-import { show } from "../problems/fault";
+import type { ClusterSpec } from "../../model/spec/spec";
+import { show } from "../../validation/fault";
 import { buildFinding } from "../flags/flag-check";
 import { textFinding } from "../flags/flag-values";
 import { suggestFlag } from "../flags/known-flags";
 import { checksRoleNames } from "../flags/role-names";
-import type { ClusterRule, Hit } from "./rule";
-import { type Node, nodesOf, type Variable, variablesOf } from "./settings";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { type Node, nodesOf, type Variable, variablesOf } from "../../model/spec/nodes";
 
 /** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
 export const NO_FLAGS: readonly string[] = ["native_java_library", "native_library", "sandbox", "directory"];

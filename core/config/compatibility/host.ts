@@ -10,12 +10,12 @@ import {
 import { flagEntries, rightsOf } from "../../mesos/agent-features";
 import { imageTraits } from "../../mesos/images/image-quirks";
 import { atLeast } from "../../mesos/versions";
-import type { ClusterSpec } from "../spec";
-import { placedAgents } from "../targets/agent-placement";
-import { namesPorts, overlap, portRanges, scalar } from "./port-ranges";
-import type { ClusterRule, Hit, HostFacts } from "./rule";
+import type { ClusterSpec } from "../../model/spec/spec";
+import { placedAgents } from "../../model/spec/agent-placement";
+import { namesPorts, overlap, portRanges, scalar } from "../../model/spec/port-ranges";
+import type { ClusterRule, Hit, HostFacts } from "../../model/spec/rule";
 import { type Judge, judgedGroups } from "./agent-groups";
-import { agentFlags, agentSetting, cgroupMountOf, usesDocker } from "./settings";
+import { agentFlags, agentSetting, cgroupMountOf, usesDocker } from "../../model/spec/nodes";
 import { sum } from "../../base/collections";
 
 const agentResources = {

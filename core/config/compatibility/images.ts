@@ -4,11 +4,11 @@ import { nearestVersionsOf } from "../../mesos/images/availability";
 import { isVendor, vendorImage } from "../../mesos/images/images";
 import { allVersions, releaseOf } from "../../mesos/versions";
 import type { MesosRole } from "../../mesos/flags/flags";
-import type { Path } from "../problems/fault";
-import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../spec";
+import type { Path } from "../../validation/fault";
+import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../../model/spec/spec";
 import { oneOf } from "../../base/text";
-import type { ClusterRule, Hit, RuleInfo } from "./rule";
-import { usesDocker } from "./settings";
+import type { ClusterRule, Hit, RuleInfo } from "../../model/spec/rule";
+import { usesDocker } from "../../model/spec/nodes";
 
 const otherSources =
   "your own image (custom, archive, build, deb, installTree), or image: simulator (not a real Mesos)";

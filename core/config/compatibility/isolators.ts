@@ -19,12 +19,12 @@ import {
   tooManyCapabilities,
 } from "../../mesos/isolators";
 import { atLeast, isUnlisted } from "../../mesos/versions";
-import { nearest } from "../problems/nearest";
-import type { AgentGroupSpec, ClusterSpec } from "../spec";
-import { placedAgents } from "../targets/agent-placement";
+import { nearest } from "../../base/nearest";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import { placedAgents } from "../../model/spec/agent-placement";
 import { type Judge, judgedGroups } from "./agent-groups";
-import type { ClusterRule, Hit } from "./rule";
-import { agentFlags, agentSetting, cgroupMountOf } from "./settings";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { agentFlags, agentSetting, cgroupMountOf } from "../../model/spec/nodes";
 
 const killsOrphans = {
   fact: "an agent that starts kills every task below its cgroups_root that is not its own",

@@ -1,6 +1,6 @@
 import { apacheLibrary } from "../../mesos/images/apache";
 import { nearestVersionsOf } from "../../mesos/images/availability";
-import type { ClusterRule } from "./rule";
+import type { ClusterRule } from "../../model/spec/rule";
 
 /** Rules about the libmesos native library that is provided to tests. */
 export const libmesosRules: readonly ClusterRule[] = [

@@ -1,4 +1,4 @@
-import type { ClusterRule } from "./rule";
+import type { ClusterRule } from "../../model/spec/rule";
 
 /** Rules about the network of the machine that runs a local cluster. */
 export const networkRules: readonly ClusterRule[] = [

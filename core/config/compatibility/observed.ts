@@ -1,4 +1,4 @@
-import type { RuleInfo } from "./rule";
+import type { RuleInfo } from "../../model/spec/rule";
 
 /** No file shows which agents will register, so this rule is checked after each test. */
 export const otherAgentRule: RuleInfo = {

@@ -16,7 +16,7 @@ import { servesEndpoint } from "../../mesos/api/endpoints";
 import { atLeast, findVersion } from "../../mesos/versions";
 import { masterInfoLabel, readableLabels } from "../../mesos/changes/wire";
 import { fromOneMaster } from "../../mesos/upgrades";
-import type { RuleInfo } from "./rule";
+import type { RuleInfo } from "../../model/spec/rule";
 
 /** An incompatibility between two components, such as Marathon and Mesos. */
 export interface PairFinding extends RuleInfo {
@@ -90,7 +90,7 @@ const rules = {
     "marathon-lb in sse mode follows Marathon's event stream, which was added in Marathon 0.11",
     "mesosphere/marathon-lb README.md",
   ),
-  // This rule is enforced in core/plan/changes/effects/masters.ts. It is listed here so that the `explain` command can
+  // This rule is enforced in core/update/changes/effects/masters.ts. It is listed here so that the `explain` command can
   // describe it and config files can list it under `allow`.
   growth: info(
     "masters-cannot-grow",

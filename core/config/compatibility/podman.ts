@@ -1,4 +1,4 @@
-import type { ClusterRule, Hit } from "./rule";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
 
 /** Rules that refuse the settings that Podman does not support. */
 export const podmanRules: readonly ClusterRule[] = [

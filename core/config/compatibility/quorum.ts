@@ -1,4 +1,4 @@
-import type { ClusterRule, Hit } from "./rule";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
 
 /**
  * Rules about quorum sizes. For both masters and ZooKeeper servers, the quorum is a majority. Users cannot override the

@@ -1,5 +1,5 @@
 import { knowsCall } from "../../mesos/api/calls";
-import type { ClusterRule } from "./rule";
+import type { ClusterRule } from "../../model/spec/rule";
 
 export const readyTaskRules: readonly ClusterRule[] = [
   {

@@ -1,8 +1,8 @@
-import { type Fault, formatPath, type Path, type View } from "../problems/fault";
-import type { ClusterSpec, RuleNote } from "../spec";
+import { type Fault, formatPath, type Path, type View } from "../../validation/fault";
+import type { ClusterSpec, RuleNote } from "../../model/spec/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { clusterRules } from "./rules";
-import type { ClusterRule, Hit, HostFacts, Review } from "./rule";
+import type { ClusterRule, Hit, HostFacts, Review } from "../../model/spec/rule";
 
 /**
  * Components that have their own version rather than inheriting it from `mesos`. Each accepts a short form such as

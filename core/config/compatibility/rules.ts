@@ -1,5 +1,5 @@
-import { type Finding, show } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { type Finding, show } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { appPlacementRules } from "./app-placement";
 import { appRules } from "./apps";
 import { apacheRules } from "./apache";
@@ -15,7 +15,7 @@ import { pairRules } from "./pairs";
 import { podmanRules } from "./podman";
 import { quorumRules } from "./quorum";
 import { readyTaskRules } from "./ready-task";
-import type { ClusterRule, RuleInfo } from "./rule";
+import type { ClusterRule, RuleInfo } from "../../model/spec/rule";
 import { retiredSecurityRules, securityRules } from "./security";
 import { serviceRules } from "./services";
 import { skewRules } from "./version-skew";

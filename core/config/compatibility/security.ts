@@ -12,10 +12,10 @@ import {
 import { marathonLibmesos } from "../../mesos/services/marathon";
 import { mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
 import { atLeast, findVersion } from "../../mesos/versions";
-import { nearest } from "../problems/nearest";
-import type { ClusterSpec } from "../spec";
-import type { ClusterRule, Hit, RuleInfo } from "./rule";
-import { givenFlags, nodesOf, nodesOn, type Node } from "./settings";
+import { nearest } from "../../base/nearest";
+import type { ClusterSpec } from "../../model/spec/spec";
+import type { ClusterRule, Hit, RuleInfo } from "../../model/spec/rule";
+import { givenFlags, nodesOf, nodesOn, type Node } from "../../model/spec/nodes";
 
 const ssl = "apache/mesos docs/ssl.md";
 const oldest = "1.0.0";

@@ -1,6 +1,6 @@
 import { servesEndpoint } from "../../mesos/api/endpoints";
-import type { Path } from "../problems/fault";
-import type { ClusterSpec } from "../spec";
+import type { Path } from "../../validation/fault";
+import type { ClusterSpec } from "../../model/spec/spec";
 import {
   loadBalancerMarathon,
   marathonMesos,
@@ -8,8 +8,8 @@ import {
   type PairFinding,
   servicePairRules,
 } from "./pairs";
-import type { ClusterRule, Hit } from "./rule";
-import { masterSetting } from "./settings";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
+import { masterSetting } from "../../model/spec/nodes";
 
 /** Rules that check Marathon, Mesos-DNS and load balancers against the cluster's Mesos version. */
 export const serviceRules: readonly ClusterRule[] = [

@@ -1,8 +1,8 @@
 import { acceptsFlag } from "../../mesos/flags/flags";
 import { atLeast, releaseOf } from "../../mesos/versions";
 import { admitsAgent, masterInfoLabel, readableLabels } from "../../mesos/changes/wire";
-import type { AgentGroupSpec, ClusterSpec } from "../spec";
-import type { ClusterRule, Hit } from "./rule";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import type { ClusterRule, Hit } from "../../model/spec/rule";
 
 const FIRST_1 = "1.0.0-rc1";
 

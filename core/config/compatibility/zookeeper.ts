@@ -6,7 +6,7 @@ import {
   zookeeperGuarantee,
 } from "../../mesos/services/zookeeper";
 import { builtZookeepers, zookeeperRelease } from "../../mesos/services/zookeeper-jars";
-import type { ClusterRule } from "./rule";
+import type { ClusterRule } from "../../model/spec/rule";
 
 /**
  * Rules that check the ZooKeeper server version against the client that Mesos bundles. These rules apply only if the

@@ -1,8 +1,8 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
 import { hostEntries } from "../containers/compose-syntax";
 import { type Mapping, nonEmpty, stringsOf } from "../../base/json";
-import { zookeeperPathOf } from "../fields/zookeeper-path";
-import type { ClusterSpec, ContainerSpec } from "../spec";
+import { zookeeperPathOf } from "../../model/spec/zookeeper-path";
+import type { ClusterSpec, ContainerSpec } from "../../model/spec/spec";
 import {
   correctedPair,
   staleAddresses,

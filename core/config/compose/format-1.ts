@@ -2,7 +2,7 @@
 // Source: docker/docs, compose-file/compose-versioning.md, "Version 1 to 2.x".
 import { resolve } from "node:path";
 import { isMapping, type Mapping, stringsOf, valueAt } from "../../base/json";
-import { mapScalars } from "../problems/scalars";
+import { mapScalars } from "../../validation/scalars";
 
 const currentKey = /^(?:services|version|name|include|networks|volumes|secrets|configs|models)$/;
 

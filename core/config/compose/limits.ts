@@ -1,6 +1,6 @@
 // Finds a Compose file that would keep our parser or Compose busy for minutes, before either reads all of it.
 import { CST, isAlias, isCollection, isPair, isScalar, Lexer, parseAllDocuments, Parser } from "yaml";
-import type { Finding } from "../problems/fault";
+import type { Finding } from "../../validation/fault";
 
 const maxDepth = 100;
 const maxValues = 100_000;

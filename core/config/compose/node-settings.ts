@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { flagStatus } from "../../mesos/flags/flag-history";
 import { type Mapping, nonEmpty } from "../../base/json";
-import { defaultZookeeperPath } from "../fields/zookeeper-path";
+import { defaultZookeeperPath } from "../../model/spec/zookeeper-path";
 import { mesosPath, type ServiceWithRole } from "./roles";
 import { droppedSettings, mountOf, type Dropped } from "./dropped-settings";
 import { sum } from "../../base/collections";

@@ -3,7 +3,7 @@ import { entriesOf, volumeIn } from "../containers/compose-syntax";
 import { containerSchema } from "../containers/container-schema";
 import { dependenciesOf, portsOf } from "../containers/containers";
 import { isMapping, type Mapping, nonEmpty, stringsOf, valueAt } from "../../base/json";
-import { hasDockerSocket } from "../mounted-paths";
+import { hasDockerSocket } from "../files/mounted-paths";
 
 /** Merges variables by name, volumes by target, and other mappings by key. Null unsets a key or an entry. */
 export function overridden(service: Mapping, own: unknown): unknown {

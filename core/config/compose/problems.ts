@@ -1,6 +1,6 @@
 import { valueAt } from "../../base/json";
-import { formatPath, type Fault } from "../problems/fault";
-import { ConfigError, type Place, type Problem } from "../problems/problem";
+import { formatPath, type Fault } from "../../validation/fault";
+import { ConfigError, type Place, type Problem } from "../../validation/problem";
 import { readSource } from "../yaml/source";
 import { isFormat1 } from "./format-1";
 import type { ComposeProject, ComposeRequest } from "./request";

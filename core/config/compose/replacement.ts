@@ -1,8 +1,8 @@
 // Gives a cluster's nodes the names of the services that they replace, and tells the user what follows from that.
 import { usableName } from "../containers/names";
 import { nonEmpty, stringsOf } from "../../base/json";
-import { zookeeperPathOf } from "../fields/zookeeper-path";
-import type { ClusterSpec, ComposeReview, NodeNames } from "../spec";
+import { zookeeperPathOf } from "../../model/spec/zookeeper-path";
+import type { ClusterSpec, ComposeReview, NodeNames } from "../../model/spec/spec";
 import { flowEntries } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";
 import { droppedEntries, withKeys } from "./overrides";

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { filePathRule } from "../fields/field-rules";
-import { type Fault, type View, viewAt } from "../problems/fault";
+import { filePathRule } from "../../validation/field-rules";
+import { type Fault, type View, viewAt } from "../../validation/fault";
 import { isMapping } from "../../base/json";
-import { field, optional, required, withRule } from "../problems/hints";
-import { checkSchema } from "../problems/schema-check";
+import { field, optional, required, withRule } from "../../validation/hints";
+import { checkSchema } from "../../validation/schema-check";
 import type { WrittenRoles } from "./roles";
 
 /** The input of one run of `docker compose config`. */

@@ -1,8 +1,8 @@
 // Decides which services of a Compose file are its Mesos and that Mesos' ZooKeeper, which a cluster's nodes replace.
 import { posix } from "node:path";
-import { zookeeperPathRule } from "../fields/zookeeper-path";
+import { zookeeperPathRule } from "../../model/spec/zookeeper-path";
 import { stringsOf, valueAt } from "../../base/json";
-import type { ReplacedSection } from "../spec";
+import type { ReplacedSection } from "../../model/spec/spec";
 import { mappingAt } from "./file-text";
 import { mesosProgram, serviceAt, wordsIn, type ServiceFacts } from "./service-facts";
 import { sum } from "../../base/collections";

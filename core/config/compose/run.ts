@@ -1,12 +1,17 @@
-// Runs Docker Compose. Config files are loaded synchronously, so this cannot go through core/engine/program.ts.
+// Runs Docker Compose. Config files are loaded synchronously, so this cannot go through core/system/program.ts.
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { similarFileRemedy } from "../similar-files";
-import { givenVariables, isAddressVariable, optionalVariables, unescaped } from "../containers/variables";
-import { locatorFor, type Locate } from "../files-beside";
-import { ConfigError, type Problem } from "../problems/problem";
+import { similarFileRemedy } from "../files/similar-files";
+import {
+  givenVariables,
+  isAddressVariable,
+  optionalVariables,
+  unescaped,
+} from "../../model/spec/container-variables";
+import { locatorFor, type Locate } from "../files/files-beside";
+import { ConfigError, type Problem } from "../../validation/problem";
 import { printable } from "../../base/text";
 import {
   filesNamedIn,

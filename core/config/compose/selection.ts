@@ -2,8 +2,8 @@
 import { advise } from "../../base/advice";
 import { usableName } from "../containers/names";
 import { type Mapping, nonEmpty, valueAt } from "../../base/json";
-import { type Fault, type Finding, type Path, show, type View } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { type Fault, type Finding, type Path, show, type View } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 import type { ComposeProject, ComposeRequest } from "./request";
 import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { stringsOf, valueAt } from "../../base/json";
 import { splitCommand, hostEntries } from "../containers/compose-syntax";
-import { unescaped } from "../containers/variables";
+import { unescaped } from "../../model/spec/container-variables";
 import { mappingAt } from "./file-text";
 
 export interface ServiceFacts {

@@ -2,11 +2,11 @@
 import { posix } from "node:path";
 import { withKnownKeys } from "../containers/ignored-keys";
 import { isServiceHost, usableName } from "../containers/names";
-import { unescaped, variablesIn } from "../containers/variables";
+import { unescaped, variablesIn } from "../../model/spec/container-variables";
 import { isMapping, type Mapping, valueAt } from "../../base/json";
-import { type Finding, type Path, show } from "../problems/fault";
-import { mapScalars } from "../problems/scalars";
-import type { ContainerMount, ContainerSpec } from "../spec";
+import { type Finding, type Path, show } from "../../validation/fault";
+import { mapScalars } from "../../validation/scalars";
+import type { ContainerMount, ContainerSpec } from "../../model/spec/spec";
 import { assignmentsIn, mappingAt, mountSourcesIn } from "./file-text";
 import type { ComposeProject } from "./request";
 import type { ServiceSelection } from "./selection";

@@ -1,5 +1,5 @@
 // Reads the short forms of a Compose service. Source: compose-spec/compose-spec, 05-services.md.
-import { type Finding, show } from "../problems/fault";
+import { type Finding, show } from "../../validation/fault";
 import { sum } from "../../base/collections";
 
 /** Splits a command into arguments as Compose does, without a shell. Returns undefined if a quote is left open. */

@@ -1,8 +1,8 @@
 // The kinds of value that several keys of a container share.
 import { z } from "zod";
-import { processTextRule } from "../fields/field-rules";
-import { type Finding, type Rule, show } from "../problems/fault";
-import { field, recordWithKeyRule, withRule } from "../problems/hints";
+import { processTextRule } from "../../validation/field-rules";
+import { type Finding, type Rule, show } from "../../validation/fault";
+import { field, recordWithKeyRule, withRule } from "../../validation/hints";
 import { milliseconds } from "./compose-syntax";
 
 export const anyText = "text, in quotes where YAML would read something else";

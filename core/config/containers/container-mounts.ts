@@ -1,8 +1,8 @@
 import { join, posix } from "node:path";
-import { type Finding, show } from "../problems/fault";
-import type { ContainerMount, ContainerSpec, MountSpec } from "../spec";
+import { type Finding, show } from "../../validation/fault";
+import type { ContainerMount, ContainerSpec, MountSpec } from "../../model/spec/spec";
 import { nonEmpty } from "../../base/json";
-import { volumeNameAt } from "../../plan/volume-names";
+import { volumeNameAt } from "../../model/volume-names";
 
 /**
  * Decides how each mount from a Compose file gets into its container.

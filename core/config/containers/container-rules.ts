@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import { tokenRemedy } from "../fields/tokens";
-import { type Fault, type Finding, type Path, show, type View } from "../problems/fault";
+import { type Fault, type Finding, type Path, show, type View } from "../../validation/fault";
 import { isMapping, stringsOf, valueAt } from "../../base/json";
-import { nearest } from "../problems/nearest";
+import { nearest } from "../../base/nearest";
 import { printable } from "../../base/text";
 import { entriesOf } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
@@ -15,7 +15,7 @@ import {
   optionalVariables,
   variablePrefix,
   variablesIn,
-} from "./variables";
+} from "../../model/spec/container-variables";
 
 /** A cluster's subnet has this many addresses for the user's containers. */
 export const MAX_CONTAINERS = 40;

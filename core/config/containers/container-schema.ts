@@ -1,13 +1,13 @@
 import { z } from "zod";
-import { inlineYaml } from "../problems/reshape";
-import { envNameRule } from "../fields/env-names";
-import { filePathRule, processTextRule } from "../fields/field-rules";
-import { secretSourceSchema } from "../fields/field-schemas";
+import { inlineYaml } from "../../validation/reshape";
+import { envNameRule } from "../../validation/env-names";
+import { filePathRule, processTextRule } from "../../validation/field-rules";
+import { secretSourceSchema } from "../../validation/field-schemas";
 import { mountTargetRule } from "../fields/mounts";
-import { referenceRule } from "../images/docker-names";
-import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../images/image-rules";
-import { type Finding, show } from "../problems/fault";
-import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../problems/hints";
+import { referenceRule } from "../../validation/docker-names";
+import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../../validation/image-rules";
+import { type Finding, show } from "../../validation/fault";
+import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../../validation/hints";
 import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
 import {
@@ -17,9 +17,9 @@ import {
   networksSchema,
   settingsShape,
 } from "./container-settings";
-import { conditions } from "./container-spec";
+import { conditions } from "../../model/spec/container-spec";
 import { aliasRule, containerNameRule, otherKeyRemedy } from "./names";
-import { variablesIn } from "./variables";
+import { variablesIn } from "../../model/spec/container-variables";
 
 const word = textField(processTextRule, anyText, '"8080"');
 const path = (example: string): z.ZodString =>

@@ -2,8 +2,8 @@
 // Source: compose-spec/compose-spec, 05-services.md and deploy.md.
 import { z } from "zod";
 import type { ContainerSettings } from "../inferred.generated";
-import { type Finding, show } from "../problems/fault";
-import { field, optional, withRule } from "../problems/hints";
+import { type Finding, show } from "../../validation/fault";
+import { field, optional, withRule } from "../../validation/hints";
 import { bytes } from "./compose-syntax";
 import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
 import { aliasRule } from "./names";

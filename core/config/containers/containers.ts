@@ -1,14 +1,14 @@
 import { secretSource } from "../flags/spec-values";
-import { filled } from "../images/image-rules";
-import type { Path } from "../problems/fault";
-import type { ContainerSpec, EnvValue, OwnImage } from "../spec";
+import { filled } from "../../validation/image-rules";
+import type { Path } from "../../validation/fault";
+import type { ContainerSpec, EnvValue, OwnImage } from "../../model/spec/spec";
 import { entriesOf, milliseconds, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import type { BuildInput, ContainerInput } from "./container-schema";
 import { settingsOf, withDeploy } from "./container-settings";
-import type { Condition, HealthcheckSpec } from "./container-spec";
+import type { Condition, HealthcheckSpec } from "../../model/spec/container-spec";
 import { ignoredKeys, portEntries } from "./ignored-keys";
-import { readLogging } from "./logging";
-import { interpolated, unescaped } from "./variables";
+import { readLogging } from "../../model/spec/container-logging";
+import { interpolated, unescaped } from "../../model/spec/container-variables";
 import { nonEmpty } from "../../base/json";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;

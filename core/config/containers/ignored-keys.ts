@@ -1,14 +1,14 @@
 import { advise } from "../../base/advice";
 import { isMapping } from "../../base/json";
-import type { Path } from "../problems/fault";
-import { isExtension, withoutUnknownKeys } from "../problems/schema-walk";
+import type { Path } from "../../validation/fault";
+import { isExtension, withoutUnknownKeys } from "../../validation/schema-walk";
 import { printable } from "../../base/text";
-import type { ClusterSpec, ContainerSpec } from "../spec";
+import type { ClusterSpec, ContainerSpec } from "../../model/spec/spec";
 import { isFixedPort, portIn, type PortEntry } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
 import { ignoredShape } from "./container-settings";
-import { readLogging } from "./logging";
-import { variablePrefix } from "./variables";
+import { readLogging } from "../../model/spec/container-logging";
+import { variablePrefix } from "../../model/spec/container-variables";
 
 const hostPorts = "host ports";
 

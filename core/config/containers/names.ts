@@ -1,4 +1,4 @@
-import { type Finding, show } from "../problems/fault";
+import { type Finding, show } from "../../validation/fault";
 
 /** Our nodes and helper containers, and the words that commands accept in place of a node. */
 const ours =

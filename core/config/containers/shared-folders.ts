@@ -1,6 +1,6 @@
-import { needsBaseline } from "../drills/needs-baseline";
+import { needsBaseline } from "../../drills/needs-baseline";
 import { printable } from "../../base/text";
-import type { CellSpec, ClusterSpec, MountSpec } from "../spec";
+import type { CellSpec, ClusterSpec, MountSpec } from "../../model/spec/spec";
 
 /** Lists the files and folders of the host that a cluster's containers can write to. */
 export function writableMounts({ masters, agents, containers = [] }: ClusterSpec): MountSpec[] {

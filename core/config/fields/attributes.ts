@@ -1,4 +1,4 @@
-import { type Finding, type Rule, show } from "../problems/fault";
+import { type Finding, type Rule, show } from "../../validation/fault";
 import { RANGES, SET } from "./resources";
 
 export const attributeNameRule: Rule<string> = (name) =>

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { oneOf } from "../../base/text";
 import { javaVersions } from "../../mesos/images/java";
-import type { Rule } from "../problems/fault";
-import { field, withRule } from "../problems/hints";
+import type { Rule } from "../../validation/fault";
+import { field, withRule } from "../../validation/hints";
 
 const versions = oneOf(javaVersions.map(String));
 

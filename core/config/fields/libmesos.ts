@@ -2,8 +2,8 @@ import { z } from "zod";
 import { apacheLibrary, apacheVersions } from "../../mesos/images/apache";
 import { nearestVersionsOf } from "../../mesos/images/availability";
 import { atLeast, isUnlisted, isVersion, twinOf, type MesosBuild } from "../../mesos/versions";
-import { type Rule, show } from "../problems/fault";
-import { field, withRule } from "../problems/hints";
+import { type Rule, show } from "../../validation/fault";
+import { field, withRule } from "../../validation/hints";
 import { oneOf } from "../../base/text";
 
 const libmesosRule: Rule<string> = (version) => {

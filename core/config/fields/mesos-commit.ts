@@ -1,4 +1,4 @@
-import { type Finding, type Path, type Rule, show } from "../problems/fault";
+import { type Finding, type Path, type Rule, show } from "../../validation/fault";
 import { isMapping } from "../../base/json";
 
 /** Checks that the value looks like a git commit hash. */

@@ -1,9 +1,9 @@
 import { posix } from "node:path";
 import { z } from "zod";
-import { customIssue, field, optional, required, withRule } from "../problems/hints";
-import { type Rule, show } from "../problems/fault";
-import type { MountSpec } from "../spec";
-import { filePathRule } from "./field-rules";
+import { customIssue, field, optional, required, withRule } from "../../validation/hints";
+import { type Rule, show } from "../../validation/fault";
+import type { MountSpec } from "../../model/spec/spec";
+import { filePathRule } from "../../validation/field-rules";
 
 /** The container paths that mesos-matrix uses itself. Users cannot mount anything at these paths. */
 const reservedPaths = ["/etc/mesos-matrix", "/run/mesos-matrix", "/var/lib/mesos"];

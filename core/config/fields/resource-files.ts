@@ -1,6 +1,6 @@
 import { resourceRoleFinding } from "../flags/role-names";
-import { ConfigError, withCure } from "../problems/problem";
-import type { ClusterSpec } from "../spec";
+import { ConfigError, withCure } from "../../validation/problem";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { isResourceFile, resourcesRule } from "./resources";
 
 /** Replaces each `resources: file://...` with the file's content. Throws a ConfigError if a file is invalid. */

@@ -1,7 +1,7 @@
-import { type Finding, type Rule, show } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { type Finding, type Rule, show } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { printable } from "../../base/text";
-import { resourceListRule } from "./resource-list";
+import { resourceListRule } from "../../model/spec/resource-list";
 
 const SCALAR = /^\d{1,15}(?:\.\d{1,15})?$/;
 export const RANGES = /^\[\d+-\d+(?:,\d+-\d+)*\]$/;

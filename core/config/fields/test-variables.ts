@@ -1,6 +1,6 @@
-import { type Finding, show } from "../problems/fault";
+import { type Finding, show } from "../../validation/fault";
 import { tokenRemedy, unknownTokens } from "./tokens";
-import { testVariables } from "../containers/variables";
+import { testVariables } from "../../model/spec/container-variables";
 
 /**
  * Checks the variable references in a `test.env` value. No shell expands the value, so a reference to an unknown

@@ -1,6 +1,6 @@
-import { nearest } from "../problems/nearest";
+import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
-import { isAddressVariable } from "../containers/variables";
+import { isAddressVariable } from "../../model/spec/container-variables";
 
 /** Lists the unknown `${MESOS_MATRIX_...}` placeholders in a string. container-rules.ts checks containers' addresses. */
 export function unknownTokens(text: string, known: readonly string[]): string[] {

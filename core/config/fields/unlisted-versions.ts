@@ -1,7 +1,7 @@
 import { nearestVersionsOf } from "../../mesos/images/availability";
 import { isVersion, findVersion, tagKind, nearestVersions } from "../../mesos/versions";
 import { sourceName } from "../images/image-source";
-import { type Fault, formatPath, type Path, show, type View } from "../problems/fault";
+import { type Fault, formatPath, type Path, show, type View } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
 import { commonVersionPath } from "./mesos-commit";

@@ -1,4 +1,4 @@
-import { type View } from "../problems/fault";
+import { type View } from "../../validation/fault";
 import { isMapping } from "../../base/json";
 
 /** Cluster keys whose value is either a version, or a mapping with a `version` or `base` key. */

@@ -1,7 +1,7 @@
 import { aclRow } from "../../mesos/changes/acls";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { isMapping } from "../../base/json";
-import type { Finding } from "../problems/fault";
+import type { Finding } from "../../validation/fault";
 import { printable } from "../../base/text";
 
 /** The permissions that a cluster needs to become ready, each paired with an ACL entry that grants it to everyone. */

@@ -6,7 +6,7 @@ import { sourcesWithTokens, tlsMode } from "../../mesos/flags/ssl";
 import { flagOfVariable, flagReadFrom, successorOf } from "../../mesos/flags/variables";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import { defaultSource, isKnownImage, publishedSources } from "../../mesos/images/availability";
-import { type Fault, type Finding, formatPath, type Path, show, type View } from "../problems/fault";
+import { type Fault, type Finding, formatPath, type Path, show, type View } from "../../validation/fault";
 import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";

@@ -1,8 +1,8 @@
 import { everyFlagName, flagNames, flagRow, isNewFlag, type MesosRole } from "../../mesos/flags/flags";
 import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
 import { atLeast } from "../../mesos/versions";
-import { type Finding, show } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { type Finding, show } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 
 /** The role and Mesos version of the nodes that a flag is passed to: the masters, or one agent group. */

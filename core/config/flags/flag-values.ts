@@ -3,7 +3,7 @@ import { flagStatus } from "../../mesos/flags/flag-history";
 import { flagType } from "../../mesos/flags/flags";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { atLeast } from "../../mesos/versions";
-import { type Finding, show } from "../problems/fault";
+import { type Finding, show } from "../../validation/fault";
 import { type FlagRecipient, recipientName } from "./flag-names";
 import { aclFinding } from "./closed-acls";
 import { roleFinding } from "./role-names";

@@ -1,6 +1,6 @@
 import { flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, flagNames, type MesosRole } from "../../mesos/flags/flags";
-import { nearest } from "../problems/nearest";
+import { nearest } from "../../base/nearest";
 
 /**
  * Common incorrect flag names. They are listed here because they differ too much from the correct names to be matched

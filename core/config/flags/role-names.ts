@@ -1,6 +1,6 @@
 import { atLeast } from "../../mesos/versions";
 import { isMapping, parseJson } from "../../base/json";
-import { type Finding, show } from "../problems/fault";
+import { type Finding, show } from "../../validation/fault";
 
 /** Maps each flag that contains role names to a function that extracts the roles from the flag's value. */
 const FLAGS: Readonly<Record<string, (text: string) => string[]>> = {

@@ -1,5 +1,5 @@
 import { flagText } from "./flag-values";
-import type { EnvValue, Flags, FlagValue, SecretValue } from "../spec";
+import type { EnvValue, Flags, FlagValue, SecretValue } from "../../model/spec/spec";
 
 /** The source of a secret. The schema guarantees that exactly one field is set. */
 interface SecretInput {

@@ -1,9 +1,15 @@
 import { z } from "zod";
-import { repositoryRule, tagRule } from "./docker-names";
-import type { Finding } from "../problems/fault";
-import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../problems/hints";
-import { buildArgNameRule, keyRule, packagesRule, placeholderRule, sourcePathRule } from "./image-rules";
-import { imageNameRule, IMAGES } from "../fields/field-rules";
+import { repositoryRule, tagRule } from "../../validation/docker-names";
+import type { Finding } from "../../validation/fault";
+import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../../validation/hints";
+import {
+  buildArgNameRule,
+  keyRule,
+  packagesRule,
+  placeholderRule,
+  sourcePathRule,
+} from "../../validation/image-rules";
+import { imageNameRule, IMAGES } from "../../validation/field-rules";
 import { oneOf } from "../../base/text";
 
 const path = (example: string): z.ZodString =>

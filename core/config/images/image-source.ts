@@ -1,8 +1,8 @@
 import type { ImageVendor } from "../../mesos/images/images";
 import { isMapping } from "../../base/json";
-import { filled } from "./image-rules";
+import { filled } from "../../validation/image-rules";
 import type { OwnImageInput, OwnMesosImageInput } from "./image-schema";
-import type { AgentGroupSpec, ImageSource, OwnImage } from "../spec";
+import type { AgentGroupSpec, ImageSource, OwnImage } from "../../model/spec/spec";
 
 /**
  * Returns the name of a built-in image source, whether it is written as a string or as a mapping. Returns undefined for

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { isRepository } from "./docker-names";
-import { type Finding, type Rule, show } from "../problems/fault";
-import { secretSourceSchema } from "../fields/field-schemas";
-import { customIssue, field, optional, required, withRule } from "../problems/hints";
-import { processTextRule } from "../fields/field-rules";
-import type { RegistrySpec } from "../spec";
+import { isRepository } from "../../validation/docker-names";
+import { type Finding, type Rule, show } from "../../validation/fault";
+import { secretSourceSchema } from "../../validation/field-schemas";
+import { customIssue, field, optional, required, withRule } from "../../validation/hints";
+import { processTextRule } from "../../validation/field-rules";
+import type { RegistrySpec } from "../../model/spec/spec";
 import { secretSource } from "../flags/spec-values";
 import { printable } from "../../base/text";
 

@@ -1,8 +1,8 @@
 // The secrets in the variables of apps. They are written as everywhere else, `{ secret: { env: NAME } }`. Marathon's own
 // `{ secret: NAME }` refers to a secret store, and is passed through.
 import { isMapping, type Mapping } from "../../base/json";
-import type { Path } from "../problems/fault";
-import type { JsonObject, SecretValue } from "../spec";
+import type { Path } from "../../validation/fault";
+import type { JsonObject, SecretValue } from "../../model/spec/spec";
 
 /** One variable of an app. `path` leads to it from the entry of `apps`. */
 export interface AppVariable {

@@ -1,13 +1,13 @@
 import { appFindings } from "./apps";
-import { inexactTexts } from "./app-values";
-import { locatedSecrets, type Locate } from "../files-beside";
+import { inexactTexts } from "../../model/spec/app-values";
+import { locatedSecrets, type Locate } from "../files/files-beside";
 import { appSpecs } from "./exported-apps";
-import { type Fault, show } from "../problems/fault";
-import { ConfigError } from "../problems/problem";
+import { type Fault, show } from "../../validation/fault";
+import { ConfigError } from "../../validation/problem";
 import { readSource } from "../yaml/source";
-import type { AppSpec, ClusterSpec, JsonObject } from "../spec";
+import type { AppSpec, ClusterSpec, JsonObject } from "../../model/spec/spec";
 import { isMapping } from "../../base/json";
-import { absoluteId } from "./app-definition";
+import { absoluteId } from "../../model/spec/app-definition";
 
 /** Inlines the files listed under `apps:`. Throws a ConfigError that lists the problems in all of them. */
 export function withAppFiles(

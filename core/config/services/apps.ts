@@ -1,14 +1,14 @@
-import { nearestName } from "../fields/name";
+import { nearestName } from "../../validation/name";
 import { megabytesOf } from "../fields/resources";
-import { type Finding, type Path, show, yamlText } from "../problems/fault";
+import { type Finding, type Path, show, yamlText } from "../../validation/fault";
 import { isMapping } from "../../base/json";
 import { tokenRemedy, unknownTokens } from "../fields/tokens";
 import { isAppSecret, isVariablePath, appVariables } from "./app-env";
-import { envNameRule } from "../fields/env-names";
-import { filePathRule } from "../fields/field-rules";
+import { envNameRule } from "../../validation/env-names";
+import { filePathRule } from "../../validation/field-rules";
 import { writtenApps } from "./exported-apps";
-import { appTokenNames } from "../containers/variables";
-import { absoluteId, TASK_IMAGE } from "./app-definition";
+import { appTokenNames } from "../../model/spec/container-variables";
+import { absoluteId, TASK_IMAGE } from "../../model/spec/app-definition";
 
 /** A problem in one entry of `apps:`, with its path relative to the entry. */
 export interface AppFinding {

@@ -1,7 +1,7 @@
-import type { Path } from "../problems/fault";
+import type { Path } from "../../validation/fault";
 import { isMapping, type Mapping } from "../../base/json";
-import type { JsonObject } from "../spec";
-import { withTypedValues } from "./app-values";
+import type { JsonObject } from "../../model/spec/spec";
+import { withTypedValues } from "../../model/spec/app-values";
 
 /** An app or group, with its path inside the entry that contains it. */
 export interface WrittenApp {

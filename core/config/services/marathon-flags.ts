@@ -5,10 +5,10 @@ import {
   marathonFlagNeighbours,
   marathonFlagType,
 } from "../../mesos/services/marathon-flags";
-import { type Fault, type Finding, show, type View } from "../problems/fault";
+import { type Fault, type Finding, show, type View } from "../../validation/fault";
 import { absenceOf } from "../flags/flag-names";
 import { flagText } from "../flags/flag-values";
-import { nearest } from "../problems/nearest";
+import { nearest } from "../../base/nearest";
 import { marathonVersionRule } from "./service-rules";
 import { isMapping, valueAt } from "../../base/json";
 

@@ -8,8 +8,8 @@ import {
   mesosDnsRelease,
   type MesosDnsKeyType,
 } from "../../mesos/services/mesos-dns";
-import { type Fault, type Finding, show, type View } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { type Fault, type Finding, show, type View } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
 import { mesosDnsVersionRule } from "./service-rules";

@@ -1,6 +1,6 @@
 import { mesosDnsReleases, mesosDnsBuilt } from "../../mesos/services/mesos-dns";
-import { type Rule, show } from "../problems/fault";
-import { imageSourceFinding, notOneOf } from "../fields/field-rules";
+import { type Rule, show } from "../../validation/fault";
+import { imageSourceFinding, notOneOf } from "../../validation/field-rules";
 
 const MAX_MARATHONS = 9;
 

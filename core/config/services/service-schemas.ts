@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { appFindings } from "./apps";
-import { marathonEnvNameRule } from "../fields/env-names";
-import type { Rule } from "../problems/fault";
-import { countSchema, envSchema, flagsSchema } from "../fields/field-schemas";
-import { customIssue, field, optional, withRule } from "../problems/hints";
+import { marathonEnvNameRule } from "../../validation/env-names";
+import type { Rule } from "../../validation/fault";
+import { countSchema, envSchema, flagsSchema } from "../../validation/field-schemas";
+import { customIssue, field, optional, withRule } from "../../validation/hints";
 import { ownImageSchema, type OwnImageInput } from "../images/image-schema";
-import { filePathRule, processTextRule } from "../fields/field-rules";
+import { filePathRule, processTextRule } from "../../validation/field-rules";
 import {
   domainRule,
   groupNameRule,

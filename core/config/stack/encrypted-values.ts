@@ -1,5 +1,5 @@
 import { advise } from "../../base/advice";
-import { type Fault, formatPath, type Path, show } from "../problems/fault";
+import { type Fault, formatPath, type Path, show } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
 import { isVariablePath } from "../services/app-env";
 

@@ -4,7 +4,7 @@ import { createDecipheriv, pbkdf2Sync } from "node:crypto";
 import { advise } from "../../base/advice";
 import { orUndefined } from "../../base/errors";
 import { valueAt } from "../../base/json";
-import type { Finding } from "../problems/fault";
+import type { Finding } from "../../validation/fault";
 
 /** Deriving a key is slow on purpose, and watch mode and bisect read the same file many times. */
 const keys = new Map<string, Buffer>();

@@ -2,10 +2,10 @@
 // Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret.
 import { types } from "node:util";
 import { parse } from "yaml";
-import { viewAt, type View } from "../problems/fault";
+import { viewAt, type View } from "../../validation/fault";
 import { isMapping, parseJson, valueAt } from "../../base/json";
-import { ConfigError } from "../problems/problem";
-import type { ClusterSpec } from "../spec";
+import { ConfigError } from "../../validation/problem";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { readSource } from "../yaml/source";
 import { encryptedPaths } from "./encrypted-values";
 import { parseStackConfig, type StackOptions } from "./stack";

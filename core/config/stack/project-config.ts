@@ -2,7 +2,7 @@
 // replaces the project's as a whole. Source: pulumi/pulumi sdk/go/common/workspace/config.go.
 import { dirname, join, resolve } from "node:path";
 import { isMapping, valueAt } from "../../base/json";
-import type { Path } from "../problems/fault";
+import type { Path } from "../../validation/fault";
 import { readSource, type YamlSource } from "../yaml/source";
 
 /** The names that Pulumi accepts for a project's file. */

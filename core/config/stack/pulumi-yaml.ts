@@ -2,7 +2,7 @@
 // name the wrong line, or none. Sources: go-yaml/yaml readerc.go and scannerc.go; each rule was tried on Pulumi 3.259.0.
 import { isMap, isScalar, LineCounter, parseDocument, Parser, visit, CST } from "yaml";
 import { printable } from "../../base/text";
-import type { Problem } from "../problems/problem";
+import type { Problem } from "../../validation/problem";
 import { withPlainWhitespace } from "../yaml/source";
 
 interface Obstacle {

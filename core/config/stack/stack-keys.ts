@@ -1,7 +1,7 @@
-import { clusterSchema } from "../cluster-schema";
-import { keysOf } from "../problems/schema-walk";
-import { type Fault, type Path, show } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { clusterSchema } from "../cluster/cluster-schema";
+import { keysOf } from "../../validation/schema-walk";
+import { type Fault, type Path, show } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf, printable, withRemedy } from "../../base/text";
 

@@ -1,14 +1,14 @@
-import { buildCluster, checkCluster } from "../cluster";
-import { clusterSchema } from "../cluster-schema";
+import { buildCluster, checkCluster } from "../cluster/cluster";
+import { clusterSchema } from "../cluster/cluster-schema";
 import { withComposeFile } from "../compose/expand";
 import type { WithCompose } from "../compose/request";
 import { composeOnDisk } from "../compose/run";
-import { type Fault, formatPath, type Path, type View, viewAt } from "../problems/fault";
-import { nearestName } from "../fields/name";
-import { imageUses, unversionedImageFaults } from "../shared-images";
+import { type Fault, formatPath, type Path, type View, viewAt } from "../../validation/fault";
+import { nearestName } from "../../validation/name";
+import { imageUses, unversionedImageFaults } from "../cluster/shared-images";
 import { refusals } from "../compatibility/review";
-import { ConfigError } from "../problems/problem";
-import { droppedZeroRemedy } from "../problems/script-hints";
+import { ConfigError } from "../../validation/problem";
+import { droppedZeroRemedy } from "../../validation/script-hints";
 import {
   mayBeEncrypted,
   encryptedInProject,
@@ -19,10 +19,10 @@ import {
 } from "./encrypted-values";
 import { hasOwnValue, inheritedValue, type ProjectFile, type WrittenValue } from "./project-config";
 import { readSource, type YamlSource } from "../yaml/source";
-import type { ClusterSpec } from "../spec";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
 import { isMapping, parseJson, valueAt } from "../../base/json";
-import { refusalsDespiteFaults } from "../partial-review";
+import { refusalsDespiteFaults } from "../cluster/partial-review";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */
 export interface StackOptions extends WithCompose {

@@ -1,4 +1,4 @@
-import type { Finding } from "../problems/fault";
+import type { Finding } from "../../validation/fault";
 import { oneOf } from "../../base/text";
 
 const hyperdisk = "hyperdisk-balanced";

@@ -1,6 +1,6 @@
-import { parseDuration } from "../fields/duration";
-import { type Finding, type Rule, show } from "../problems/fault";
-import { nearest } from "../problems/nearest";
+import { parseDuration } from "../../validation/duration";
+import { type Finding, type Rule, show } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 import { diskTypes } from "./gcp-disks";
 

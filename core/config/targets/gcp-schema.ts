@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseDuration } from "../fields/duration";
+import { parseDuration } from "../../validation/duration";
 import { defaultDisk, diskTypes } from "./gcp-disks";
 import {
   diskSizeRule,
@@ -15,8 +15,8 @@ import {
   sourceRangeRule,
   zoneRule,
 } from "./gcp-rules";
-import type { GcpTargetSpec } from "../spec";
-import { field, optional, withRule, recordWithKeyRule } from "../problems/hints";
+import type { GcpTargetSpec } from "../../model/spec/spec";
+import { field, optional, withRule, recordWithKeyRule } from "../../validation/hints";
 
 /** 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks. */
 export const defaultMachineType = "e2-standard-2";

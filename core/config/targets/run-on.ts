@@ -1,12 +1,12 @@
 // `runOn` names the machines on which a matrix runs its cells. It takes what `target` takes.
 import { isMapping } from "../../base/json";
 import { writableMounts } from "../containers/shared-folders";
-import { withCoercedValues } from "../one-meaning";
-import { type Fault, type View } from "../problems/fault";
-import { ConfigError, type Problem, withCure } from "../problems/problem";
-import { checkSchema } from "../problems/schema-check";
+import { withCoercedValues } from "../../validation/coercion";
+import { type Fault, type View } from "../../validation/fault";
+import { ConfigError, type Problem, withCure } from "../../validation/problem";
+import { checkSchema } from "../../validation/schema-check";
 import { readSource } from "../yaml/source";
-import type { MatrixSpec, RunOnSpec, TargetSpec } from "../spec";
+import type { MatrixSpec, RunOnSpec, TargetSpec } from "../../model/spec/spec";
 import { buildTarget, hostConflicts } from "./target";
 import { type TargetInput, targetSchema } from "./target-schema";
 

@@ -1,6 +1,6 @@
-import { type Rule, show } from "../problems/fault";
+import { type Rule, show } from "../../validation/fault";
 
-/** The prefix length of the smallest allowed address range. Each cluster needs a /20 subnet (core/plan/subnet.ts). */
+/** The prefix length of the smallest allowed address range. Each cluster needs a /20 subnet (core/model/subnet.ts). */
 const longestPrefix = 20;
 const shortestPrefix = 8;
 

@@ -1,9 +1,9 @@
-import { type Finding, type Rule, show, yamlText } from "../problems/fault";
-import { nearest } from "../problems/nearest";
-import { destinationOf } from "./destination";
+import { type Finding, type Rule, show, yamlText } from "../../validation/fault";
+import { nearest } from "../../base/nearest";
+import { destinationOf } from "../../model/spec/destination";
 import { placesFinding } from "./gcp-rules";
 import { gcpFields } from "./gcp-schema";
-import { placements } from "./agent-placement";
+import { placements } from "../../model/spec/agent-placement";
 import { oneOf } from "../../base/text";
 
 /** The keys that each kind of target accepts. */

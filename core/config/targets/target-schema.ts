@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { placements } from "./agent-placement";
+import { placements } from "../../model/spec/agent-placement";
 import { diskFinding } from "./gcp-disks";
 import { defaultMachineType, gcpFields } from "./gcp-schema";
-import { customIssue, field, optional, required, withRule } from "../problems/hints";
-import { nameRule } from "../fields/name";
-import { filePathRule } from "../fields/field-rules";
+import { customIssue, field, optional, required, withRule } from "../../validation/hints";
+import { nameRule } from "../../validation/name";
+import { filePathRule } from "../../validation/field-rules";
 import { subnetRule } from "./subnet-rule";
 import {
   addressRule,

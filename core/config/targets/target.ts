@@ -1,9 +1,9 @@
-import { type Fault, show, type View, viewAt } from "../problems/fault";
-import { destinationOf } from "./destination";
+import { type Fault, show, type View, viewAt } from "../../validation/fault";
+import { destinationOf } from "../../model/spec/destination";
 import { buildGcp } from "./gcp-schema";
-import { placements } from "./agent-placement";
+import { placements } from "../../model/spec/agent-placement";
 import { targetSchema, type TargetInput } from "./target-schema";
-import type { Placement, SshHostSpec, TargetSpec } from "../spec";
+import type { Placement, SshHostSpec, TargetSpec } from "../../model/spec/spec";
 import { valueAt } from "../../base/json";
 
 type Settings = Exclude<TargetInput, string>;

@@ -1,5 +1,5 @@
 import { isMapping } from "../../base/json";
-import { yamlText } from "../problems/fault";
+import { yamlText } from "../../validation/fault";
 
 /** Writes a value as YAML on one line. */
 export function flowText(value: unknown): string {

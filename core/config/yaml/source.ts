@@ -1,7 +1,7 @@
 import { LineCounter, parseDocument } from "yaml";
 import type { YAMLError } from "yaml";
-import { type Fault, formatPath, type View, withoutConsequences } from "../problems/fault";
-import { ConfigError, type Place, type Problem, withCure } from "../problems/problem";
+import { type Fault, formatPath, type View, withoutConsequences } from "../../validation/fault";
+import { ConfigError, type Place, type Problem, withCure } from "../../validation/problem";
 import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
 import { movedLine, type MovedLine } from "./indentation";

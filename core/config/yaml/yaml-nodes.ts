@@ -1,6 +1,6 @@
 import { isAlias, isMap, isScalar, isSeq } from "yaml";
 import type { Node, YAMLMap } from "yaml";
-import type { Fault, Path } from "../problems/fault";
+import type { Fault, Path } from "../../validation/fault";
 
 interface Entry {
   readonly key: Node;

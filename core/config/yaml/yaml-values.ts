@@ -1,7 +1,7 @@
 import { isAlias, isMap, isScalar, isSeq } from "yaml";
 import type { Node } from "yaml";
 import { isMapping } from "../../base/json";
-import { type Fault, type Finding, type Path, show } from "../problems/fault";
+import { type Fault, type Finding, type Path, show } from "../../validation/fault";
 import { isMergeKey } from "./yaml-nodes";
 
 const MAX_DEPTH = 50;

@@ -1,12 +1,12 @@
 // Logging in to the machines of `runOn`, and to the machine of a cluster that a run has left there.
 import { existsSync } from "node:fs";
 import { shellQuoted } from "../../base/shell";
-import type { ClusterSpec, SshHostSpec, SshTarget } from "../../config/spec";
+import type { ClusterSpec, SshHostSpec, SshTarget } from "../../model/spec/spec";
 import type { WorkOptions } from "../../engine/docker";
-import type { RemoteMachine } from "../../engine/remote/selection";
-import { HostError, SshLink } from "../../engine/ssh/link";
-import { where } from "../../engine/ssh/login";
-import { prepareVariables } from "../../plan/hosts/preparation";
+import type { RemoteMachine } from "../../system/machine-selection";
+import { HostError, SshLink } from "../../ssh/link";
+import { where } from "../../ssh/login";
+import { prepareVariables } from "../../placement/preparation";
 import { poolHosts } from "../hosts-of-stack";
 import { logIn } from "../log-in";
 import { usableLogin } from "../logins";

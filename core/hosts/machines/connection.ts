@@ -3,12 +3,12 @@ import * as path from "node:path";
 import { isIPv4 } from "node:net";
 import { listNetworks } from "../../engine/docker-queries";
 import { httpGet } from "../../engine/http-get";
-import { type ConnectedMachine, machineFile, type RemoteMachine } from "../../engine/remote/selection";
-import { engineProblem, forwardingProblem } from "../../engine/ssh/forwarding";
-import type { SshLink } from "../../engine/ssh/link";
-import { overlaps, type UsedRange } from "../../plan/subnet-choice";
+import { type ConnectedMachine, machineFile, type RemoteMachine } from "../../system/machine-selection";
+import { engineProblem, forwardingProblem } from "../../ssh/forwarding";
+import type { SshLink } from "../../ssh/link";
+import { overlaps, type UsedRange } from "../../model/subnet-choice";
 import { routesOf } from "../../system/routes";
-import { sshTunnels } from "../../engine/ssh/tunnels";
+import { sshTunnels } from "../../ssh/tunnels";
 
 /** How long a machine that seems lost may take to prove otherwise. ssh gives up on a silent host sooner. */
 const answerSeconds = 45;

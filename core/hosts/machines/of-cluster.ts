@@ -1,10 +1,10 @@
-import { lacksKey } from "../../engine/ssh/link";
+import { lacksKey } from "../../ssh/link";
 import { advise } from "../../base/advice";
 import { PreconditionError } from "../../base/errors";
-import { lastingAddress, onMachine, selectedMachine } from "../../engine/remote/selection";
-import { HostError } from "../../engine/ssh/host-error";
+import { lastingAddress, onMachine, selectedMachine } from "../../system/machine-selection";
+import { HostError } from "../../ssh/host-error";
 import { recordedMachine } from "../../inventory/own-engine";
-import { localHost } from "../../plan/host-choice";
+import { localHost } from "../../placement/host-choice";
 
 /** Thrown if the machine on which a run has left a cluster does not answer. */
 export class UnreachableMachineError extends PreconditionError {}

@@ -1,14 +1,14 @@
 import { docker, type WorkOptions } from "../../engine/docker";
 import { isInside } from "../../base/paths";
-import type { ClusterSpec, ContainerMount } from "../../config/spec";
+import type { ClusterSpec, ContainerMount } from "../../model/spec/spec";
 import { type ImageOptions, registryOf } from "../registry/look-up";
 import { apacheImage } from "../sources/apache/apache";
 import { type CopyOwner, readOnlyCopy, restorableCopy, secretCopy } from "./send";
 import { type Copy, nameInVolume, sharedCopy } from "./volumes";
 import { ownershipLabels } from "../../plan/cluster";
-import type { Ownership } from "../../plan/inputs";
+import type { Ownership } from "../../model/inputs";
 import { listVolumes } from "../../engine/docker-queries";
-import { copyRole, LABEL } from "../../plan/labels";
+import { copyRole, LABEL } from "../../model/labels";
 
 /** The kernel's and the engine's files, of which each machine has its own. */
 const ofEachMachine = ["/dev", "/proc", "/run", "/sys", "/var/run", "/var/lib/docker"];

@@ -4,7 +4,7 @@ import { sum } from "../../base/collections";
 import { isError, PreconditionError } from "../../base/errors";
 import { shortDigest } from "../../base/short-digest";
 import { docker, DockerError, dockerStream, NoEngineError } from "../../engine/docker";
-import { copyRole, LABEL, type Labels } from "../../plan/labels";
+import { copyRole, LABEL, type Labels } from "../../model/labels";
 import type { PullOptions } from "../registry/pull";
 import { megabytes } from "../transfer-progress";
 import { type LocalFiles, type Manifest, manifestChanges, readLocalFiles } from "./manifest";

@@ -10,7 +10,7 @@ import type { DockerVolume } from "../../engine/docker-types";
 import { baseImage } from "../debian-base";
 import { withBuildLock } from "../one-builder";
 import type { PullOptions } from "../registry/pull";
-import type { Labels } from "../../plan/labels";
+import type { Labels } from "../../model/labels";
 
 /** A file or folder on the selected machine. */
 export interface Copy {

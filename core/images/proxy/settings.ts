@@ -1,5 +1,5 @@
 import { unescape } from "node:querystring";
-import { redaction } from "../../engine/redact";
+import { redaction } from "../../redaction/redact";
 import type { ClientProxies } from "../../engine/client-config";
 
 type Variables = Readonly<Record<string, string | undefined>>;

@@ -1,5 +1,5 @@
-import type { RegistrySpec } from "../../config/spec";
-import type { ResolvedImage } from "../../plan/inputs";
+import type { RegistrySpec } from "../../model/spec/spec";
+import type { ResolvedImage } from "../../model/inputs";
 import { plainValue } from "../../system/secrets";
 import type { EngineImage } from "../engine-images";
 import { enginePlatform, x86 } from "../platform";

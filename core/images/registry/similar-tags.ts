@@ -1,4 +1,4 @@
-import { editDistance } from "../../config/problems/nearest";
+import { editDistance } from "../../base/nearest";
 
 const maxSuggestions = 5;
 

@@ -1,4 +1,4 @@
-import { isHosted } from "../../config/images/docker-names";
+import { isHosted } from "../../validation/docker-names";
 import { errorMessage, isError } from "../../base/errors";
 import { download, type Download } from "../proxy/download";
 import { basic, hub, registryHost, type Registry } from "./login";

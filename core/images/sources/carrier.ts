@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import type { ResolvedImage } from "../../plan/inputs";
+import type { ResolvedImage } from "../../model/inputs";
 import { packageRoot } from "../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { buildOnce } from "../build/build-once";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { isLoopback } from "../../config/images/image-rules";
-import { referencesFor } from "../../config/images/references";
-import type { ClusterdSource } from "../../config/spec";
+import { isLoopback } from "../../validation/image-rules";
+import { referencesFor } from "../../model/spec/image-references";
+import type { ClusterdSource } from "../../model/spec/spec";
 import { PreconditionError } from "../../base/errors";
 import { clusterdKey, clusterdPackages, clusterdVersions } from "../../mesos/images/clusterd";
 import { packageRoot } from "../../system/paths";

@@ -1,20 +1,20 @@
 import { cp, lstat, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
-import type { ContainerSpec, MountSpec, OwnImage } from "../../config/spec";
+import type { ContainerSpec, MountSpec, OwnImage } from "../../model/spec/spec";
 import { docker } from "../../engine/docker";
 import { type FoundImage, found, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
 import { unavailable } from "../registry/failures";
-import { referencesFor } from "../../config/images/references";
+import { referencesFor } from "../../model/spec/image-references";
 import { PreconditionError } from "../../base/errors";
 import { buildPrefix } from "../build/docker-build";
 import { inspectImages } from "../../engine/docker-queries";
-import type { ResolvedImage } from "../../plan/inputs";
+import type { ResolvedImage } from "../../model/inputs";
 import { withContextFolder } from "../build/context";
 import { contentHash } from "../content-hash";
 import { build } from "../engine-images";
 import { ownFilesOf, unignoredFiles } from "./build-context";
 import { userBuild } from "./user-build";
-import { sectionOf } from "../../plan/logical-names";
+import { sectionOf } from "../../model/logical-names";
 
 /**
  * Finds or builds the image of one of the user's containers.

@@ -1,7 +1,7 @@
 import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
 import { printable } from "../../base/text";
-import type { DebSource } from "../../config/spec";
+import type { DebSource } from "../../model/spec/spec";
 import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
 import { BuildError } from "../build/build-error";

@@ -7,7 +7,7 @@ import { packageFunctions } from "../build/package-functions";
 import { baseImage } from "../debian-base";
 import { buildOnce } from "../build/build-once";
 import type { BuiltImage } from "../engine-images";
-import { findRelayImage } from "../../engine/relay/relay";
+import { findRelayImage } from "../../connection/relay/relay";
 
 /** The image of the proxy behind leader.mesos. */
 export function leaderProxyImage(options: ImageOptions): Promise<FoundImage> {

@@ -1,6 +1,6 @@
-import { referencesFor } from "../../config/images/references";
+import { referencesFor } from "../../model/spec/image-references";
 import * as path from "node:path";
-import type { LoadBalancerSpec } from "../../config/spec";
+import type { LoadBalancerSpec } from "../../model/spec/spec";
 import { marathonLbImage } from "../../mesos/services/load-balancers";
 import { packageRoot } from "../../system/paths";
 import { PreconditionError } from "../../base/errors";

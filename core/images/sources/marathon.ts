@@ -1,5 +1,5 @@
-import { referencesFor } from "../../config/images/references";
-import type { MarathonSpec } from "../../config/spec";
+import { referencesFor } from "../../model/spec/image-references";
+import type { MarathonSpec } from "../../model/spec/spec";
 import { unavailable } from "../registry/failures";
 import { isFailed, lookUp, type ImageAnswer, type ImageOptions } from "../registry/look-up";
 import { isOwn, ownImage } from "./user-image";

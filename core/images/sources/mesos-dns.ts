@@ -1,8 +1,8 @@
-import { referencesFor } from "../../config/images/references";
+import { referencesFor } from "../../model/spec/image-references";
 import { readFileSync } from "node:fs";
 import { chmod, writeFile } from "node:fs/promises";
 import * as path from "node:path";
-import type { MesosDnsSpec } from "../../config/spec";
+import type { MesosDnsSpec } from "../../model/spec/spec";
 import { customImageExample, missingImageFinding } from "../../config/services/mesos-dns-config";
 import { isPatchedMesosDns, mesosDnsBuilt, mesosDnsImages } from "../../mesos/services/mesos-dns";
 import { packageRoot } from "../../system/paths";

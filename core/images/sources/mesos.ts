@@ -1,4 +1,4 @@
-import type { ImageSource, MastersSpec } from "../../config/spec";
+import type { ImageSource, MastersSpec } from "../../model/spec/spec";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { MissingImageError } from "../registry/failures";
 import { installTreeImage } from "./install-tree/install-tree";

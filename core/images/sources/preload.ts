@@ -5,7 +5,7 @@ import { baseImage } from "../debian-base";
 import { buildOnce } from "../build/build-once";
 import { enginePlatform } from "../platform";
 import type { ImageOptions } from "../registry/look-up";
-import type { Preloaded } from "../../plan/node-paths";
+import type { Preloaded } from "../../model/node-paths";
 
 const folder = path.join(packageRoot, "images", "preload");
 

@@ -2,7 +2,7 @@ import * as path from "node:path";
 import { packageRoot } from "../../system/paths";
 import type { ImageAnswer, FoundImage, ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";
-import { perEngine } from "../../engine/remote/selection";
+import { perEngine } from "../../system/machine-selection";
 
 /** Caches the simulator's image for each platform, because the same image serves every Mesos version. */
 const built = perEngine(() => new Map<string | undefined, Promise<FoundImage>>());

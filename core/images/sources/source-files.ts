@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
-import type { MountSpec } from "../../config/spec";
+import type { MountSpec } from "../../model/spec/spec";
 import { contentHash, filesBelow, filesIn } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
 import type { AnyImageSource } from "./user-image";

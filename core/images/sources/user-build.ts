@@ -1,7 +1,7 @@
 import { lstatSync } from "node:fs";
 import { lstat, readFile, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
-import type { OwnImage } from "../../config/spec";
+import type { OwnImage } from "../../model/spec/spec";
 import { PreconditionError } from "../../base/errors";
 import { withContextFolder } from "../build/context";
 import { contentHash, filesIn, type HashedFile } from "../content-hash";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { referencesFor } from "../../config/images/references";
-import type { OwnImage } from "../../config/spec";
+import { referencesFor } from "../../model/spec/image-references";
+import type { OwnImage } from "../../model/spec/spec";
 import { unavailable } from "../registry/failures";
 import { found, type FoundImage, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
 import { userBuild } from "./user-build";

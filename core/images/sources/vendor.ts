@@ -1,4 +1,4 @@
-import { repositoriesFor } from "../../config/images/references";
+import { repositoriesFor } from "../../model/spec/image-references";
 import { PreconditionError } from "../../base/errors";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { apacheLibrary } from "../../mesos/images/apache";

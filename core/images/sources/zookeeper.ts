@@ -1,7 +1,7 @@
-import { referencesFor } from "../../config/images/references";
+import { referencesFor } from "../../model/spec/image-references";
 import { chmod, writeFile } from "node:fs/promises";
 import * as path from "node:path";
-import type { ZookeeperSpec } from "../../config/spec";
+import type { ZookeeperSpec } from "../../model/spec/spec";
 import { defaultZookeeper } from "../../mesos/services/zookeeper";
 import {
   builtZookeepers,

@@ -1,12 +1,12 @@
-import { agentFlags, cgroupMountOf } from "../../config/compatibility/settings";
-import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
+import { agentFlags, cgroupMountOf } from "../../model/spec/nodes";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
 import { type AgentFlags, rightsOf, usesCgroupRoot } from "../../mesos/agent-features";
 import { cgroupFolder, launcherNeedsCgroupV1 } from "../../mesos/host-needs";
 import { type Right, type RightRow, rights } from "../../mesos/rights";
-import type { PlanInputs } from "../inputs";
-import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../types";
+import type { PlanInputs } from "../../model/inputs";
+import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../../model/plan";
 import type { Flag } from "./user-flags";
-import { flagOf } from "../node-settings";
+import { flagOf } from "../../model/node-settings";
 
 /** The extra privileges, mounts and flags that an agent's container gets beyond Docker's defaults. */
 export interface AgentAccess {

@@ -1,10 +1,10 @@
-import { type AppToken } from "../../config/containers/variables";
-import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../config/spec";
+import { type AppToken } from "../../model/spec/container-variables";
+import type { AppSpec, ClusterSpec, JsonObject, JsonValue } from "../../model/spec/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { withPlaceholders } from "./app-secrets";
-import { authorityFile } from "./tls-settings";
-import type { AppPlan, ClusterPlan, ContainerPlan } from "../types";
-import { absoluteId, isGroup, TASK_IMAGE } from "../../config/services/app-definition";
+import { authorityFile } from "../../model/tls-settings";
+import type { AppPlan, ClusterPlan, ContainerPlan } from "../../model/plan";
+import { absoluteId, isGroup, TASK_IMAGE } from "../../model/spec/app-definition";
 
 const caToken = "MESOS_MATRIX_CA_FILE";
 

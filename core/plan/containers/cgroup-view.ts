@@ -1,10 +1,10 @@
 import { supportsCgroupV2 } from "../../config/compatibility/host";
-import { usesDocker } from "../../config/compatibility/settings";
-import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
-import type { PreloadInputs } from "../inputs";
+import { usesDocker } from "../../model/spec/nodes";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import type { PreloadInputs } from "../../model/inputs";
 import type { ContainerEnvironment } from "./environment";
 import { withPreload } from "./preload";
-import { preloadFolder } from "../node-paths";
+import { preloadFolder } from "../../model/node-paths";
 
 /** Whether a group's agents need to preload the cgroup-view library on a host that has only cgroup v2. */
 export function needsCgroupView(spec: ClusterSpec, group: AgentGroupSpec): boolean {

@@ -1,12 +1,12 @@
-import { LABEL, type Labels } from "../labels";
-import type { ClusterSpec } from "../../config/spec";
+import { LABEL, type Labels } from "../../model/labels";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { atLeast, isVersion, releaseOf } from "../../mesos/versions";
-import type { PlanInputs, ResolvedImage } from "../inputs";
-import type { NodePlace, Places } from "../addresses-and-ports";
-import { portsText } from "../ports";
-import type { ContainerPlan, NodeTls, PortPlan, ReadinessNode, Role, VolumePlan } from "../types";
-import { flagOf } from "../node-settings";
-import { keeperProgram } from "../node-paths";
+import type { PlanInputs, ResolvedImage } from "../../model/inputs";
+import type { NodePlace, Places } from "../../placement/addresses-and-ports";
+import { portsText } from "../../placement/ports";
+import type { ContainerPlan, NodeTls, PortPlan, ReadinessNode, Role, VolumePlan } from "../../model/plan";
+import { flagOf } from "../../model/node-settings";
+import { keeperProgram } from "../../model/node-paths";
 
 /** A planned container, with its volume and readiness details. */
 export interface Planned {

@@ -2,10 +2,10 @@
 // and a PATH disk would end with the container. Source: apache/mesos src/slave/slave.cpp.
 import { shortDigest } from "../../base/short-digest";
 import { offeredBy } from "../agent-identity";
-import { disksOf } from "../agent-resources";
-import type { VolumePlan } from "../types";
+import { disksOf } from "../../model/agent-resources";
+import type { VolumePlan } from "../../model/plan";
 import type { Planned } from "./container";
-import { placeOfFolder } from "../volume-names";
+import { placeOfFolder } from "../../model/volume-names";
 
 /** Adds a volume for each of an agent's disks that has no mount. */
 export function withDiskVolumes(agent: Planned & { readonly volume: VolumePlan }, cluster: string): Planned {

@@ -1,11 +1,11 @@
-import type { ClusterSpec } from "../../config/spec";
-import { nodeKey, type NodePlace } from "../addresses-and-ports";
-import { imageOf, type PlanInputs } from "../inputs";
-import { Addresses } from "../subnet";
+import type { ClusterSpec } from "../../model/spec/spec";
+import { nodeKey, type NodePlace } from "../../placement/addresses-and-ports";
+import { imageOf, type PlanInputs } from "../../model/inputs";
+import { Addresses } from "../../model/subnet";
 import { common, type Planned, published, volumePlan } from "./container";
 import { engineSocketMount, proxyFolderOnHost } from "./docker-tasks";
-import type { Labels } from "../labels";
-import { proxyFolder } from "../node-paths";
+import type { Labels } from "../../model/labels";
+import { proxyFolder } from "../../model/node-paths";
 
 const settingsFile = "/etc/mesos-matrix/docker-proxy.json";
 

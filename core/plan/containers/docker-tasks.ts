@@ -1,13 +1,19 @@
-import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
-import { usesDocker, wantsDockerProxy } from "../../config/compatibility/settings";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import { usesDocker, wantsDockerProxy } from "../../model/spec/nodes";
 import { passesDockerSocket, wantsCniFolders, wantsOldDockerCli } from "../../mesos/host-needs";
 import { wrapperScript } from "./docker-wrapper";
 import { resolverAddress } from "./resolver";
 import type { Flag } from "./user-flags";
-import { nodeKey } from "../addresses-and-ports";
-import type { PreloadInputs, PlanInputs } from "../inputs";
-import type { ContainerPlan, HostMountPlan } from "../types";
-import { cniConfigFolder, dockerWrapper, engineSocket, proxyFolder, releaseLink } from "../node-paths";
+import { nodeKey } from "../../placement/addresses-and-ports";
+import type { PreloadInputs, PlanInputs } from "../../model/inputs";
+import type { ContainerPlan, HostMountPlan } from "../../model/plan";
+import {
+  cniConfigFolder,
+  dockerWrapper,
+  engineSocket,
+  proxyFolder,
+  releaseLink,
+} from "../../model/node-paths";
 
 /** The mounts and settings that an agent's container needs to run Docker tasks on the host's engine. */
 export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {

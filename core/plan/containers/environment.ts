@@ -1,7 +1,7 @@
-import type { EnvValue, MastersSpec } from "../../config/spec";
+import type { EnvValue, MastersSpec } from "../../model/spec/spec";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { successorOf } from "../../mesos/flags/variables";
-import type { UploadPlan } from "../types";
+import type { UploadPlan } from "../../model/plan";
 
 /** A container's environment, and the files that hold its secret values. */
 export interface ContainerEnvironment {

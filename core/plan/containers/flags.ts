@@ -1,16 +1,16 @@
 import { RESERVED } from "../../config/flags/flag-names";
-import type { AgentGroupSpec, ClusterSpec, EnvValue } from "../../config/spec";
+import type { AgentGroupSpec, ClusterSpec, EnvValue } from "../../model/spec/spec";
 import { firstKnown } from "../../mesos/flags/flag-history";
 import { majorityOf } from "../../mesos/majority";
 import { canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { flagOfVariable } from "../../mesos/flags/variables";
-import { defaultPorts, type NodePlace } from "../addresses-and-ports";
+import { defaultPorts, type NodePlace } from "../../placement/addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
-import type { ResolvedImage } from "../inputs";
+import type { ResolvedImage } from "../../model/inputs";
 import { agentSecurityFlags, masterSecurityFlags } from "./security";
 import { hasFlag, type UserFlags, type Flag } from "./user-flags";
 import { fastAgent, fastMaster } from "./presets";
-import { releaseLink } from "../node-paths";
+import { releaseLink } from "../../model/node-paths";
 
 /** The data folder of a master or agent inside its container. */
 export const workDir = "/var/lib/mesos";

@@ -1,5 +1,5 @@
-import type { PlanInputs } from "../inputs";
-import type { ContainerPlan } from "../types";
+import type { PlanInputs } from "../../model/inputs";
+import type { ContainerPlan } from "../../model/plan";
 
 /**
  * Adds a container's hostname to its /etc/hosts, because Docker omits that entry if the container uses host networking.

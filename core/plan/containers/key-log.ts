@@ -1,8 +1,8 @@
-import type { PlanInputs } from "../inputs";
-import { Addresses } from "../subnet";
+import type { PlanInputs } from "../../model/inputs";
+import { Addresses } from "../../model/subnet";
 import type { Planned } from "./container";
 import { withPreload } from "./preload";
-import { keyLogVariable } from "../node-settings";
+import { keyLogVariable } from "../../model/node-settings";
 
 /**
  * Makes a master or an agent send its TLS session keys to the recorder, if `keyLogs` has its section. Only root on that

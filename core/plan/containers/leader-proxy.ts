@@ -1,15 +1,15 @@
-import { leaderAddressUse, leaderName } from "../../config/leader-address";
-import type { ClusterSpec } from "../../config/spec";
+import { leaderAddressUse, leaderName } from "../../model/spec/leader-address";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { requiresClientCertificates } from "../../mesos/flags/ssl";
-import { nodeKey } from "../addresses-and-ports";
-import { imageOf } from "../inputs";
-import { ownServerName, ownUserAgent } from "../own-requests";
-import type { ContainerPlan } from "../types";
+import { nodeKey } from "../../placement/addresses-and-ports";
+import { imageOf } from "../../model/inputs";
+import { ownServerName, ownUserAgent } from "../../model/own-requests";
+import type { ContainerPlan } from "../../model/plan";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withCertificate } from "./security";
-import { certificateFile, keyFile } from "./tls-settings";
+import { certificateFile, keyFile } from "../../model/tls-settings";
 import { hasOnlyTls } from "../../config/compatibility/security";
-import { leaderStatusPath } from "../node-paths";
+import { leaderStatusPath } from "../../model/node-paths";
 
 const settingsFile = "/etc/mesos-matrix/leader-proxy.json";
 

@@ -1,8 +1,8 @@
-import type { ClusterSpec, LoadBalancerSpec } from "../../config/spec";
-import { imageOf } from "../inputs";
-import { fixedPorts, nodeKey, type NodePlace } from "../addresses-and-ports";
+import type { ClusterSpec, LoadBalancerSpec } from "../../model/spec/spec";
+import { imageOf } from "../../model/inputs";
+import { fixedPorts, nodeKey, type NodePlace } from "../../placement/addresses-and-ports";
 import { common, type Planned, type ServiceContext } from "./container";
-import type { ContainerPlan } from "../types";
+import type { ContainerPlan } from "../../model/plan";
 
 /**
  * How often our HAProxy configurator does a full sync with Marathon, in seconds. Marathon events also trigger a sync.

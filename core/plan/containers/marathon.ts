@@ -1,17 +1,17 @@
-import type { ClusterSpec, FlagValue, MarathonSpec } from "../../config/spec";
+import type { ClusterSpec, FlagValue, MarathonSpec } from "../../model/spec/spec";
 import {
   marathonFileIsSecret,
   marathonFlagType,
   marathonFlagArguments,
 } from "../../mesos/services/marathon-flags";
 import { containerEnvironment } from "./environment";
-import { imageOf } from "../inputs";
-import { nodeKey, type NodePlace } from "../addresses-and-ports";
+import { imageOf } from "../../model/inputs";
+import { nodeKey, type NodePlace } from "../../placement/addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withTls } from "./security";
 import { generatedUpload, passwordIn } from "../generated";
-import type { UploadPlan } from "../types";
-import { marathonPath, simulatedMarathonProgram } from "../node-settings";
+import type { UploadPlan } from "../../model/plan";
+import { marathonPath, simulatedMarathonProgram } from "../../model/node-settings";
 
 /** A file that a Marathon flag refers to. */
 export interface MarathonFile {

@@ -1,4 +1,4 @@
-import type { ClusterSpec, JsonObject, MesosDnsSpec } from "../../config/spec";
+import type { ClusterSpec, JsonObject, MesosDnsSpec } from "../../model/spec/spec";
 import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import {
   isPatchedMesosDns,
@@ -6,14 +6,14 @@ import {
   mesosDnsKeyType,
   mesosDnsRelease,
 } from "../../mesos/services/mesos-dns";
-import { imageOf, type ResolvedImage } from "../inputs";
-import { nodeKey, type NodePlace } from "../addresses-and-ports";
+import { imageOf, type ResolvedImage } from "../../model/inputs";
+import { nodeKey, type NodePlace } from "../../placement/addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { authorityUpload, withCertificate } from "./security";
-import { authorityFile, certificateFile, keyFile } from "./tls-settings";
+import { authorityFile, certificateFile, keyFile } from "../../model/tls-settings";
 import { credentialOf, generatedUpload } from "../generated";
 import { shortDigest } from "../../base/short-digest";
-import { patchedMesosDnsProgram } from "../node-settings";
+import { patchedMesosDnsProgram } from "../../model/node-settings";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";

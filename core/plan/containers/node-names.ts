@@ -1,7 +1,7 @@
 // Gives the nodes the host names of the Compose services that they replace.
-import { hasLeaderAddress, namesFollowLeader } from "../../config/leader-address";
-import type { ClusterSpec, ReplacedSection } from "../../config/spec";
-import type { ContainerPlan, Role } from "../types";
+import { hasLeaderAddress, namesFollowLeader } from "../../model/spec/leader-address";
+import type { ClusterSpec, ReplacedSection } from "../../model/spec/spec";
+import type { ContainerPlan, Role } from "../../model/plan";
 
 /** Lists the further names of all nodes of a role, for their certificates. */
 export function namesOfRole({ nodeNames = [] }: ClusterSpec, role: ReplacedSection): string[] {

@@ -1,6 +1,6 @@
-import type { PreloadInputs } from "../inputs";
-import type { ClusterPlan, ContainerPlan } from "../types";
-import { type Preloaded, preloadFolder, root } from "../node-paths";
+import type { PreloadInputs } from "../../model/inputs";
+import type { ClusterPlan, ContainerPlan } from "../../model/plan";
+import { type Preloaded, preloadFolder, root } from "../../model/node-paths";
 
 type Contents = Pick<ContainerPlan, "env" | "uploads">;
 

@@ -1,13 +1,13 @@
 // Mesos-DNS cannot simply be the first nameserver of tasks: on a shared host its port is not 53, and every other name
 // would wait for it while it is down. So dnsmasq forwards the cluster's domain to it, and the rest to the nameservers that
 // Docker gives any container.
-import type { ClusterSpec } from "../../config/spec";
-import { nodeKey } from "../addresses-and-ports";
-import { imageOf, type PlanInputs } from "../inputs";
-import { Addresses, resolverNetwork } from "../subnet";
-import type { ContainerPlan } from "../types";
+import type { ClusterSpec } from "../../model/spec/spec";
+import { nodeKey } from "../../placement/addresses-and-ports";
+import { imageOf, type PlanInputs } from "../../model/inputs";
+import { Addresses, resolverNetwork } from "../../model/subnet";
+import type { ContainerPlan } from "../../model/plan";
 import { common, type Planned } from "./container";
-import type { Labels } from "../labels";
+import type { Labels } from "../../model/labels";
 
 /** Returns the nameserver of tasks, which has the same address on every host. Undefined if the cluster has none. */
 export function resolverAddress(

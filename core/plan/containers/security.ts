@@ -1,4 +1,4 @@
-import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../../config/spec";
+import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../../model/spec/spec";
 import { acceptsFlag } from "../../mesos/flags/flags";
 import {
   requiresClientCertificates,
@@ -8,13 +8,13 @@ import {
   tlsMode,
 } from "../../mesos/flags/ssl";
 import { credentialFile, credentialsFile, generatedUpload, passwordIn } from "../generated";
-import { Addresses } from "../subnet";
-import type { ContainerPlan, NodeTls, UploadPlan } from "../types";
+import { Addresses } from "../../model/subnet";
+import type { ContainerPlan, NodeTls, UploadPlan } from "../../model/plan";
 import type { Planned } from "./container";
-import { authorityFile, certificateFile, keyFile, tlsVariables } from "./tls-settings";
+import { authorityFile, certificateFile, keyFile, tlsVariables } from "../../model/tls-settings";
 import type { Flag, UserFlags } from "./user-flags";
 import { parseJson } from "../../base/json";
-import { flagFilePath, tokenKeyFile } from "../node-paths";
+import { flagFilePath, tokenKeyFile } from "../../model/node-paths";
 
 type Part = MastersSpec | AgentGroupSpec;
 

@@ -1,30 +1,30 @@
 import { posix } from "node:path";
-import { hasLeaderAddress } from "../../config/leader-address";
-import { hasPrivateValue } from "../../config/compose/private-values";
+import { hasLeaderAddress } from "../../model/spec/leader-address";
+import { hasPrivateValue } from "../../model/spec/private-values";
 import {
   addressVariables,
   givenVariables,
   interpolated,
   variablePrefix,
-} from "../../config/containers/variables";
+} from "../../model/spec/container-variables";
 import type { ContainerSettings } from "../../config/inferred.generated";
 import { nonEmpty, stringsOf } from "../../base/json";
-import { mapScalars } from "../../config/problems/scalars";
-import type { ClusterSpec, ContainerSpec } from "../../config/spec";
+import { mapScalars } from "../../validation/scalars";
+import type { ClusterSpec, ContainerSpec } from "../../model/spec/spec";
 import { generatedUpload, passwordIn } from "../generated";
-import { imageOf, type PlanInputs } from "../inputs";
-import { usesTls } from "../scheme";
-import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } from "../types";
-import { userPlaces, type UserPlace } from "../user-container-addresses";
+import { imageOf, type PlanInputs } from "../../model/inputs";
+import { usesTls } from "../../model/scheme";
+import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } from "../../model/plan";
+import { userPlaces, type UserPlace } from "../../placement/user-container-addresses";
 import { avoidingVarRun } from "../var-run";
 import { common, readinessNode } from "./container";
 import { withTls } from "./security";
-import { authorityFile } from "./tls-settings";
+import { authorityFile } from "../../model/tls-settings";
 import { shortDigest } from "../../base/short-digest";
-import type { Labels } from "../labels";
-import { privateEnvFile, secretVariableFile } from "../node-paths";
-import { imageVolumeKey, volumeNameAt } from "../volume-names";
-import { sectionOf } from "../logical-names";
+import type { Labels } from "../../model/labels";
+import { privateEnvFile, secretVariableFile } from "../../model/node-paths";
+import { imageVolumeKey, volumeNameAt } from "../../model/volume-names";
+import { sectionOf } from "../../model/logical-names";
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -1,15 +1,15 @@
-import type { ClusterSpec, EnvValue, FileValue, FlagValue, SecretValue } from "../../config/spec";
+import type { ClusterSpec, EnvValue, FileValue, FlagValue, SecretValue } from "../../model/spec/spec";
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { absenceOf } from "../../config/flags/flag-names";
 import { flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import { flagNames, flagRow, type MesosRole } from "../../mesos/flags/flags";
 import { flagReadFrom } from "../../mesos/flags/variables";
 import { isUnlisted } from "../../mesos/versions";
-import { nearest } from "../../config/problems/nearest";
-import type { PlanInputs, ResolvedImage } from "../inputs";
-import type { UploadPlan } from "../types";
+import { nearest } from "../../base/nearest";
+import type { PlanInputs, ResolvedImage } from "../../model/inputs";
+import type { UploadPlan } from "../../model/plan";
 import { nodeVariables, secretName, variableFilePath } from "./environment";
-import { flagFilePath } from "../node-paths";
+import { flagFilePath } from "../../model/node-paths";
 
 /** The masters or one agent group, together with the flags that the user set for them. */
 export interface FlagOwner {

@@ -1,7 +1,7 @@
-import type { ClusterSpec } from "../../config/spec";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { defaultZookeeper, zookeeperTraits } from "../../mesos/services/zookeeper";
-import type { NodePlace } from "../addresses-and-ports";
-import type { UploadPlan } from "../types";
+import type { NodePlace } from "../../placement/addresses-and-ports";
+import type { UploadPlan } from "../../model/plan";
 import { firstMembers, membersProgram, membersScript } from "./zookeeper-members";
 
 /** ZooKeeper's tickTime in milliseconds. The minimum session timeout is two ticks. */

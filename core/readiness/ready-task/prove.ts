@@ -1,15 +1,15 @@
 import { errorMessage } from "../../base/errors";
 import { printable } from "../../base/text";
-import { type Asked, getAsUser } from "../../engine/authorized-get";
+import { type Asked, getAsUser } from "../../connection/authorized-get";
 import { inspectContainers } from "../../engine/docker-queries";
-import { type HostLinks, linkOf } from "../../engine/hosts";
+import { type HostLinks, linkOf } from "../../connection/host-links";
 import { type AllocatorState, quotasIn, withheldBy } from "../../mesos/allocation";
 import { knowsCall } from "../../mesos/api/calls";
-import { LABEL } from "../../plan/labels";
-import { askNode, queryTarget } from "../ask";
-import { leaderAmong, type NodeObservation } from "../observation";
+import { LABEL } from "../../model/labels";
+import { askNode, queryTarget } from "../../observation/ask";
+import { leaderAmong, type NodeObservation } from "../../observation/observation";
 import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor, taskInfo } from "./tasks";
-import { isPidOf } from "../operator-state";
+import { isPidOf } from "../../observation/operator-state";
 import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type StatusUpdate } from "./scheduler";
 
 /** A task that did not finish. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
-import { type Asked, loginOf, postToNode } from "../../engine/authorized-get";
+import { type Asked, loginOf, postToNode } from "../../connection/authorized-get";
 
 // The small part of the Mesos scheduler API that we need. Source: apache/mesos docs/scheduler-http-api.md.
 

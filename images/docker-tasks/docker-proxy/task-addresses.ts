@@ -9,7 +9,7 @@ const pendingMilliseconds = 30_000;
 
 /**
  * Hands out the addresses of an agent's BRIDGE tasks. Docker's own choice could be the fixed address of a node that is
- * stopped, or not created yet. The subnet's layout is in core/plan/subnet.ts.
+ * stopped, or not created yet. The subnet's layout is in core/model/subnet.ts.
  */
 export class TaskAddresses {
   readonly #candidates: readonly string[];

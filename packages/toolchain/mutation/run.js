@@ -4,7 +4,7 @@
 // that runs while a test file loads, as the rows of our table tests do.
 "use strict";
 const { root } = require("../../../core/launch/layout");
-const { enterSandbox } = require("../test-sandbox");
+const { enterSandbox } = require("../test-runner/sandbox");
 const { instrument } = require("./instrument");
 const { report } = require("./report");
 const { selectModules } = require("./selection");

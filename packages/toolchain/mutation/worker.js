@@ -1,7 +1,7 @@
 // @ts-check
 // Runs one unit test file at a time for tester.js, with the instrumented modules in place of those in dist/.
 "use strict";
-require("../test-process");
+require("../test-runner/process");
 const { registerHooks } = require("node:module");
 const path = require("node:path");
 const { pathToFileURL } = require("node:url");

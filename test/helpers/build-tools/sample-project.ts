@@ -7,7 +7,7 @@ import type { CellResult, RunReport } from "../../../automation/report/run-repor
 import { cli, root, Scratch } from "../harness";
 
 export const { toolPrograms } = createRequire(path.join(root, "package.json"))(
-  "./packages/toolchain/build-tools.js",
+  "./packages/toolchain/rigs/build-tools.js",
 ) as {
   toolPrograms: (name: string) => string;
 };

@@ -3,9 +3,9 @@ import { z } from "zod";
 import { keyAt, innerSchemas, shapeOf } from "../../../automation/declarations/public-type";
 import { choicesOf, isNeeded } from "../../../automation/declarations/typescript";
 import { buildSchema } from "../../../core/config/containers/container-schema";
-import { matrixFileSchema } from "../../../core/config/file-schema";
-import { docOf, type KeyDoc } from "../../../core/config/problems/hints";
-import { alternativesOf } from "../../../core/config/problems/schema-walk";
+import { matrixFileSchema } from "../../../core/config/files/file-schema";
+import { docOf, type KeyDoc } from "../../../core/validation/hints";
+import { alternativesOf } from "../../../core/validation/schema-walk";
 import { gcpFields } from "../../../core/config/targets/gcp-schema";
 import { loginKeys } from "../../../core/config/targets/target-schema";
 

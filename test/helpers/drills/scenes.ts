@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import type { DrillResult } from "../../../automation/report/run-report";
-import type { ClusterDrill } from "../../../core/config/drills/drill-spec";
-import { queryLeader } from "../../../core/readiness/ask";
+import type { ClusterDrill } from "../../../core/model/spec/drill-spec";
+import { queryLeader } from "../../../core/observation/ask";
 import { cli, Scratch, start } from "../harness";
 import { until } from "../until";
 

@@ -1,6 +1,6 @@
 // A cluster on lab hosts that has tasks and data, and that lives through changes and accidents. Marathon is simulated.
 import assert from "node:assert/strict";
-import { inZookeeper } from "../../../core/engine/zookeeper-session";
+import { inZookeeper } from "../../../core/connection/zookeeper-session";
 import type { LabHost } from "../../lab/host";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";

@@ -1,6 +1,6 @@
 // Fills a cluster with one of everything that an update can lose.
 import { randomBytes } from "node:crypto";
-import type { Holding } from "../../../core/plan/changes/losses/types";
+import type { Holding } from "../../../core/model/losses";
 import { eventually } from "../mesos";
 import { scalars, TestScheduler } from "../scheduler";
 import { until } from "../until";

@@ -1,5 +1,5 @@
 // Compares what a preview said with what an update did. It sees only plain values.
-import type { Held, Holding, Loss } from "../../../core/plan/changes/losses/types";
+import type { Held, Holding, Loss } from "../../../core/model/losses";
 
 /** One thing that the observer found in a cluster. */
 export interface Thing extends Held {

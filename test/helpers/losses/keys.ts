@@ -1,9 +1,9 @@
 // Lists the keys of a cluster, and finds out which of them an edit changes.
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { clusterSchema } from "../../../core/config/cluster-schema";
+import { clusterSchema } from "../../../core/config/cluster/cluster-schema";
 import { composeKeys } from "../../../core/config/compose/request";
-import { alternativesOf } from "../../../core/config/problems/schema-walk";
+import { alternativesOf } from "../../../core/validation/schema-walk";
 
 const paths = new Set([...pathsBelow(clusterSchema, ""), ...pathsBelow(composeKeys, "containers")]);
 

@@ -1,6 +1,6 @@
 // Lists what a cluster holds. It queries Mesos, Marathon, ZooKeeper and Docker, and nothing of ours.
 import assert from "node:assert/strict";
-import { inZookeeper } from "../../../core/engine/zookeeper-session";
+import { inZookeeper } from "../../../core/connection/zookeeper-session";
 import { eventually } from "../mesos";
 import type { Thing } from "./judge";
 import { ask } from "./requests";

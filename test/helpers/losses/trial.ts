@@ -1,7 +1,7 @@
 // Makes each edit of a chain on a real cluster, and holds its previews against what then happens.
 import assert from "node:assert/strict";
 import type { Suite } from "mocha";
-import { undoesMarathonEdit } from "../../../core/plan/changes/losses/apps";
+import { undoesMarathonEdit } from "../../../core/update/losses/apps";
 import type { LabHost } from "../../lab/host";
 import { succeeds } from "../../lab/workstation";
 import { uniqueName } from "../harness";

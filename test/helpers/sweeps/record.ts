@@ -5,7 +5,7 @@ import { homedir, hostname } from "node:os";
 import * as path from "node:path";
 import { parseArgs } from "node:util";
 import { deserialize } from "node:v8";
-import { momentText } from "../../../core/config/drills/message-moment";
+import { momentText } from "../../../core/drills/message-moment";
 import type { RunReport } from "../../../automation/report/run-report";
 import { cli, root, type Scratch } from "../harness";
 import { RunFolder } from "../sweep-example";

@@ -2,13 +2,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { Aftermath, Facts } from "../../../automation/observation/claims/facts";
-import type { MasterObservation } from "../../../automation/observation/claims/history";
-import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
+import type { Aftermath, Facts } from "../../../automation/drills/claims/facts";
+import type { MasterObservation } from "../../../automation/drills/claims/history";
+import type { StepFault } from "../../../automation/drills/claims/outcome/fault";
 import type { AttemptFacts, DrillOutcome } from "../../../automation/observation/evidence/facts";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
-import type { PerformedDrill } from "../../../core/plan/drills/performed";
-import type { OperatorState, OperatorTask } from "../../../core/readiness/operator-state";
+import type { PerformedDrill } from "../../../core/drills/performed";
+import type { OperatorState, OperatorTask } from "../../../core/observation/operator-state";
 import { root } from "../harness";
 import type { ChosenStep } from "./recorded-schedulers";
 

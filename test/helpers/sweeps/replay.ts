@@ -4,31 +4,31 @@ import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { finishBaseline } from "../../../automation/drills/baseline";
 import { failureOf, StepOutcome } from "../../../automation/drills/step-outcome";
-import type { Facts, ClaimResult } from "../../../automation/observation/claims/facts";
+import type { Facts, ClaimResult } from "../../../automation/drills/claims/facts";
 import {
   type History,
   noHistory,
   withNoResponse,
   withObservation,
-} from "../../../automation/observation/claims/history";
-import { judgeOutcome } from "../../../automation/observation/claims/judge";
-import { ignoredByClaims } from "../../../automation/observation/claims/monitor";
-import type { ExpectedOutcome } from "../../../automation/observation/claims/outcome/claim";
-import { footprintOf } from "../../../automation/observation/claims/outcome/footprint";
-import { type Observer, observerOf } from "../../../automation/observation/claims/outcome/observer";
-import { drillResult } from "../../../automation/observation/claims/result";
-import { witnessOf } from "../../../automation/observation/claims/witness";
+} from "../../../automation/drills/claims/history";
+import { judgeOutcome } from "../../../automation/drills/claims/judge";
+import { ignoredByClaims } from "../../../automation/drills/claims/monitor";
+import type { ExpectedOutcome } from "../../../automation/drills/claims/outcome/claim";
+import { footprintOf } from "../../../automation/drills/claims/outcome/footprint";
+import { type Observer, observerOf } from "../../../automation/drills/claims/outcome/observer";
+import { drillResult } from "../../../automation/drills/claims/result";
+import { witnessOf } from "../../../automation/drills/claims/witness";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import type { CellResult, Claim } from "../../../automation/report/run-report";
 import { cellsAfter } from "../../../automation/runs/baselines/cells";
-import { baselineOf, type BaselineRun } from "../../../automation/runs/baselines/learn";
+import { baselineOf, type BaselineRun } from "../../../automation/drills/baselines/learn";
 import { aboutMessage } from "../../../automation/runs/cell/companions/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import type { VerdictPolicy } from "../../../automation/worker/protocol";
-import type { DrillSpec } from "../../../core/config/drills/drill-spec";
-import { parseAny } from "../../../core/config/load";
-import type { ReadinessPlan } from "../../../core/plan/types";
+import type { DrillSpec } from "../../../core/model/spec/drill-spec";
+import { parseAny } from "../../../core/config/files/load";
+import type { ReadinessPlan } from "../../../core/model/plan";
 import { root } from "../harness";
 import type { ChosenStep, RecordedScheduler } from "./recorded-schedulers";
 import type { Checkpoint, Poll, RecordedRun, RecordedStep, RecordedSweep } from "./recording";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { docker } from "../../../core/engine/docker";
 import { atLeast } from "../../../core/mesos/versions";
-import type { ReadinessNode } from "../../../core/plan/types";
-import { resumeProgram, stopProgram } from "../../../core/readiness/keeper";
+import type { ReadinessNode } from "../../../core/model/plan";
+import { resumeProgram, stopProgram } from "../../../core/readiness/rollout/keeper";
 import { eventually, Framework, type Json, type Offer } from "../../helpers/framework";
 import { role, scalar, taskInfo, type TaskSpec } from "./messages";
 import { Task } from "./task";

@@ -35,7 +35,7 @@ import { docker, dockerStream } from "../../../core/engine/docker";
 import { derivedDeb } from "../../helpers/derived-candidate";
 import { quietOptions, Scratch, uniqueName } from "../../helpers/harness";
 import { clusterdPackage, PackageRepository } from "../../helpers/package-repository";
-import { releaseLink } from "../../../core/plan/node-paths";
+import { releaseLink } from "../../../core/model/node-paths";
 
 const options: ImageOptions = {
   ...quietOptions,

@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { ownerOf, typeAndName } from "../../../core/plan/logical-names";
+import { ownerOf, typeAndName } from "../../../core/model/logical-names";
 import { labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";

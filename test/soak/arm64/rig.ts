@@ -4,7 +4,7 @@ import { packageRoot } from "../../../core/system/paths";
 
 /** The files that the set-up step `arm64` has prepared. */
 export const { arm64Rig: rig } = createRequire(__filename)(
-  path.join(packageRoot, "packages", "toolchain", "arm64-rig.js"),
+  path.join(packageRoot, "packages/toolchain/rigs/arm64.js"),
 ) as { arm64Rig: Readonly<Record<"emulators" | "base" | "system" | "zookeeper" | "node", string>> };
 
 export function script(name: string): string {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { statusIn } from "../../../automation/observation/claims/fields";
-import { isActive } from "../../../automation/observation/claims/history";
+import { statusIn } from "../../../automation/observation/exchange/fields";
+import { isActive } from "../../../automation/drills/claims/history";
 import { exchangeFile, readExchange } from "../../../automation/observation/exchange/message";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { cli, root, Scratch } from "../../helpers/harness";

@@ -5,9 +5,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { setSocketsBlocked, runHelperContainer } from "../../../automation/drills/network-tools";
 import { drillToolsImage } from "../../../core/images/sources/helper-images";
 import { docker } from "../../../core/engine/docker";
-import { withHosts } from "../../../core/engine/hosts";
-import { connectionsOf } from "../../../core/plan/drills/connections";
-import type { ReadinessNode } from "../../../core/plan/types";
+import { withHosts } from "../../../core/connection/host-links";
+import { connectionsOf } from "../../../core/drills/connections";
+import type { ReadinessNode } from "../../../core/model/plan";
 import { quietOptions, uniqueName } from "../../helpers/harness";
 import { until } from "../../helpers/until";
 

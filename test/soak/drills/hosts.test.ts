@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { clusterDrills } from "../../../core/config/drills/drill-spec";
+import { clusterDrills } from "../../../core/model/spec/drill-spec";
 import { cli, start, uniqueName } from "../../helpers/harness";
 import { until } from "../../helpers/until";
 import { clusterImages } from "../../lab/images";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { clusterDrills } from "../../../core/config/drills/drill-spec";
+import { clusterDrills } from "../../../core/model/spec/drill-spec";
 import { cli, uniqueName } from "../../helpers/harness";
 import { assertRecovers, assertUndone, inEffect, patientCluster } from "../../helpers/drills/interrupt";
 import { killWithWatchdog } from "../../helpers/drills/marks";

@@ -8,7 +8,7 @@ const os = require("node:os");
 const path = require("node:path");
 const { root, nodeBinary } = require("../../../core/launch/layout");
 const { run, must } = require("../../../core/launch/run");
-const { countsIn } = require("../../../packages/toolchain/test-counts");
+const { countsIn } = require("../../../packages/toolchain/test-runner/counts");
 
 /** @typedef {{what: string, file: string, text: string, fault: string, noticedBy: string, grep?: string}} Fault */
 /** @typedef {{code: string} | {problem: string}} Compiled the faulty contents of `runnable(fault)`, if it compiles */

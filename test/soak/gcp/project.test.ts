@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as os from "node:os";
 import * as path from "node:path";
-import { checkVariable } from "../../../core/hosts/gcp/project-check";
+import { checkVariable } from "../../../core/gcp/project-check";
 import type { Restrictions } from "./api/project";
 import { exits, Rig } from "./rig";
 

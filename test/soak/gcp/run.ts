@@ -10,7 +10,7 @@ import { resolveImages } from "../../../core/images/resolve";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { zookeeperImage } from "../../../core/images/sources/zookeeper";
 import { packageRoot } from "../../../core/system/paths";
-import { loadStackConfig } from "../../../core/config/load";
+import { loadStackConfig } from "../../../core/config/files/load";
 import { fullStackFile, projectKey } from "../../helpers/full-stack";
 import { quietOptions } from "../../helpers/harness";
 

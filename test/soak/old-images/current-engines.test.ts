@@ -10,7 +10,7 @@ import { mesosDnsImage } from "../../../core/images/sources/mesos-dns";
 import { packagedZookeeper } from "../../../core/images/sources/zookeeper";
 import type { RunReport } from "../../../automation/library/automation";
 import { docker } from "../../../core/engine/docker";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import type { PlanInputs } from "../../../core/model/inputs";
 import { quietOptions, root, Scratch, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { LocalRegistry, tinyImage } from "../../helpers/registry";

@@ -1,8 +1,8 @@
 // Resolves the images of a cluster file as `up` does, and prints them as JSON. The second argument is an
 // earlier result whose images stay pinned.
 import { resolveImages } from "../../../core/images/resolve";
-import { loadClusterFile } from "../../../core/config/load";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import { loadClusterFile } from "../../../core/config/files/load";
+import type { PlanInputs } from "../../../core/model/inputs";
 
 async function main([file = "", earlier = "{}"]: readonly string[]): Promise<void> {
   const kept = JSON.parse(earlier) as PlanInputs["images"];

@@ -1,11 +1,11 @@
 // Marathon is simulated.
 import assert from "node:assert/strict";
 import { bringUp } from "../../../automation/clusters/update/up";
-import { loadClusterFile } from "../../../core/config/load";
+import { loadClusterFile } from "../../../core/config/files/load";
 import { planChange } from "../../../core/change/change";
 import { docker } from "../../../core/engine/docker";
 import { readDeployed } from "../../../core/inventory/deployed";
-import { deletionsOf } from "../../../core/plan/guards/deletions";
+import { deletionsOf } from "../../../core/update/losses/deletions";
 import { debian } from "../../helpers/containers-example";
 import { EditedCluster, withDeclaredVolume } from "../../helpers/edited-cluster";
 import { inOrder } from "../../helpers/in-order";

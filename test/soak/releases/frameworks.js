@@ -9,8 +9,8 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
 const { root, nodeBinary } = require("../../../core/launch/layout");
-const { countsLine } = require("../../../packages/toolchain/test-counts");
-const { toilPrograms } = require("../../../packages/toolchain/toil");
+const { countsLine } = require("../../../packages/toolchain/test-runner/counts");
+const { toilPrograms } = require("../../../packages/toolchain/rigs/toil");
 
 /**
  * @typedef {object} Cell

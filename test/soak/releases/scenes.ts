@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import type { ReadinessNode } from "../../../core/plan/types";
-import { resumeProgram, stopProgram } from "../../../core/readiness/keeper";
+import type { ReadinessNode } from "../../../core/model/plan";
+import { resumeProgram, stopProgram } from "../../../core/readiness/rollout/keeper";
 import { eventually, leaderOf, type Framework, type Json, type Offer } from "../../helpers/framework";
 
 /** The context that each scenario receives. */

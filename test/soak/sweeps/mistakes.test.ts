@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { clusterDrills } from "../../../core/config/drills/drill-spec";
+import { clusterDrills } from "../../../core/model/spec/drill-spec";
 import { patient } from "../../helpers/harness";
 import { failuresIn, sweepFile, RunFolder } from "../../helpers/sweep-example";
 import { keepFailedRuns } from "./kept-runs";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../../core/images/debian-base";
-import { holdersOf } from "../../../core/inventory/holds/hold";
+import { holdersOf } from "../../../core/records/holds/hold";
 import { stackNames } from "../../../core/pulumi/stack-folder";
 import type { RunReport } from "../../../automation/report/run-report";
 import { docker } from "../../../core/engine/docker";

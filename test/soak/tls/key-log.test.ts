@@ -7,11 +7,11 @@ import * as path from "node:path";
 import { Duplex } from "node:stream";
 import { connect } from "node:tls";
 import { preloadLibrary } from "../../../core/images/sources/preload";
-import { runProgram } from "../../../core/engine/program";
+import { runProgram } from "../../../core/system/program";
 import { quietOptions, Scratch } from "../../helpers/harness";
 import { needsRoot } from "../../helpers/needs";
 import { ownCertificate } from "../../unit/own-certificates";
-import { keyLogPort } from "../../../core/plan/node-settings";
+import { keyLogPort } from "../../../core/model/node-settings";
 
 /** A stand-in for Mesos, of which we have no build with an older OpenSSL. It sets up its context the same way. */
 const serverSource = `

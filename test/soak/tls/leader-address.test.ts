@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { runProgram } from "../../../core/engine/program";
+import { runProgram } from "../../../core/system/program";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { needsClusters, needsLab } from "../../helpers/needs";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { statusIn } from "../../../automation/observation/claims/fields";
+import { statusIn } from "../../../automation/observation/exchange/fields";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { assertPassed, runMatrix } from "../../helpers/containers-example";
 import { cli, patient, root, Scratch } from "../../helpers/harness";

@@ -9,10 +9,10 @@ import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { advise, asTyped, verbs } from "../../../core/base/advice";
 import { recreateRemedy } from "../../../core/checks/stopped-nodes";
 import { advisedCluster } from "../../../core/inventory/advised-cluster";
-import { changeRecord, recordCluster } from "../../../core/inventory/cluster-record";
-import { recordProgramPlace } from "../../../core/inventory/program-record";
+import { changeRecord, recordCluster } from "../../../core/records/cluster-record";
+import { recordProgramPlace } from "../../../core/records/program-record";
 import { planCluster } from "../../../core/plan/cluster";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { forThisShell, rethrowForThisShell } from "../../../core/system/invocation";
 import { packageRoot, stateDir } from "../../../core/system/paths";
 import { badCommands, usageError } from "../../helpers/advice";
@@ -54,11 +54,11 @@ const notAdvice = [
   // Names and titles.
   "automation/report/formats/reply.ts: mesos-matrix $",
   "automation/report/run-report.ts: mesos-matrix run report",
-  "core/config/json-schema.ts: mesos-matrix $ file",
-  "core/plan/hosts/gcp-stamp.ts: mesos-matrix $",
+  "core/config/files/json-schema.ts: mesos-matrix $ file",
+  "core/gcp/stamp.ts: mesos-matrix $",
   "core/security/authority.ts: mesos-matrix $",
   // What has happened.
-  "core/engine/ssh/stored-login.ts: pulumi stack export failed",
+  "core/ssh/stored-login.ts: pulumi stack export failed",
   "core/pulumi/failure.ts: pulumi $ was killed by $",
   "core/pulumi/failure.ts: pulumi $ failed$",
   // Help texts. A test below parses the examples.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { defaultCluster } from "../../../core/config/load";
-import { problemText } from "../../../core/config/problems/problem";
+import { defaultCluster } from "../../../core/config/files/load";
+import { problemText } from "../../../core/validation/problem";
 import { cluster, clusterFile, matrix, matrixFile, refusals } from "../config/problems";
 import { badSuggestions, suggestionsIn } from "./edits";
 

@@ -3,8 +3,8 @@
 import { type Document, isMap, isScalar, parse, parseDocument } from "yaml";
 import { orUndefined } from "../../../core/base/errors";
 import { isMapping, parseJson } from "../../../core/base/json";
-import { formatPath, type Path } from "../../../core/config/problems/fault";
-import { ConfigError, type Problem, problemText } from "../../../core/config/problems/problem";
+import { formatPath, type Path } from "../../../core/validation/fault";
+import { ConfigError, type Problem, problemText } from "../../../core/validation/problem";
 
 const opening =
   /(?:^(?:write|add|did you mean|the nearest are)(?: it like| one of)?|(?<=^write .*)such as|a build of it, write) /g;

@@ -18,7 +18,7 @@ import {
   withCluster,
 } from "../../../automation/library/automation";
 import { checkShape } from "../../../components/program/constructor-checks";
-import { ttlRule } from "../../../core/config/fields/duration";
+import { ttlRule } from "../../../core/validation/duration";
 import { Scratch } from "../../helpers/harness";
 import {
   assertRefused,

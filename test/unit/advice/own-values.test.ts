@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { runMatrix } from "../../../automation/library/automation";
-import { chooseCells } from "../../../automation/runs/selection";
-import { similarFileRemedy } from "../../../core/config/similar-files";
+import { chooseCells } from "../../../automation/runs/selection/selection";
+import { similarFileRemedy } from "../../../core/config/files/similar-files";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { Scratch } from "../../helpers/harness";
 import { cluster, clusterFile, KEY, matrix, matrixFile, refusals } from "../config/problems";

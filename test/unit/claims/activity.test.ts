@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { probeDriver } from "../../../automation/observation/claims/driver-probe";
-import { Ledger } from "../../../automation/observation/claims/ledger";
-import { drillResult } from "../../../automation/observation/claims/result";
-import { awaitsKill } from "../../../automation/observation/claims/strays";
-import { subscriptionClaim } from "../../../automation/observation/claims/subscription";
+import { probeDriver } from "../../../automation/drills/claims/driver-probe";
+import { Ledger } from "../../../automation/drills/claims/ledger";
+import { drillResult } from "../../../automation/drills/claims/result";
+import { awaitsKill } from "../../../automation/drills/claims/strays";
+import { subscriptionClaim } from "../../../automation/drills/claims/subscription";
 import { framework, scene, task, verdict } from "./scene";
 import { acknowledge, call, event, exchangeOf, type Sent, subscribe, update } from "./wire";
 

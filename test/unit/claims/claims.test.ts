@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { judgeClaims } from "../../../automation/observation/claims/judge";
-import { tasksOfAgent } from "../../../automation/observation/claims/queries";
-import { drillResult } from "../../../automation/observation/claims/result";
-import { hasReacted } from "../../../automation/observation/claims/subscription";
-import type { OperatorFramework } from "../../../core/readiness/operator-state";
+import { judgeClaims } from "../../../automation/drills/claims/judge";
+import { tasksOfAgent } from "../../../automation/drills/claims/queries";
+import { drillResult } from "../../../automation/drills/claims/result";
+import { hasReacted } from "../../../automation/drills/claims/subscription";
+import type { OperatorFramework } from "../../../core/observation/operator-state";
 import { framework, scene, type Step, task, verdict } from "./scene";
 import { call, type Sent } from "./wire";
 

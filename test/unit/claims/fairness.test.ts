@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { awaitedClaim, judgeClaims } from "../../../automation/observation/claims/judge";
-import { drillResult } from "../../../automation/observation/claims/result";
-import { hasResubscribed } from "../../../automation/observation/claims/subscription";
+import { awaitedClaim, judgeClaims } from "../../../automation/drills/claims/judge";
+import { drillResult } from "../../../automation/drills/claims/result";
+import { hasResubscribed } from "../../../automation/drills/claims/subscription";
 import { effectiveSeconds } from "../../../automation/drills/effects";
 import { drillProblem } from "../../../automation/drills/problem";
 import { at, framework, scene, type Step, task, verdict } from "./scene";

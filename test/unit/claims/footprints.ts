@@ -1,9 +1,9 @@
-import { type BaselineFacts, stepsIn } from "../../../automation/observation/claims/baseline-facts";
-import { statusIn } from "../../../automation/observation/claims/fields";
-import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
-import { footprintOf } from "../../../automation/observation/claims/outcome/footprint";
+import { type BaselineFacts, stepsIn } from "../../../automation/drills/claims/baseline-facts";
+import { statusIn } from "../../../automation/observation/exchange/fields";
+import type { StepFault } from "../../../automation/drills/claims/outcome/fault";
+import { footprintOf } from "../../../automation/drills/claims/outcome/footprint";
 import type { Message } from "../../../automation/observation/exchange/message";
-import type { OperatorResource, OperatorState } from "../../../core/readiness/operator-state";
+import type { OperatorResource, OperatorState } from "../../../core/observation/operator-state";
 import { exchangeOf, type Sent } from "./wire";
 
 /** What a simulated master knows beyond the updates that it has sent. */

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
-import { outcomeClaim } from "../../../automation/observation/claims/outcome/claim";
-import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
+import { outcomeClaim } from "../../../automation/drills/claims/outcome/claim";
+import type { StepFault } from "../../../automation/drills/claims/outcome/fault";
 import type { Message } from "../../../automation/observation/exchange/message";
-import { type Guarantee, guarantees } from "../../../core/config/drills/drill-spec";
+import { type Guarantee, guarantees } from "../../../core/model/spec/drill-spec";
 import { observed, type Run } from "./footprints";
 import {
   anyPauses,

@@ -5,8 +5,8 @@ import {
   outcomeClaim,
   type StepFacts,
   type FailedWhen,
-} from "../../../automation/observation/claims/outcome/claim";
-import { activityOf } from "../../../automation/observation/claims/outcome/rest";
+} from "../../../automation/drills/claims/outcome/claim";
+import { activityOf } from "../../../automation/drills/claims/outcome/rest";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { outcomeWord } from "../../../automation/report/claims";
 import { observed, type Run } from "./footprints";

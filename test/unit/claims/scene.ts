@@ -1,18 +1,22 @@
-import { ConductReader } from "../../../automation/observation/claims/conduct";
-import type { Facts } from "../../../automation/observation/claims/facts";
+import { ConductReader } from "../../../automation/drills/claims/conduct";
+import type { Facts } from "../../../automation/drills/claims/facts";
 import {
   type History,
   noHistory,
   withObservation,
   withNoResponse,
-} from "../../../automation/observation/claims/history";
-import { judgeClaims } from "../../../automation/observation/claims/judge";
-import { Ledger } from "../../../automation/observation/claims/ledger";
+} from "../../../automation/drills/claims/history";
+import { judgeClaims } from "../../../automation/drills/claims/judge";
+import { Ledger } from "../../../automation/drills/claims/ledger";
 import type { Claim } from "../../../automation/report/run-report";
-import type { DrillName } from "../../../core/config/drills/drill-spec";
-import { nothingEarlier } from "../../../core/plan/drills/earlier";
-import type { ReadinessNode } from "../../../core/plan/types";
-import type { OperatorFramework, OperatorState, OperatorTask } from "../../../core/readiness/operator-state";
+import type { DrillName } from "../../../core/model/spec/drill-spec";
+import { nothingEarlier } from "../../../core/drills/earlier";
+import type { ReadinessNode } from "../../../core/model/plan";
+import type {
+  OperatorFramework,
+  OperatorState,
+  OperatorTask,
+} from "../../../core/observation/operator-state";
 import { exchangeOf, type Sent } from "./wire";
 
 /** Converts seconds since the start of the fault to a timestamp in milliseconds. */

@@ -5,8 +5,8 @@ import {
   isOutcomePending,
   outcomeClaim,
   type StepFacts,
-} from "../../../automation/observation/claims/outcome/claim";
-import type { StepFault } from "../../../automation/observation/claims/outcome/fault";
+} from "../../../automation/drills/claims/outcome/claim";
+import type { StepFault } from "../../../automation/drills/claims/outcome/fault";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { outcomeWord } from "../../../automation/report/claims";
 import { observed } from "./footprints";

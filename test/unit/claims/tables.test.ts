@@ -8,14 +8,14 @@ import {
   passed,
   skipped,
   worstOf,
-} from "../../../automation/observation/claims/facts";
-import { noHistory, withNoResponse, withObservation } from "../../../automation/observation/claims/history";
-import { awaitedClaim, judgeClaims, judgeOutcome } from "../../../automation/observation/claims/judge";
-import { Ledger } from "../../../automation/observation/claims/ledger";
-import { hasReacted, hasResubscribed } from "../../../automation/observation/claims/subscription";
-import { owedUpdates } from "../../../automation/observation/claims/updates";
+} from "../../../automation/drills/claims/facts";
+import { noHistory, withNoResponse, withObservation } from "../../../automation/drills/claims/history";
+import { awaitedClaim, judgeClaims, judgeOutcome } from "../../../automation/drills/claims/judge";
+import { Ledger } from "../../../automation/drills/claims/ledger";
+import { hasReacted, hasResubscribed } from "../../../automation/drills/claims/subscription";
+import { owedUpdates } from "../../../automation/drills/claims/updates";
 import type { Claim } from "../../../automation/report/run-report";
-import type { ReadinessNode } from "../../../core/plan/types";
+import type { ReadinessNode } from "../../../core/model/plan";
 import { at, framework, scene, type Step, task, verdict } from "./scene";
 import {
   acknowledge,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { drillResult } from "../../../automation/observation/claims/result";
+import { drillResult } from "../../../automation/drills/claims/result";
 import { DrillError, passedDrillResult } from "../../../automation/library/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { htmlReport } from "../../../automation/report/formats/html";
@@ -13,7 +13,7 @@ import { factsOf, plain, strict } from "../runs/attempt-facts";
 import { cellResult, runReport } from "../report/fixtures";
 import { framework, scene, task } from "./scene";
 import { drillDoubt } from "../../../automation/drills/problem";
-import { notChecked } from "../../../automation/observation/claims/facts";
+import { notChecked } from "../../../automation/drills/claims/facts";
 
 const name = "agent-restarts";
 const busy = { frameworks: [framework()], tasks: [task("a.1")] };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { witnessOf } from "../../../automation/observation/claims/witness";
+import { witnessOf } from "../../../automation/drills/claims/witness";
 import type { Gap } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import { at, framework, task, verdict } from "./scene";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Endpoint } from "../../../automation/observation/claims/hidden";
-import { checkedState } from "../../../automation/observation/claims/visibility";
+import type { Endpoint } from "../../../automation/drills/claims/unlisted";
+import { checkedState } from "../../../automation/drills/claims/visibility";
 import { framework, scene, task } from "./scene";
 
 const { nodes } = scene("agent-lost", []);

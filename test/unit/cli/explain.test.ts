@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { verdicts } from "../../../automation/report/run-report";
-import { claimIds, drillNames } from "../../../core/config/drills/drill-spec";
+import { claimIds, drillNames } from "../../../core/model/spec/drill-spec";
 import { read } from "../../helpers/docs/pages";
 import { nearTopics, topicsOf } from "../../../automation/explain/explain";
 import { type Topic, topicText } from "../../../automation/explain/topic";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { startingFile } from "../../../automation/cli/info/init";
 import { jvmNeeds, withJvmKeys } from "../../../automation/cli/info/jvm-project";
 import { testCommand } from "../../../automation/cli/info/test-command";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { Scratch } from "../../helpers/harness";
 import { cluster, matrix } from "../config/problems";
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { startingFile } from "../../../automation/cli/info/init";
 import { testCommand } from "../../../automation/cli/info/test-command";
-import type { TestSpec } from "../../../core/config/spec";
+import type { TestSpec } from "../../../core/model/spec/spec";
 import { SampleProject } from "../../helpers/build-tools/sample-project";
 import { cli, root } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";

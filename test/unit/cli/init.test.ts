@@ -7,7 +7,7 @@ import { startingFile } from "../../../automation/cli/info/init";
 import { masterVariable } from "../../../automation/cli/info/master-variable";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import { packageRoot } from "../../../core/system/paths";
-import { clusterNotes, matrixNotes } from "../../../core/plan/notes";
+import { clusterNotes, matrixNotes } from "../../../core/change/notes";
 import { cluster, matrix } from "../config/problems";
 
 /** Uncomments every commented-out key and list entry. */

@@ -5,7 +5,7 @@ import { alignedRows } from "../../../core/base/text";
 import { exitLines, versionsText } from "../../../automation/cli/cluster/status";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { clientScheme } from "../../../core/plan/scheme";
+import { clientScheme } from "../../../core/model/scheme";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 describe("status", () => {

@@ -9,8 +9,8 @@ import { planRoutes, type Routes } from "../../../automation/clusters/access/bro
 import { virtualHostsOf } from "../../../automation/clusters/access/browser/sites";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { httpGet } from "../../../core/engine/http-get";
-import { runProgram } from "../../../core/engine/program";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { runProgram } from "../../../core/system/program";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 

@@ -5,14 +5,14 @@ import {
   dangerRefusal,
   dangerWarning,
 } from "../../../core/change/danger-text";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { unconfirmedDangers } from "../../../core/plan/changes/dangers";
-import type { Deployed } from "../../../core/plan/cluster-change";
-import type { ClusterSpec } from "../../../core/config/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { unconfirmedDangers } from "../../../core/update/changes/dangers";
+import type { Deployed } from "../../../core/model/cluster-change";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import { editedPlan } from "../../../core/plan/edited-plan";
+import { editedPlan } from "../../../core/update/edited-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 
 const of = (rack: string, more = ""): ClusterSpec =>

@@ -5,7 +5,7 @@ import { labelList } from "../../../components/hosts/docker-host";
 import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(version: string, before?: ClusterPlan): ClusterPlan {

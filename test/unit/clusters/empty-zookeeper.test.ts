@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { WarmRecord } from "../../../core/inventory/warm-record";
+import type { WarmRecord } from "../../../core/records/warm-record";
 import { hasOnlyMesos, isIdle, type Znode } from "../../../automation/clusters/warm/empty-zookeeper";
 import { lastTestOf, zookeeperToEmpty } from "../../../automation/clusters/warm/reset";
 import { planCluster } from "../../../core/plan/cluster";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { killUntrackedProcesses } from "../../../core/change/forgotten-processes";
 import { useFakeMachine } from "../fake/machine";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 
 describe("killUntrackedProcesses", () => {
   const machine = useFakeMachine();

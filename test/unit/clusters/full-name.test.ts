@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import { useStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
 import { locateStack } from "../../../core/pulumi/locate-stack";
 import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { backendShownAs } from "../../../core/pulumi/backend-search";
 import { guardsIn } from "../../../core/pulumi/state";
-import { judgeLocks, type StackLock, type StartedPulumi } from "../../../core/plan/guards/locks";
+import { judgeLocks, type StackLock, type StartedPulumi } from "../../../core/pulumi/lock-decision";
 import {
   newestCopy,
   orphansAmong,
   restoreObjection,
   type SeenObject,
-} from "../../../core/plan/guards/recovery";
-import { judgeName, reserverLabel, untilLabel } from "../../../core/plan/guards/reservation";
-import { isUnseen, unseenText, waysToStack } from "../../../core/plan/guards/unseen";
-import { LABEL } from "../../../core/plan/labels";
+} from "../../../core/pulumi/state-recovery";
+import { judgeName, reserverLabel, untilLabel } from "../../../core/inventory/name-decision";
+import { isUnseen, unseenText, waysToStack } from "../../../core/inventory/unseen-stack";
+import { LABEL } from "../../../core/model/labels";
 
 const many = { numRuns: 3000 };
 const lives = fc.constantFrom("lives", "dead", "elsewhere");

@@ -12,9 +12,9 @@ import {
 } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/inventory/holds/hold";
-import { newOwnership } from "../../../core/inventory/ownership";
-import type { Purpose } from "../../../core/inventory/holds/purpose";
+import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/records/holds/hold";
+import { newOwnership } from "../../../core/lifetime/ownership";
+import type { Purpose } from "../../../core/records/holds/purpose";
 import { lockHolderOf } from "../../../core/system/lock-file";
 import { locksFolder, stateDir } from "../../../core/system/paths";
 import { ownProcess } from "../../../core/system/process-name";
@@ -22,7 +22,7 @@ import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
 import { needsLinux } from "../../helpers/needs";
 
-const holdModule = JSON.stringify(require.resolve("../../../core/inventory/holds/hold"));
+const holdModule = JSON.stringify(require.resolve("../../../core/records/holds/hold"));
 const purposes: readonly Purpose[] = ["update", "test", "reset", "fault", "removal", "extension"];
 
 function canHold(purpose: Purpose, options: Parameters<typeof holdCluster>[2] = {}): boolean {

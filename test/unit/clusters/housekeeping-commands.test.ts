@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { detachOthers } from "../../../automation/clusters/removal/attached";
 import { removeLeftovers } from "../../../core/inventory/engine-labels";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { useFakeMachine } from "../fake/machine";
 import { until } from "../../helpers/until";
 

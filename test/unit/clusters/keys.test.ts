@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { newPrivateKey } from "../../../core/security/authority";
 import { secretsToHide } from "../../../core/security/keys";
 import { planCluster } from "../../../core/plan/cluster";
-import { SecretFilter } from "../../../core/plan/hidden/filter";
+import { SecretFilter } from "../../../core/redaction/filter";
 import { useFakeMachine } from "../fake/machine";
 import { clusterSpec, planInputs } from "../fixtures";
 

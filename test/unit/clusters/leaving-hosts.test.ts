@@ -6,8 +6,8 @@ import {
   requireSafeMoves,
   withWayPastDeadHosts,
 } from "../../../core/change/leaving-hosts";
-import { HostError } from "../../../core/engine/ssh/host-error";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import { HostError } from "../../../core/ssh/host-error";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf } from "../plan/edits";
 import { deployedWith, onHosts } from "../plan/requests";

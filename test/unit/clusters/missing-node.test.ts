@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { downLines } from "../../../core/checks/stopped-nodes";
-import { recordProgramPlace } from "../../../core/inventory/program-record";
+import { recordProgramPlace } from "../../../core/records/program-record";
 import { planCluster } from "../../../core/plan/cluster";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";

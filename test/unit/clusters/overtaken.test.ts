@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { bringUp } from "../../../automation/clusters/update/up";
-import { recordCluster } from "../../../core/inventory/cluster-record";
+import { recordCluster } from "../../../core/records/cluster-record";
 import { localPlan, unchangedStack } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
-import type { ClusterChange, Deployed, PreparedCluster } from "../../../core/plan/cluster-change";
+import type { ClusterChange, Deployed, PreparedCluster } from "../../../core/model/cluster-change";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { Scratch } from "../../helpers/harness";

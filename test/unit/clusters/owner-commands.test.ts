@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
 import { removeCluster } from "../../../automation/clusters/removal/remove-cluster";
-import { changeRecord, readRecord, recordCluster } from "../../../core/inventory/cluster-record";
+import { changeRecord, readRecord, recordCluster } from "../../../core/records/cluster-record";
 import { ownProcess } from "../../../core/system/process-name";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import { clusterSpec, planInputs } from "../fixtures";

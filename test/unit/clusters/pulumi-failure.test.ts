@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { shortened } from "../../../core/pulumi/failure";
 import { errorText } from "../../../core/pulumi/stack";
-import { expectedFailure } from "../../../core/engine/failure";
+import { expectedFailure } from "../../../core/connection/failure";
 
 const urn = "urn:pulumi:a::mesos-matrix::mesos:cluster:MesosAgent$docker:index/container:Container::agent-1";
 

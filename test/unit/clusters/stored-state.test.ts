@@ -4,11 +4,11 @@
 import assert from "node:assert/strict";
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
-import { allWarm, changeWarm } from "../../../core/inventory/warm-record";
+import { allWarm, changeWarm } from "../../../core/records/warm-record";
 import { readBlueprint } from "../../../automation/clusters/warm/blueprint";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { storedFile } from "../../fixtures/stored/stacks";
 import { type FakeMachine, useFakeMachine } from "../fake/machine";
 

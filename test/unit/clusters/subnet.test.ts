@@ -6,7 +6,7 @@ import {
   overlaps,
   privateRanges,
   type UsedRange,
-} from "../../../core/plan/subnet-choice";
+} from "../../../core/model/subnet-choice";
 
 /**
  * The contents of /proc/net/fib_trie on a machine with a full-tunnel VPN route, a split-tunnel route, and a

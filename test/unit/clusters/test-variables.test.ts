@@ -6,7 +6,7 @@ import {
   withVariables,
 } from "../../../automation/clusters/access/test-variables";
 import { planCluster } from "../../../core/plan/cluster";
-import type { TestLibmesos } from "../../../core/plan/test-libmesos";
+import type { TestLibmesos } from "../../../core/model/test-libmesos";
 import { Scratch } from "../../helpers/harness";
 import { clusterSpec, planInputs } from "../fixtures";
 

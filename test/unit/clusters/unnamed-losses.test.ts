@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readyToChange } from "../../../core/change/before-change";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { deletionRefusal, deletionsOf } from "../../../core/update/losses/deletions";
 import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
 import { SimulatedMarathon } from "../components/simulated-marathon";
@@ -13,8 +13,8 @@ import { deployedWith, ownership } from "../plan/requests";
 import * as resume from "../../../core/change/resume";
 import * as vacate from "../../../core/change/vacate";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
-import * as lossImpacts from "../../../core/plan/changes/losses/impacts";
+import type { ClusterPlan } from "../../../core/model/plan";
+import * as lossImpacts from "../../../core/update/losses/impacts";
 
 const ofCli = { backend: "file://private" };
 

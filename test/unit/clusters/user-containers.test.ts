@@ -3,7 +3,7 @@ import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { useFakeMachine } from "../fake/machine";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import type { FakeObject } from "../fake/docker";
 
 const containers = {

@@ -3,7 +3,7 @@ import { applyApp } from "./one-app";
 import { checkApps } from "../../../core/apps/check";
 import type { AppClient } from "../../../core/apps/requests";
 import { stderrQuote } from "../../../core/apps/stderr";
-import type { AppPlan } from "../../../core/plan/types";
+import type { AppPlan } from "../../../core/model/plan";
 import { SimulatedMarathon } from "./simulated-marathon";
 
 const healthChecks = [{ protocol: "HTTP", portIndex: 0 }];

@@ -5,10 +5,10 @@ import { packageRoot } from "../../../core/system/paths";
 import { applyApp, keepApp } from "./one-app";
 import { deleteApp } from "../../../core/apps/remove";
 import type { AppClient } from "../../../core/apps/requests";
-import { parseCluster } from "../../../core/config/cluster-file";
-import type { JsonObject } from "../../../core/config/spec";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import type { JsonObject } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import type { AppPlan } from "../../../core/plan/types";
+import type { AppPlan } from "../../../core/model/plan";
 import { clusterSpec, marathon as marathonSpec, planInputs } from "../fixtures";
 import { SimulatedMarathon } from "./simulated-marathon";
 

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { updateApps } from "../../../core/apps/update";
 import type { SentApps } from "../../../core/apps/input";
 import type { AppClient } from "../../../core/apps/requests";
-import type { JsonObject } from "../../../core/config/spec";
-import { withAppRevisions } from "../../../core/plan/app-revisions";
+import type { JsonObject } from "../../../core/model/spec/spec";
+import { withAppRevisions } from "../../../core/kept/app-revisions";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, marathon as marathonSpec, planInputs } from "../fixtures";
 import { SimulatedMarathon } from "./simulated-marathon";
 

@@ -3,14 +3,14 @@ import { appNames } from "../../../core/change/app-names";
 import { withAppFiles } from "../../../core/config/services/app-files";
 import { planCluster } from "../../../core/plan/cluster";
 import { applyApp, keepApp } from "./one-app";
-import { appIds } from "../../../core/config/services/app-definition";
+import { appIds } from "../../../core/model/spec/app-definition";
 import { changedSettings } from "../../../core/apps/drift";
 import { deleteApp } from "../../../core/apps/remove";
 import { AppError, type AppClient } from "../../../core/apps/requests";
-import type { JsonObject } from "../../../core/config/spec";
+import type { JsonObject } from "../../../core/model/spec/spec";
 import { appState, Steadiness, type AppState } from "../../../core/apps/health";
-import { imageOf } from "../../../core/plan/inputs";
-import type { AppPlan } from "../../../core/plan/types";
+import { imageOf } from "../../../core/model/inputs";
+import type { AppPlan } from "../../../core/model/plan";
 import { refusals } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 

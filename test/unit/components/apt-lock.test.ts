@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { script } from "../../../core/hosts/script";
-import { prepareVariables } from "../../../core/plan/hosts/preparation";
+import { prepareVariables } from "../../../core/placement/preparation";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 

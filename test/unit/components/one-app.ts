@@ -1,6 +1,6 @@
 import { applyApps, restoreApps } from "../../../core/apps/apply";
 import type { AppClient } from "../../../core/apps/requests";
-import type { AppPlan } from "../../../core/plan/types";
+import type { AppPlan } from "../../../core/model/plan";
 
 type OnProgress = (line: string) => void;
 

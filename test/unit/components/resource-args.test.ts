@@ -7,7 +7,7 @@ import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
 import { onHosts, ownership } from "../plan/requests";
 import { plannedCluster } from "../../../components/cluster";
-import * as hostRecord from "../../../core/inventory/host-record";
+import * as hostRecord from "../../../core/records/host-record";
 import { graphOf, type MockStack, type Registered } from "../../helpers/resource-graph";
 
 const preparedFor = (settings: object) => ({ spec: specOf(settings), ownership, plan: planOf(settings) });

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { programUpdate } from "../../../components/program/update-steps";
-import { programPlan } from "../../../core/inventory/program-record";
-import { diffWithStack } from "../../../core/plan/assessment";
-import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
+import { programPlan } from "../../../core/records/program-record";
+import { diffWithStack } from "../../../core/update/assessment";
+import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
 import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
@@ -12,7 +12,7 @@ import { deployedWith, onHosts, ownership } from "../plan/requests";
 import * as afterChange from "../../../core/change/after-change";
 import * as beforeChange from "../../../core/change/before-change";
 import * as inState from "../../../core/inventory/deployed";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 
 const deployed = deployedWith(planOf({}));
 const finished = { begun: 4, finished: 4 };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { locatorFor } from "../../../core/config/files-beside";
-import { withMountedPaths } from "../../../core/config/mounted-paths";
-import type { ContainerSpec } from "../../../core/config/spec";
+import { locatorFor } from "../../../core/config/files/files-beside";
+import { withMountedPaths } from "../../../core/config/files/mounted-paths";
+import type { ContainerSpec } from "../../../core/model/spec/spec";
 import {
   assertRefused,
   cluster,
@@ -12,7 +12,7 @@ import {
   stack,
   stackFile,
 } from "./problems";
-import { buildNotes, cellNotes } from "../../../core/plan/notes";
+import { buildNotes, cellNotes } from "../../../core/change/notes";
 import { containerImage } from "../../../core/images/sources/container-image";
 
 const keys = (containers: string): string =>

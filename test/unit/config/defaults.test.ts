@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { keySubject } from "../../../automation/explain/key-topic";
-import { matrixFileSchema } from "../../../core/config/file-schema";
-import { parseMatrix } from "../../../core/config/matrix";
+import { matrixFileSchema } from "../../../core/config/files/file-schema";
+import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { valueAt } from "../../../core/base/json";
 import { keysIn } from "../../helpers/docs/key-tables";
 

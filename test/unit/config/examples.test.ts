@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { billingNotes, clusterNotes } from "../../../core/plan/notes";
-import { parseCluster } from "../../../core/config/cluster-file";
-import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../core/config/load";
+import { billingNotes, clusterNotes } from "../../../core/change/notes";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../core/config/files/load";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { KEY } from "./problems";
 import { parse } from "yaml";
 import { packageRoot } from "../../../core/system/paths";
-import { appTokenNames } from "../../../core/config/containers/variables";
+import { appTokenNames } from "../../../core/model/spec/container-variables";
 
 describe("the example configuration", () => {
   it("in quickstart.yaml defines small clusters for three Mesos versions", () => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PreconditionError } from "../../../core/base/errors";
 import { readContents } from "../../../core/system/secrets";
-import type { ClusterSpec, FlagValue } from "../../../core/config/spec";
+import type { ClusterSpec, FlagValue } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { contentsOf } from "../../../core/plan/contents";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { stringify } from "yaml";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError } from "../../../core/validation/problem";
 import { cluster, clusterFile, KEY, matrix, matrixFile, stack, stackFile } from "./problems";
 
 const CLUSTER = [

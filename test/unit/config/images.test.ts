@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import { softwareReference } from "../../../core/images/sources/agent-software";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { assertRefused, cluster, clusterFile, matrix, stack, stackFile } from "./problems";
 import type { Expected } from "./problems";

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import Ajv2020, { type ValidateFunction } from "ajv/dist/2020";
 import { parse } from "yaml";
-import { fileJsonSchema } from "../../../core/config/json-schema";
+import { fileJsonSchema } from "../../../core/config/files/json-schema";
 import { clusterFile, matrixFile } from "./problems";
 import { packageRoot } from "../../../core/system/paths";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { imageRequestKeys } from "../../../core/images/resolve";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { planCluster } from "../../../core/plan/cluster";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";

@@ -11,8 +11,8 @@ import {
   loadStackConfig,
   parseAny,
   requireReadableByPulumi,
-} from "../../../core/config/load";
-import { ConfigError } from "../../../core/config/problems/problem";
+} from "../../../core/config/files/load";
+import { ConfigError } from "../../../core/validation/problem";
 import { clusterFile, KEY, refusals, stackFile } from "./problems";
 
 const MESOS = 'mesos: "1.11.0"';

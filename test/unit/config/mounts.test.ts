@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { mountProblems } from "../../../core/hosts/mounts";
 import { allMounts, createArgs } from "../../../automation/runs/test/test-container";
 import { buildContainers } from "../../../core/config/containers/containers";
-import { loadClusterFile, loadMatrixFile } from "../../../core/config/load";
-import type { ClusterSpec } from "../../../core/config/spec";
-import type { SshLink } from "../../../core/engine/ssh/link";
+import { loadClusterFile, loadMatrixFile } from "../../../core/config/files/load";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import type { SshLink } from "../../../core/ssh/link";
 import { planCluster } from "../../../core/plan/cluster";
-import { reasonsOf } from "../../../core/plan/changes/reasons";
-import { ownersOf } from "../../../core/plan/changes/owners";
+import { reasonsOf } from "../../../core/update/changes/reasons";
+import { ownersOf } from "../../../core/update/changes/owners";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 

@@ -7,10 +7,10 @@ import { clusterFrom, matrixFrom } from "../../../automation/library/spec-from-a
 import { textPreview } from "../../../automation/preview/formats/text";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { namedPaths } from "../../../automation/runs/watch/named-paths";
-import { fileJsonSchema } from "../../../core/config/json-schema";
-import { loadAnyFile, loadMatrixFile } from "../../../core/config/load";
-import { matrixAt } from "../../../core/config/matrix-of-one-version";
-import type { MatrixSpec } from "../../../core/config/spec";
+import { fileJsonSchema } from "../../../core/config/files/json-schema";
+import { loadAnyFile, loadMatrixFile } from "../../../core/config/files/load";
+import { matrixAt } from "../../../core/config/matrix/matrix-of-one-version";
+import type { MatrixSpec } from "../../../core/model/spec/spec";
 import { read } from "../../helpers/docs/pages";
 import { root } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";

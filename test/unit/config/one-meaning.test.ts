@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import Ajv2020 from "ajv/dist/2020";
 import { parse } from "yaml";
-import { fileJsonSchema } from "../../../core/config/json-schema";
-import { parseAny } from "../../../core/config/load";
+import { fileJsonSchema } from "../../../core/config/files/json-schema";
+import { parseAny } from "../../../core/config/files/load";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
 
 const MESOS = 'mesos: "1.8.1"';

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { parseSettings } from "../../../core/config/settings";
+import { parseSettings } from "../../../core/config/cluster/settings";
 import { cluster, clusterFile, matrix, matrixFile, refusals, stack, stackFile } from "./problems";
 
 const mesos = 'mesos: "1.11.0"';

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { badSuggestions } from "../advice/edits";
-import { parseCluster } from "../../../core/config/cluster-file";
-import { parseMatrix } from "../../../core/config/matrix";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { longSentences } from "../sentences";
-import { ConfigError } from "../../../core/config/problems/problem";
-import type { Problem } from "../../../core/config/problems/problem";
-import type { ClusterSpec, MatrixSpec } from "../../../core/config/spec";
+import { ConfigError } from "../../../core/validation/problem";
+import type { Problem } from "../../../core/validation/problem";
+import type { ClusterSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import { parseStackConfig } from "../../../core/config/stack/stack";
 
 /** Marks the position of an expected error in a test's YAML. The marker is removed before parsing. */

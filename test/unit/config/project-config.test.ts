@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { loadClusterOrStack } from "../../../components/program/cluster-in-file";
-import { loadAnyFile, loadStackConfig } from "../../../core/config/load";
-import type { ClusterSpec } from "../../../core/config/spec";
+import { loadAnyFile, loadStackConfig } from "../../../core/config/files/load";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { assertRefused, KEY, refusals, stackFile } from "./problems";
 
 const three = '{ mesos: "1.11.0", masters: { count: 3 } }';

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { checkCommand } from "../../../automation/cli/info/check";
-import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
-import { poolFor } from "../../../automation/runs/run-on/capacity";
-import { chooseCells } from "../../../automation/runs/selection";
+import { plannedRun, plannedRunText } from "../../../automation/runs/selection/dry-run";
+import { poolFor } from "../../../automation/runs/machines/capacity";
+import { chooseCells } from "../../../automation/runs/selection/selection";
 import { capacityOfMachines } from "../../../core/checks/capacity";
-import { parseMatrix } from "../../../core/config/matrix";
+import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { machinesOf, parseOnOption } from "../../../core/config/targets/run-on";
-import { sizeOfMachineType } from "../../../core/plan/hosts/machine-types";
+import { sizeOfMachineType } from "../../../core/gcp/machine-types";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { compareMatrices } from "../../../automation/preview/matrix";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { MatrixSpec } from "../../../core/config/spec";
-import { withTurnsForSharedResults } from "../../../core/config/test-service";
+import type { MatrixSpec } from "../../../core/model/spec/spec";
+import { withTurnsForSharedResults } from "../../../core/config/matrix/test-service";
 import { matrix, matrixFile, refusals } from "./problems";
 
 function withTest(test: string, sut = "depends_on: [db]"): MatrixSpec {

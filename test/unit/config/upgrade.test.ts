@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { readTarget } from "../../../automation/cli/cluster/upgrade";
-import { parseCluster } from "../../../core/config/cluster-file";
-import { nodesLeft } from "../../../core/config/upgrade-target";
-import { matrixNotes } from "../../../core/plan/notes";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import { nodesLeft } from "../../../core/config/matrix/upgrade-target";
+import { matrixNotes } from "../../../core/change/notes";
 import { assertRefused, clusterFile, matrix, matrixFile } from "./problems";
 
 const upgraded = (text: string, version = "1.11.0") =>

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { reviewCluster } from "../../../core/config/compatibility/review";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { flagStatus } from "../../../core/mesos/flags/flag-history";
 import { flagNames, type MesosRole } from "../../../core/mesos/flags/flags";
 import { planCluster } from "../../../core/plan/cluster";
 import { contentsOf } from "../../../core/plan/contents";
-import { logicalName } from "../../../core/plan/logical-names";
+import { logicalName } from "../../../core/model/logical-names";
 import { readContents } from "../../../core/system/secrets";
-import { ConfigError } from "../../../core/config/problems/problem";
-import { earlierCredentials } from "../../../core/plan/kept/credentials";
+import { ConfigError } from "../../../core/validation/problem";
+import { earlierCredentials } from "../../../core/security/earlier-credentials";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile } from "./problems";
-import type { StoredContainer } from "../../../core/plan/cluster-change";
+import type { StoredContainer } from "../../../core/model/cluster-change";
 
 const mesos = (version: string): string => `mesos: { version: "${version}", image: simulator }`;
 const parsed = (version: string, keys: string): ClusterSpec =>

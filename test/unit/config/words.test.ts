@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { repositoryRule, tagRule } from "../../../core/config/images/docker-names";
-import { durationRule, parseDuration } from "../../../core/config/fields/duration";
-import { formatPath, type Rule, show } from "../../../core/config/problems/fault";
-import { nameRule, nearestName } from "../../../core/config/fields/name";
-import { editDistance, nearest } from "../../../core/config/problems/nearest";
+import { repositoryRule, tagRule } from "../../../core/validation/docker-names";
+import { durationRule, parseDuration } from "../../../core/validation/duration";
+import { formatPath, type Rule, show } from "../../../core/validation/fault";
+import { nameRule, nearestName } from "../../../core/validation/name";
+import { editDistance, nearest } from "../../../core/base/nearest";
 import { attributeValueRule } from "../../../core/config/fields/attributes";
 import { resourcesRule } from "../../../core/config/fields/resources";
 import { printable } from "../../../core/base/text";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { verdicts } from "../../../automation/report/run-report";
-import { matrixFileSchema } from "../../../core/config/file-schema";
-import { pathsIn } from "../../../core/config/problems/schema-walk";
+import { matrixFileSchema } from "../../../core/config/files/file-schema";
+import { pathsIn } from "../../../core/validation/schema-walk";
 import { commandReference } from "../../helpers/docs/command-reference";
 import { withKeyTables } from "../../helpers/docs/key-tables";
 import { firstColumn, read } from "../../helpers/docs/pages";

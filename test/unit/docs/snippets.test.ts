@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { usageError } from "../../helpers/advice";
-import { parseCluster } from "../../../core/config/cluster-file";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ComposeProject } from "../../../core/config/compose/request";
-import { clusterReader, stackKey } from "../../../core/config/load";
-import { parseMatrix } from "../../../core/config/matrix";
+import { clusterReader, stackKey } from "../../../core/config/files/load";
+import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../helpers/docs/pages";
 import { root } from "../../helpers/harness";
 

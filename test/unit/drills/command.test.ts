@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { recordedRegistry } from "../../../automation/drills/registry";
 import { withFaults } from "../../../automation/drills/with-faults";
-import { recordCluster } from "../../../core/inventory/cluster-record";
-import { recordProgramRegistry } from "../../../core/inventory/program-record";
+import { recordCluster } from "../../../core/records/cluster-record";
+import { recordProgramRegistry } from "../../../core/records/program-record";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
-import type { SecretValue } from "../../../core/config/spec";
-import { expectedFailure } from "../../../core/engine/failure";
-import { withHosts } from "../../../core/engine/hosts";
-import type { PreparedCluster } from "../../../core/plan/cluster-change";
-import type { ReadinessNode } from "../../../core/plan/types";
+import type { SecretValue } from "../../../core/model/spec/spec";
+import { expectedFailure } from "../../../core/connection/failure";
+import { withHosts } from "../../../core/connection/host-links";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
+import type { ReadinessNode } from "../../../core/model/plan";
 import { useFakeMachine } from "../fake/machine";
 
 // These tests use a fake machine, because the real engine already has the base image, and can pause containers.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
-import { clusterDrills } from "../../../core/config/drills/drill-spec";
+import { clusterDrills } from "../../../core/model/spec/drill-spec";
 import { assertRefused, matrix, matrixFile } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';

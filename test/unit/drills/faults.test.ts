@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { drillNames } from "../../../core/config/drills/drill-spec";
-import { factsOfSpec } from "../../../core/config/drills/obstacles";
+import { drillNames } from "../../../core/model/spec/drill-spec";
+import { factsOfSpec } from "../../../core/drills/obstacles";
 import { planCluster } from "../../../core/plan/cluster";
-import { connectionsOf, frameworkConnections } from "../../../core/plan/drills/connections";
-import { factsOfPlan } from "../../../core/plan/drills/facts";
-import { faultsOf } from "../../../core/plan/drills/faults";
+import { connectionsOf, frameworkConnections } from "../../../core/drills/connections";
+import { factsOfPlan } from "../../../core/drills/facts";
+import { faultsOf } from "../../../core/drills/faults";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ReadinessNode } from "../../../core/plan/types";
+import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';

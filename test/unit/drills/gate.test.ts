@@ -3,8 +3,8 @@ import * as fc from "fast-check";
 import { Gate } from "../../../automation/drills/gate/gate";
 import type { Sockets } from "../../../automation/drills/gate/wire";
 import type { Definitions } from "../../../automation/observation/exchange/capture/protobuf";
-import type { MessageMoment } from "../../../core/config/drills/drill-spec";
-import { ownUserAgent } from "../../../core/plan/own-requests";
+import type { MessageMoment } from "../../../core/model/spec/drill-spec";
+import { ownUserAgent } from "../../../core/model/own-requests";
 
 const post = (body: string, type = "json", agent = "scheduler", url = "/api/v1/scheduler"): string =>
   `POST ${url} HTTP/1.1\r\nUser-Agent: ${agent}\r\nContent-Type: application/${type}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;

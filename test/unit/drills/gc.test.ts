@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { ownProcess } from "../../../core/system/process-name";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import type { FakeObject } from "../fake/docker";
 

@@ -8,7 +8,7 @@ import type { Gap, Message } from "../../../automation/observation/exchange/mess
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { PreconditionError } from "../../../core/base/errors";
-import { nothingEarlier } from "../../../core/plan/drills/earlier";
+import { nothingEarlier } from "../../../core/drills/earlier";
 import { scene } from "../claims/scene";
 import { exchangeOf, gap, type Sent, subscribe, update } from "../claims/wire";
 import { useStateFolder } from "./state-folder";

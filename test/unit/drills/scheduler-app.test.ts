@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { viewOf } from "../../../automation/drills/leader-view";
 import { type DrillSubject, isMomentReached, subjectAfter } from "../../../automation/drills/moment";
-import { buildDrill } from "../../../core/config/drills/drill-schema";
-import type { DrillMoment } from "../../../core/config/drills/drill-spec";
-import type { JsonObject } from "../../../core/config/spec";
+import { buildDrill } from "../../../core/drills/drill-schema";
+import type { DrillMoment } from "../../../core/model/spec/drill-spec";
+import type { JsonObject } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import { frameworkConnections } from "../../../core/plan/drills/connections";
-import { schedulerAppOf } from "../../../core/plan/drills/faults";
+import { frameworkConnections } from "../../../core/drills/connections";
+import { schedulerAppOf } from "../../../core/drills/faults";
 import { scene } from "../claims/scene";
 import { assertRefused, matrix, matrixFile } from "../config/problems";
 import { clusterSpec, planInputs } from "../fixtures";

@@ -3,7 +3,7 @@ import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import { mergeReports } from "../../../automation/runs/results/merge";
 import { previousReport } from "../../../automation/runs/results/previous-runs";
-import { chooseCells, type Selection } from "../../../automation/runs/selection";
+import { chooseCells, type Selection } from "../../../automation/runs/selection/selection";
 import {
   baselineCells,
   cellsAfter,
@@ -11,14 +11,14 @@ import {
   maxSteps,
   planCells,
 } from "../../../automation/runs/baselines/cells";
-import { coverageNote } from "../../../automation/runs/baselines/coverage";
-import { baselineOf, type Baseline } from "../../../automation/runs/baselines/learn";
+import { coverageNote } from "../../../automation/drills/baselines/coverage";
+import { baselineOf, type Baseline } from "../../../automation/drills/baselines/learn";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
-import { momentYaml } from "../../../core/config/drills/message-moment";
-import type { MessageMoment } from "../../../core/config/drills/drill-spec";
-import type { CellSpec } from "../../../core/config/spec";
+import { momentYaml } from "../../../core/drills/message-moment";
+import type { MessageMoment } from "../../../core/model/spec/drill-spec";
+import type { CellSpec } from "../../../core/model/spec/spec";
 import { acknowledge, call, event, gap, launch, type Sent, subscribe, update } from "../claims/wire";
 import { baselineFacts } from "../claims/footprints";
 import { Scratch } from "../../helpers/harness";

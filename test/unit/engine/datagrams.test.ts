@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { datagrams } from "../../../core/engine/ssh/datagrams";
+import { datagrams } from "../../../core/ssh/datagrams";
 import { needsProgram } from "../../helpers/needs";
 
 type Link = Parameters<typeof datagrams>[0];

@@ -6,8 +6,8 @@ import { text } from "node:stream/consumers";
 import { quoteLines } from "../../../core/engine/container-log";
 import { docker, dockerStream, NoEngineError } from "../../../core/engine/docker";
 import { dockerSource } from "../../../core/engine/docker-source";
-import { expectedFailure } from "../../../core/engine/failure";
-import type { ReadinessNode } from "../../../core/plan/types";
+import { expectedFailure } from "../../../core/connection/failure";
+import type { ReadinessNode } from "../../../core/model/plan";
 import { matrixFile } from "../../helpers/matrix-file";
 import { useFakeMachine } from "../fake/machine";
 

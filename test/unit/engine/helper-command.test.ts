@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { linkInstallation } from "../../../core/system/installation";
-import { helperCommand } from "../../../core/engine/helper-command";
+import { helperCommand } from "../../../core/system/helper-command";
 import { root, Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mock } from "node:test";
 import type { ContainerState } from "../../../core/engine/container-state";
-import type { ContainerAddress } from "../../../core/engine/host-link";
-import { LocalLink } from "../../../core/engine/local-link";
+import type { ContainerAddress } from "../../../core/connection/host-link";
+import { LocalLink } from "../../../core/connection/local-link";
 import { PreconditionError } from "../../../core/base/errors";
 
 describe("the link to the local engine", function () {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runProgram, startProgram } from "../../../core/engine/program";
+import { runProgram, startProgram } from "../../../core/system/program";
 
 describe("running a child process (runProgram, startProgram)", () => {
   const sh = (script: string, options = {}) => runProgram("sh", ["-c", script], { timeout: 20, ...options });

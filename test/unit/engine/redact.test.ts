@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Redactor, redact } from "../../../core/engine/redact";
+import { Redactor, redact } from "../../../core/redaction/redact";
 
 describe("secret redaction", () => {
   it("hides a secret that contains another secret", () => {

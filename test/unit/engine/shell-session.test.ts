@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ShellSession } from "../../../core/engine/ssh/session";
+import { ShellSession } from "../../../core/ssh/session";
 
 describe("a shell session", () => {
   const options = { timeout: 60 };

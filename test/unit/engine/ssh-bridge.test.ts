@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
-import { runProgram, startProgram } from "../../../core/engine/program";
-import { bridgeOptions } from "../../../core/engine/ssh/helpers";
+import { runProgram, startProgram } from "../../../core/system/program";
+import { bridgeOptions } from "../../../core/ssh/helpers";
 import { needsProgram } from "../../helpers/needs";
 
 needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a socket", () => {
@@ -28,7 +28,7 @@ needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a
       peer.on("end", () => stays || peer.end());
     }).listen(socket);
     await once(echo, "listening");
-    const bridge = JSON.stringify(path.join(__dirname, "../../../core/engine/ssh/bridge.js"));
+    const bridge = JSON.stringify(path.join(__dirname, "../../../core/ssh/bridge.js"));
     const dial = `async () => require("net").connect({ path: ${JSON.stringify(socket)}, allowHalfOpen: true })`;
     writeFileSync(program, `require(${bridge}).serveSessions(${dial});`);
     args = [

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { pathOption, sshOptions } from "../../../core/engine/ssh/login";
+import { pathOption, sshOptions } from "../../../core/ssh/login";
 import { needsProgram } from "../../helpers/needs";
 
 describe("ssh options", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as path from "node:path";
-import { collectOutput, runProgram, startProgram } from "../../../core/engine/program";
+import { collectOutput, runProgram, startProgram } from "../../../core/system/program";
 
 const main = path.join(__dirname, "survivor-main.js");
 

@@ -1,7 +1,7 @@
 // A command for survive-kill.test.ts. With the input `wait`, it runs a program until it is cancelled.
 import { text } from "node:stream/consumers";
-import { startProgram } from "../../../core/engine/program";
-import { survivingKill } from "../../../core/engine/survive-kill";
+import { startProgram } from "../../../core/system/program";
+import { survivingKill } from "../../../core/system/survive-kill";
 
 async function main(): Promise<void> {
   const input = await text(process.stdin);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
-import type { IntendedFault } from "../../../core/inventory/fault-log";
+import type { IntendedFault } from "../../../core/records/fault-log";
 import { at, evidence } from "./fixtures";
 
 describe("a node that was killed while the test ran", () => {

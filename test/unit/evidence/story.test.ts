@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/observation/evidence/engine-events";
-import { withoutSecretValues } from "../../../automation/observation/evidence/hide";
+import { withoutSecretValues } from "../../../automation/observation/evidence/redact-evidence";
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
 import { Scratch } from "../../helpers/harness";
 import { withoutMiddle, storyOf } from "../../../automation/observation/evidence/story";
-import { SecretFilter } from "../../../core/plan/hidden/filter";
+import { SecretFilter } from "../../../core/redaction/filter";
 import { TestLines } from "../../../automation/observation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 

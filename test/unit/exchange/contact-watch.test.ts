@@ -4,8 +4,8 @@ import { ContactWatch } from "../../../automation/observation/exchange/capture/c
 import type { PacketSink } from "../../../automation/observation/exchange/capture/decoder";
 import { TestRequests } from "../../../automation/observation/exchange/capture/test-requests";
 import { planCluster } from "../../../core/plan/cluster";
-import { Addresses } from "../../../core/plan/subnet";
-import type { ClusterPlan } from "../../../core/plan/types";
+import { Addresses } from "../../../core/model/subnet";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const local = planCluster(clusterSpec(), planInputs());

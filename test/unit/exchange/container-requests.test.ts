@@ -6,8 +6,8 @@ import type { ExecOptions } from "../../../automation/observation/exchange/captu
 import type { Decoder, PacketSink } from "../../../automation/observation/exchange/capture/decoder";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { userAddressesIn } from "../../../core/plan/user-container-addresses";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
+import { userAddressesIn } from "../../../core/placement/user-container-addresses";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(rest: object): ClusterPlan {

@@ -5,10 +5,10 @@ import * as protobuf from "protobufjs";
 import { FileDescriptorProto } from "protobufjs/ext/descriptor";
 import { Decoder, type DecoderOptions } from "../../../automation/observation/exchange/capture/decoder";
 import { definitionsIn } from "../../../automation/observation/exchange/capture/definitions";
-import { LineFilter } from "../../../automation/observation/exchange/capture/secrets";
+import { LineFilter } from "../../../automation/observation/exchange/capture/redact-lines";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
-import { filterOf } from "../../../core/engine/redact";
+import { filterOf } from "../../../core/redaction/redact";
 
 // The packets and the definitions are stand-ins. test/e2e/exchange.test.ts records real ones.
 const master = "10.0.0.2:5050";

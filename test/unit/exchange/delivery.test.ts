@@ -3,9 +3,9 @@ import { correctDeliveries, deliveriesIn } from "../../../automation/drills/deli
 import type { DrillOutcome } from "../../../automation/observation/evidence/facts";
 import { ExchangeRecord } from "../../../automation/observation/exchange/capture/record";
 import { deactivation, type Message, readExchange } from "../../../automation/observation/exchange/message";
-import { refusedRequests } from "../../../automation/observation/exchange/refusals";
+import { refusedRequests } from "../../../automation/observation/difference/refusals";
 import { heldMessageOf } from "../../../automation/report/fault-moment";
-import type { DrillName } from "../../../core/config/drills/drill-spec";
+import type { DrillName } from "../../../core/model/spec/drill-spec";
 import { Scratch } from "../../helpers/harness";
 import { call, event, exchangeOf, gap, response, type Sent, subscribe } from "../claims/wire";
 

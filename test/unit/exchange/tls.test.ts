@@ -8,7 +8,7 @@ import * as fc from "fast-check";
 import { Decoder } from "../../../automation/observation/exchange/capture/decoder";
 import { type Gap, type Message, noKeyLog } from "../../../automation/observation/exchange/message";
 import { http, TcpPackets } from "../../../bench/packets";
-import { ownServerName } from "../../../core/plan/own-requests";
+import { ownServerName } from "../../../core/model/own-requests";
 import { Scratch } from "../../helpers/harness";
 import { ownCertificate } from "../own-certificates";
 

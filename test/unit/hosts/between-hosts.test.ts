@@ -3,8 +3,8 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
 import { checkPortsBetweenHosts } from "../../../core/hosts/between-hosts";
-import type { SshLink } from "../../../core/engine/ssh/link";
-import { trafficOf } from "../../../core/plan/hosts/traffic";
+import type { SshLink } from "../../../core/ssh/link";
+import { trafficOf } from "../../../core/hosts/traffic";
 import { needsProgram } from "../../helpers/needs";
 
 const ports = {

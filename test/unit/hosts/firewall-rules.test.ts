@@ -7,7 +7,7 @@ import {
   restoreFirewalls,
   unguardedHosts,
 } from "../../../core/hosts/restore-firewalls";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import { useFakeMachine } from "../fake/machine";
 import { onHostsSpec, planOf } from "../state/fixtures";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { hostCalled } from "../../../automation/clusters/removal/plan-forgetting";
 import { cleanHostCommand } from "../../../core/hosts/host-remedies";
-import type { SshLogin } from "../../../core/config/spec";
-import type { SshHostPlan } from "../../../core/plan/types";
+import type { SshLogin } from "../../../core/model/spec/spec";
+import type { SshHostPlan } from "../../../core/model/plan";
 
 function host(n: number, login: Partial<SshLogin> = {}): SshHostPlan {
   const usual = {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { judgeStamped } from "../../../core/inventory/garbage";
-import { accountId } from "../../../core/plan/hosts/gcp";
-import { cloudGroups, type CloudResource, contentsOfGroup } from "../../../core/plan/hosts/gcp-groups";
-import { parseStamp, type Stamp, stampOf, stampText } from "../../../core/plan/hosts/gcp-stamp";
+import { judgeStamped } from "../../../core/lifetime/garbage";
+import { accountId } from "../../../core/placement/gcp";
+import { cloudGroups, type CloudResource, contentsOfGroup } from "../../../core/gcp/groups";
+import { parseStamp, type Stamp, stampOf, stampText } from "../../../core/gcp/stamp";
 import type { Liveness } from "../../../core/system/process-name";
-import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { ClusterRecord } from "../../../core/records/record-kinds";
 
 const network = "mesos-hosts-1a2b3c4d-abcdef";
 const past = "2027-01-01T00:00:00.000Z";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { declareMachines } from "../../../components/hosts/declare-machines";
-import { checkVariable } from "../../../core/hosts/gcp/project-check";
-import { parseStamp } from "../../../core/plan/hosts/gcp-stamp";
+import { checkVariable } from "../../../core/gcp/project-check";
+import { parseStamp } from "../../../core/gcp/stamp";
 import { graphOf } from "../../helpers/resource-graph";
 import { withEnv } from "../../helpers/with-env";
 import { gcpTarget } from "../gcp-fixtures";

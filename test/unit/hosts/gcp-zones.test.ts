@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { refusalOfUpdate } from "../../../core/hosts/gcp/refusals";
-import { exhaustedZone, placeMachines } from "../../../core/plan/hosts/gcp-zones";
+import { refusalOfUpdate } from "../../../core/gcp/refusals";
+import { exhaustedZone, placeMachines } from "../../../core/gcp/zones";
 import { gcpTarget } from "../gcp-fixtures";
 
 const target = gcpTarget({ count: 3 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
-import { accessFolder, programPlan, recordProgramPlan } from "../../../core/inventory/program-record";
+import { accessFolder, programPlan, recordProgramPlan } from "../../../core/records/program-record";
 import { planCluster } from "../../../core/plan/cluster";
 import { useFakeMachine } from "../fake/machine";
 import { clusterSpec, planInputs } from "../fixtures";

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import * as path from "node:path";
 import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
 import { usableLogin } from "../../../core/hosts/logins";
-import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
+import { recordedHosts, recordHosts } from "../../../core/records/host-record";
 import { useFakeMachine } from "../fake/machine";
 
 /** Plans a host as `hostsFrom` does, and records it for the given clusters. */

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { agentGroup, clusterSpec, image, marathon, planInputs, sshTarget } from "../fixtures";
 import { listeningPorts, localAddresses } from "../../../core/hosts/survey";
-import { hostFor } from "../../../core/plan/host-choice";
-import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../core/plan/ports";
+import { hostFor } from "../../../core/placement/host-choice";
+import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../core/placement/ports";
 import { planCluster } from "../../../core/plan/cluster";
-import { wantedPorts, type WantedPorts } from "../../../core/plan/addresses-and-ports";
-import { placements } from "../../../core/config/targets/agent-placement";
+import { wantedPorts, type WantedPorts } from "../../../core/placement/addresses-and-ports";
+import { placements } from "../../../core/model/spec/agent-placement";
 
 const login = {
   address: "a",

@@ -1,7 +1,7 @@
 // Fake hosts on which several clusters are planned.
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import type { Ownership } from "../../../core/plan/inputs";
+import type { Ownership } from "../../../core/model/inputs";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import type { FakeObject } from "../fake/docker";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { takenPorts } from "../../../core/change/app-ports";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { prepareRemote } from "../../../core/hosts/prepare";
 import { planCluster } from "../../../core/plan/cluster";
 import {
@@ -8,10 +8,10 @@ import {
   portsOfExisting,
   portsTakenBy,
   portRangeText,
-} from "../../../core/plan/hosts/port-claims";
-import type { RemoteInputs } from "../../../core/plan/inputs";
-import { LABEL } from "../../../core/plan/labels";
-import { portsFrom } from "../../../core/plan/ports";
+} from "../../../core/placement/port-claims";
+import type { RemoteInputs } from "../../../core/model/inputs";
+import { LABEL } from "../../../core/model/labels";
+import { portsFrom } from "../../../core/placement/ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { containersOf, onHosts, useSharedHosts, withBalancer, writtenRange } from "./shared-hosts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { DownloadEnvironment } from "../../../core/images/proxy/machine";
-import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
+import { plannedRun, plannedRunText } from "../../../automation/runs/selection/dry-run";
 import { pipSettings } from "../../../core/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../core/mesos/images/apache";
 import {
@@ -12,7 +12,7 @@ import {
 import { vendorVersions } from "../../../core/mesos/images/images";
 import { allVersions, findVersion } from "../../../core/mesos/versions";
 import { cluster, clusterFile, refusals } from "../config/problems";
-import { parseMatrix } from "../../../core/config/matrix";
+import { parseMatrix } from "../../../core/config/matrix/matrix";
 
 const matrix = (mesos: string, source: string): string =>
   `apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { ${source} }\naxes: { mesos: ${mesos} }\ntest: { command: [x] }\n`;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { withLogin } from "../../../core/images/registry/login";
 import { nearTags } from "../../../core/images/registry/similar-tags";
-import { repositoriesFor } from "../../../core/config/images/references";
+import { repositoriesFor } from "../../../core/model/spec/image-references";
 import { refusalOf } from "../../../core/images/registry/pull";
 import { splitRepository } from "../../../core/images/registry/tags";
 import { isTagOf, vendorTags } from "../../../core/mesos/images/images";

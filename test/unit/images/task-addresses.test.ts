@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { TaskAddresses } from "../../../images/docker-tasks/docker-proxy/task-addresses";
-import { Addresses, isAgentOrTask } from "../../../core/plan/subnet";
+import { Addresses, isAgentOrTask } from "../../../core/model/subnet";
 
 const cluster = new Addresses("10.192.16.0/20");
 const gateway = cluster.gateway();

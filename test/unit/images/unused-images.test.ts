@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { unusedImages } from "../../../core/images/unused-images";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { useFakeMachine } from "../fake/machine";
 import { json, lines } from "../fake/docker";
 

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { packageRoot } from "../../../core/system/paths";
-import { loadClusterFile, loadMatrixFile } from "../../../core/config/load";
+import { loadClusterFile, loadMatrixFile } from "../../../core/config/files/load";
 import { needsLinux, needsNothing } from "../../helpers/needs";
 
 const watcher = `

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { jsonView } from "../../../automation/terminal/json";
 import { type CellSpec, matrixSpec } from "../../../automation/library/automation";
 import { fromReleased } from "../../../legacy/api/matrix-types";
-import type { RunCell } from "../../../automation/runs/planned-cells";
+import type { RunCell } from "../../../automation/runs/selection/planned-cells";
 
 describe("a run's state, as 0.5.0 showed it to programs", () => {
   const matrix = matrixSpec({

@@ -3,9 +3,9 @@ import * as path from "node:path";
 import ts from "typescript";
 import { packageRoot } from "../../../core/system/paths";
 import { axisTargets } from "../../../core/config/axes/axis-names";
-import { clusterSchema } from "../../../core/config/cluster-schema";
-import { matrixFileSchema } from "../../../core/config/file-schema";
-import { keysOf, schemasAt } from "../../../core/config/problems/schema-walk";
+import { clusterSchema } from "../../../core/config/cluster/cluster-schema";
+import { matrixFileSchema } from "../../../core/config/files/file-schema";
+import { keysOf, schemasAt } from "../../../core/validation/schema-walk";
 
 const preamble = `import * as mm from "mesos-matrix/automation";
 const mesos = "1.11.0", axes = { mesos: [mesos] }, test = { command: ["true"] };\n`;

@@ -8,10 +8,10 @@ import type * as library from "../../../components/index";
 import { physicalName } from "../../../components/program/constructor-checks";
 import { checkPlainSettings, specOf } from "../../../components/program/settings-spec";
 import { clusterSpec } from "../../../components/program/cluster-spec";
-import type { clusterSchema } from "../../../core/config/cluster-schema";
+import type { clusterSchema } from "../../../core/config/cluster/cluster-schema";
 import type { ContainerInput } from "../../../core/config/containers/container-schema";
 import type { ignoredShape } from "../../../core/config/containers/container-settings";
-import { nameRule } from "../../../core/config/fields/name";
+import { nameRule } from "../../../core/validation/name";
 import type { OwnMesosImageInput } from "../../../core/config/images/image-schema";
 
 type ClusterConfig = z.input<typeof clusterSchema>;

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { followsConfig } from "../../../core/inventory/planned-expiry";
+import { followsConfig } from "../../../core/lifetime/planned-expiry";
 import { root, Scratch } from "../../helpers/harness";
 
 const cluster = `

@@ -4,13 +4,13 @@ import * as path from "node:path";
 import ts from "typescript";
 import { packageRoot } from "../../../core/system/paths";
 import { allRules } from "../../../core/config/compatibility/rules";
-import { IMAGES } from "../../../core/config/fields/field-rules";
+import { IMAGES } from "../../../core/validation/field-rules";
 import {
   LOAD_BALANCER_IMAGES,
   MARATHON_IMAGES,
   MESOS_DNS_IMAGES,
 } from "../../../core/config/services/service-rules";
-import { placements } from "../../../core/config/targets/agent-placement";
+import { placements } from "../../../core/model/spec/agent-placement";
 import { diskTypes } from "../../../core/config/targets/gcp-disks";
 import { everyCall } from "../../../core/mesos/api/calls";
 import { everyField } from "../../../core/mesos/api/fields";

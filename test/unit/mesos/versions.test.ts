@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { topicsOf } from "../../../automation/explain/explain";
 import { topicText } from "../../../automation/explain/topic";
-import { amongKnownVersions } from "../../../core/config/axes/version-order";
+import { amongKnownVersions } from "../../../core/model/spec/version-order";
 import { changeBehind } from "../../../core/mesos/changes/traces";
 import { acceptsFlag } from "../../../core/mesos/flags/flags";
 import { launcherNeedsCgroupV1 } from "../../../core/mesos/host-needs";

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { AgentGroupSpec, ClusterSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import type { AgentGroupSpec, ClusterSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { earlierAgentNotes } from "../../../core/plan/kept/agent-rights";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import { earlierAgentNotes } from "../../../core/kept/agent-rights";
+import type { PlanInputs } from "../../../core/model/inputs";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { taskRemovalPlan } from "../../../core/plan/removals";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { taskRemovalPlan } from "../../../core/plan/removal-plans";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 
 const docker = { containerizers: "docker,mesos" };

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { parseSettings } from "../../../core/config/settings";
-import type { ClusterSpec } from "../../../core/config/spec";
+import { parseSettings } from "../../../core/config/cluster/settings";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { withSecrets } from "../../../core/plan/containers/app-secrets";
 import { contentsOf } from "../../../core/plan/contents";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { AppPlan } from "../../../core/plan/types";
+import type { AppPlan } from "../../../core/model/plan";
 import { cluster, clusterFile, refusals } from "../config/problems";
 
 const specOf = (app: string, more = ""): ClusterSpec =>

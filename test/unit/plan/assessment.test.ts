@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { assessChange, diffWithStack, settledPlan } from "../../../core/plan/assessment";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { existingCluster } from "../../../core/plan/existing";
-import type { RequestOptions } from "../../../core/plan/request";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { assessChange, diffWithStack, settledPlan } from "../../../core/update/assessment";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { existingCluster } from "../../../core/update/existing/existing";
+import type { RequestOptions } from "../../../core/update/request";
 import { planAfter, planOf, specOf } from "./edits";
 import { deployedWith, onHosts, ownership, requestOf } from "./requests";
 

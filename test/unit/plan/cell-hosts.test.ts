@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec, SshHostSpec, SshTarget } from "../../../core/config/spec";
+import type { ClusterSpec, SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import { canHold, chooseHosts, onlyOnHosts } from "../../../core/plan/hosts/cell-hosts";
-import { clashText } from "../../../core/plan/hosts/port-claims";
+import { canHold, chooseHosts, onlyOnHosts } from "../../../automation/runs/attempt/cell-hosts";
+import { clashText } from "../../../core/placement/port-claims";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { onHosts, withBalancer, writtenRange } from "../hosts/shared-hosts";
 

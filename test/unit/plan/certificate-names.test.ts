@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { recipesOf } from "../../../core/plan/generated";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import type { PlanInputs } from "../../../core/model/inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import { certificateNotes } from "../../../core/plan/kept/certificate-names";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
+import { certificateNotes } from "../../../core/kept/certificate-names";
 import { cluster, clusterFile } from "../config/problems";
 import { plainReasons } from "./edits";
 

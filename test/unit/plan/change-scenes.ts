@@ -1,5 +1,5 @@
 import type { DangerId } from "../../../core/mesos/dangers";
-import type { Operation } from "../../../core/plan/changes/types";
+import type { Operation } from "../../../core/model/changes";
 
 /**
  * A test case for a config change. It lists the expected Pulumi operations and the explanation that the preview

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { JsonObject } from "../../../core/config/spec";
-import { changesBetween, emptyPlan } from "../../../core/plan/changes/changes";
-import { lossLines } from "../../../core/plan/changes/losses/text";
-import type { PlanChanges } from "../../../core/plan/changes/types";
+import type { JsonObject } from "../../../core/model/spec/spec";
+import { changesBetween, emptyPlan } from "../../../core/update/changes/changes";
+import { lossLines } from "../../../core/update/losses/text";
+import type { PlanChanges } from "../../../core/model/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 
 const web = { id: "/web", cmd: "serve", instances: 3 };

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import type { Resource } from "../../../core/plan/agent-resources";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { withFindings } from "../../../core/plan/changes/losses/findings";
-import { lossLines } from "../../../core/plan/changes/losses/text";
-import { holdingBack } from "../../../core/plan/changes/stages";
-import { faultsOf } from "../../../core/plan/drills/faults";
+import type { Resource } from "../../../core/model/agent-resources";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { withFindings } from "../../../core/update/losses/findings";
+import { lossLines } from "../../../core/update/losses/text";
+import { holdingBack } from "../../../core/update/changes/stages";
+import { faultsOf } from "../../../core/drills/faults";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { taskRemovalPlan } from "../../../core/plan/removals";
+import { taskRemovalPlan } from "../../../core/plan/removal-plans";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { withEmptyWorkDirs, workDirsOf } from "../../../core/plan/work-dirs";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { withEmptyWorkDirs, workDirsOf } from "../../../core/update/work-dirs";
 import { edit, planOf, specOf } from "./edits";
-import { isDiskVolume } from "../../../core/plan/volume-names";
+import { isDiskVolume } from "../../../core/model/volume-names";
 
 const disk = (type: "PATH" | "MOUNT", root: string, more: object = {}) => ({
   ...{ name: "disk", type: "SCALAR", scalar: { value: 64 } },

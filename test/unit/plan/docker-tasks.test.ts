@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { isSandboxOf } from "../../../core/engine/task-containers";
-import type { AgentGroupSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import type { AgentGroupSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import type { PlanInputs } from "../../../core/plan/inputs";
-import { retirementPlan } from "../../../core/plan/removals";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { PlanInputs } from "../../../core/model/inputs";
+import { retirementPlan } from "../../../core/plan/removal-plans";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 

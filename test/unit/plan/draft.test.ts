@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { idResetOf } from "../../../core/plan/agent-identity";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import { changesBetween } from "../../../core/update/changes/changes";
 import {
   draftPlan,
   draftRefusal,
@@ -8,12 +8,12 @@ import {
   lostNodes,
   type Obstacles,
   reusablePlan,
-} from "../../../core/plan/draft";
-import { hasFixedPorts, withFixedPorts } from "../../../core/plan/fixed-ports";
+} from "../../../core/update/draft";
+import { hasFixedPorts, withFixedPorts } from "../../../core/placement/fixed-ports";
 import { changingPrograms } from "../../../core/plan/living-containers";
-import type { RequestOptions } from "../../../core/plan/request";
+import type { RequestOptions } from "../../../core/update/request";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { planOf, specOf } from "./edits";
 import { deployedWith, onHosts, requestOf } from "./requests";
 

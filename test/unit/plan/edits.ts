@@ -1,11 +1,11 @@
-import { parseCluster } from "../../../core/config/cluster-file";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import type { Reason } from "../../../core/plan/changes/types";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
+import type { Reason } from "../../../core/model/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { editedPlan } from "../../../core/plan/edited-plan";
+import { editedPlan } from "../../../core/update/edited-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 
 /** A cluster of real Mesos 1.11.0, unless the settings say otherwise. */
 export function specOf(settings: object): ClusterSpec {

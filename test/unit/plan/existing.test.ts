@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { idResetOf } from "../../../core/plan/agent-identity";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { withRunningPrograms } from "../../../core/plan/existing";
-import { type OnEngine, repairs } from "../../../core/plan/changes/unplanned";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { deletionRefusal, deletionsOf } from "../../../core/plan/guards/deletions";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { withRunningPrograms } from "../../../core/update/existing/existing";
+import { type OnEngine, repairs } from "../../../core/update/changes/unplanned";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { deletionRefusal, deletionsOf } from "../../../core/update/losses/deletions";
 import { plainReasons, planAfter, planOf } from "./edits";
 import { assessedIn, dangerIds, snapshotOf } from "./in-stack";
 import { deployedWith, onHosts } from "./requests";

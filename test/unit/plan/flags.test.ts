@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { RESERVED } from "../../../core/config/flags/flag-names";
-import type { AgentGroupSpec, ClusterSpec, FlagValue } from "../../../core/config/spec";
+import type { AgentGroupSpec, ClusterSpec, FlagValue } from "../../../core/model/spec/spec";
 import { acceptsFlag, canonicalFlag, everyFlagName } from "../../../core/mesos/flags/flags";
 import { allVersions } from "../../../core/mesos/versions";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ContainerPlan } from "../../../core/plan/types";
+import type { ContainerPlan } from "../../../core/model/plan";
 import { flagFiles, flagNotes } from "../../../core/plan/containers/user-flags";
 import { loadFlags } from "../../../packages/simulator/src/flags/load";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";

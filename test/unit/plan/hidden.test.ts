@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { keyedFilter, newRedactionKey } from "../../../core/engine/redact";
-import { SecretFilter } from "../../../core/plan/hidden/filter";
-import { redactFlag } from "../../../core/plan/hidden/in-cluster";
-import { redactJson, mayHideInJson } from "../../../core/plan/hidden/in-json";
-import { Matcher } from "../../../core/plan/hidden/matcher";
+import { keyedFilter, newRedactionKey } from "../../../core/redaction/redact";
+import { SecretFilter } from "../../../core/redaction/filter";
+import { redactFlag } from "../../../core/redaction/in-cluster";
+import { redactJson, mayHideInJson } from "../../../core/redaction/in-json";
+import { Matcher } from "../../../core/redaction/matcher";
 
 const runs = { numRuns: 30 };
 const base64 = (text: string): string => Buffer.from(text).toString("base64");

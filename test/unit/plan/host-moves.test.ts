@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { againstSpec } from "../../../automation/preview/against-spec";
-import type { ClusterSpec, Placement, SshTarget } from "../../../core/config/spec";
-import { placements } from "../../../core/config/targets/agent-placement";
+import type { ClusterSpec, Placement, SshTarget } from "../../../core/model/spec/spec";
+import { placements } from "../../../core/model/spec/agent-placement";
 import { buildHost } from "../../../core/config/targets/target";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import type { PlanChanges } from "../../../core/plan/changes/types";
+import { changesBetween } from "../../../core/update/changes/changes";
+import type { PlanChanges } from "../../../core/model/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { moveRefusal } from "../../../core/plan/hosts/moves";
+import { moveRefusal } from "../../../core/model/host-moves";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
-import { logicalName } from "../../../core/plan/logical-names";
+import { logicalName } from "../../../core/model/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import { batchesOf } from "../../helpers/batches";
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
-import { chainOf, firewallRules } from "../../../core/plan/hosts/firewall";
-import { planGcp } from "../../../core/plan/hosts/gcp";
-import { hostNeeds } from "../../../core/plan/hosts/needs";
+import { chainOf, firewallRules } from "../../../core/placement/firewall";
+import { planGcp } from "../../../core/placement/gcp";
+import { hostNeeds } from "../../../core/placement/needs";
 import { shellVariables } from "../../../core/base/shell";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
-import type { FirewallPlan } from "../../../core/plan/types";
+import type { FirewallPlan } from "../../../core/model/plan";
 
 const firewall: FirewallPlan = {
   host: "h1",

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { hostsEntries } from "../../../core/hosts/survey";
-import { parseCluster } from "../../../core/config/cluster-file";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
+import type { PlanInputs } from "../../../core/model/inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 
 const ssh = { kind: "ssh", hosts: [{ address: "192.0.2.10" }, { address: "192.0.2.11" }] };
 const gcp = { kind: "gcp", region: "europe-west1", count: 2 };

@@ -9,16 +9,16 @@ import {
   ownershipIn,
   ownIdsWith,
   withIdentity,
-} from "../../../core/plan/identity";
-import { LABEL } from "../../../core/plan/labels";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+} from "../../../core/model/identity";
+import { LABEL } from "../../../core/model/labels";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import {
   existingWorkDirs,
   shrinkingAgents,
   withEmptyWorkDirs,
   withIdResets,
   workDirsOf,
-} from "../../../core/plan/work-dirs";
+} from "../../../core/update/work-dirs";
 import { planOf, withAll, withHost } from "./edits";
 
 describe("an agent's id", () => {

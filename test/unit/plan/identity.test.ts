@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { byOwner, type Labelled, type OwnIds, ownIdsWith } from "../../../core/plan/identity";
-import { LABEL } from "../../../core/plan/labels";
+import { byOwner, type Labelled, type OwnIds, ownIdsWith } from "../../../core/model/identity";
+import { LABEL } from "../../../core/model/labels";
 
 const mine = "1111111111111111";
 const theirs = "2222222222222222";

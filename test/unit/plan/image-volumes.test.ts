@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import type { PlanInputs } from "../../../core/plan/inputs";
-import { planUpdate } from "../../../core/plan/kept/update";
+import type { PlanInputs } from "../../../core/model/inputs";
+import { planUpdate } from "../../../core/update/plan-update";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { withStackContents } from "../../../core/plan/request";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { withStackContents } from "../../../core/update/request";
 import { specOf } from "./edits";
 import { snapshotOf } from "./in-stack";
 import { deployedWith, requestOf } from "./requests";
-import { successorVolume } from "../../../core/plan/volume-names";
+import { successorVolume } from "../../../core/model/volume-names";
 
 /** Plans a database whose image declares these volumes. */
 function planned(db: object, volumes: string[] | undefined, before?: ClusterPlan): ClusterPlan {

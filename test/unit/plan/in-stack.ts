@@ -1,13 +1,13 @@
-import type { ClusterSpec } from "../../../core/config/spec";
-import { assessChange, diffWithStack } from "../../../core/plan/assessment";
-import { droppedSuccessors } from "../../../core/plan/changes/unplanned";
-import type { ClusterChange, Deployed, Snapshot, StoredContainer } from "../../../core/plan/cluster-change";
-import { existingCluster } from "../../../core/plan/existing";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { assessChange, diffWithStack } from "../../../core/update/assessment";
+import { droppedSuccessors } from "../../../core/update/changes/unplanned";
+import type { ClusterChange, Deployed, Snapshot, StoredContainer } from "../../../core/model/cluster-change";
+import { existingCluster } from "../../../core/update/existing/existing";
 import { asCreated } from "../../../core/plan/living-containers";
-import { logicalName } from "../../../core/plan/logical-names";
-import { withStackContents } from "../../../core/plan/request";
-import type { InStack } from "../../../core/plan/stored-contents";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import { logicalName } from "../../../core/model/logical-names";
+import { withStackContents } from "../../../core/update/request";
+import type { InStack } from "../../../core/kept/stored-contents";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { planAfter, planOf } from "./edits";
 import { ownership, requestOf } from "./requests";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { withHosts } from "../../../core/engine/hosts";
+import { withHosts } from "../../../core/connection/host-links";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { joinMembers } from "../../../core/readiness/zookeeper-members";
+import { joinMembers } from "../../../core/readiness/rollout/zookeeper-members";
 import { useFakeMachine } from "../fake/machine";
 import { clusterSpec } from "../fixtures";
 import { lines } from "../fake/docker";

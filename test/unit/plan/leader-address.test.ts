@@ -1,14 +1,14 @@
-import { hasLeaderAddress } from "../../../core/config/leader-address";
+import { hasLeaderAddress } from "../../../core/model/spec/leader-address";
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { keepingWithoutLeader } from "../../../core/plan/kept/withheld-features";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { keepingWithoutLeader } from "../../../core/kept/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../core/plan/cluster";
 import { withLeaderDecided } from "../../../core/plan/containers/leader-proxy";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile, matrix, matrixFile } from "../config/problems";
 import { image, planInputs } from "../fixtures";
-import { leaderProxyOf } from "../../../core/plan/node-settings";
+import { leaderProxyOf } from "../../../core/model/node-settings";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const specOf = (keys: string): ClusterSpec => cluster(clusterFile(`${apache}\n${keys}`));

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { dangersOf } from "../../../core/plan/changes/dangers";
-import { entriesToCheck, withLiveApps } from "../../../core/plan/changes/losses/live-apps";
-import { appIds } from "../../../core/config/services/app-definition";
-import type { JsonObject } from "../../../core/config/spec";
-import { deletionsOf } from "../../../core/plan/guards/deletions";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { dangersOf } from "../../../core/update/changes/dangers";
+import { entriesToCheck, withLiveApps } from "../../../core/update/losses/live-apps";
+import { appIds } from "../../../core/model/spec/app-definition";
+import type { JsonObject } from "../../../core/model/spec/spec";
+import { deletionsOf } from "../../../core/update/losses/deletions";
 import { edit, planAfter, planOf } from "./edits";
 
 const app = (id: string, more: object = {}): JsonObject => ({ id, cmd: "sleep 1", ...more });

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
-import { planUpdate } from "../../../core/plan/kept/update";
+import { planUpdate } from "../../../core/update/plan-update";
 import fc from "fast-check";
 import { majorityOf } from "../../../core/mesos/majority";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, hasFixedEnsemble, withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import {
   actionsOf,
   commandBeforeIdle,
   type Choice,
   runningNodes,
   rolloutSteps,
-} from "../../../core/readiness/rollout-steps";
+} from "../../../core/readiness/rollout/rollout-steps";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 const apache = { kind: "apache" } as const;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { ignoredSettings } from "../../../components/ignored-settings";
-import { differences } from "../../../core/plan/changes/differences";
+import { differences } from "../../../core/model/differences";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { logSettings } from "../../../core/plan/log-rotation";
-import { buildNotes } from "../../../core/plan/notes";
+import { logSettings } from "../../../core/model/log-rotation";
+import { buildNotes } from "../../../core/change/notes";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 
 const specWith = (logging: string): ReturnType<typeof cluster> =>

@@ -1,6 +1,6 @@
 // Table tests of the losses that each edit causes in containers, volumes and replicated stores.
 import assert from "node:assert/strict";
-import { dangersOf, withRuleDangers } from "../../../core/plan/changes/dangers";
+import { dangersOf, withRuleDangers } from "../../../core/update/changes/dangers";
 import {
   holdingKey,
   impactOfOperations,
@@ -9,16 +9,16 @@ import {
   reconciled,
   revised,
   withImpact,
-} from "../../../core/plan/changes/losses/impacts";
-import { impactsOnNodes, shownVolume } from "../../../core/plan/changes/losses/nodes";
-import { impactOnReplicas } from "../../../core/plan/changes/losses/replicas";
-import type { Held, Impact, Loss } from "../../../core/plan/changes/losses/types";
-import { operationsBetween } from "../../../core/plan/changes/operations";
-import { type Owner, ownersOf } from "../../../core/plan/changes/owners";
-import type { Change } from "../../../core/plan/changes/types";
+} from "../../../core/update/losses/impacts";
+import { impactsOnNodes, shownVolume } from "../../../core/update/losses/nodes";
+import { impactOnReplicas } from "../../../core/update/losses/replicas";
+import type { Held, Impact, Loss } from "../../../core/model/losses";
+import { operationsBetween } from "../../../core/update/changes/operations";
+import { type Owner, ownersOf } from "../../../core/update/changes/owners";
+import type { Change } from "../../../core/model/changes";
 import { findDanger } from "../../../core/mesos/dangers";
 import { membersProgram } from "../../../core/plan/containers/zookeeper-members";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { planAfter, planOf, withAll, withHost } from "./edits";
 
 /** Writes each loss as `what?!danger`, with `?` for "possible" and `*` for "if any", and groups those with the same node and reason. */

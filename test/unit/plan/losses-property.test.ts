@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import type { Held } from "../../../core/plan/changes/losses/types";
+import { changesBetween } from "../../../core/update/changes/changes";
+import type { Held } from "../../../core/model/losses";
 import { same } from "../../../core/base/same";
 import { asCreated } from "../../../core/plan/living-containers";
-import { logicalName } from "../../../core/plan/logical-names";
-import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../../core/plan/types";
+import { logicalName } from "../../../core/model/logical-names";
+import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../../core/model/plan";
 import { planAfter, planOf } from "./edits";
 
 const some = <T>(...values: T[]) => fc.constantFrom(...values);

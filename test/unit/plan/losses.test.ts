@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
-import type { Resource } from "../../../core/plan/agent-resources";
-import { type Findings, withFindings } from "../../../core/plan/changes/losses/findings";
-import { lossLines } from "../../../core/plan/changes/losses/text";
-import type { Loss } from "../../../core/plan/changes/losses/types";
+import type { Resource } from "../../../core/model/agent-resources";
+import { type Findings, withFindings } from "../../../core/update/losses/findings";
+import { lossLines } from "../../../core/update/losses/text";
+import type { Loss } from "../../../core/model/losses";
 import { edit, specOf } from "./edits";
 
 const agents = (count: number, more: object = {}) => ({

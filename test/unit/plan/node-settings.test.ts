@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { marathonSessionSeconds } from "../../../core/plan/drills/facts";
+import { marathonSessionSeconds } from "../../../core/drills/facts";
 import {
   balancerGroups,
   dnsSettings,
@@ -8,8 +8,8 @@ import {
   masterFlag,
   zookeeperPathIn,
   zookeeperTick,
-} from "../../../core/plan/node-settings";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+} from "../../../core/model/node-settings";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { planOf } from "./edits";
 
 const withRole = ({ containers }: ClusterPlan, wanted: string): ContainerPlan =>

@@ -1,7 +1,7 @@
 // Table tests of Pulumi's operations between two plans, and of nodes moving to other hosts.
 import assert from "node:assert/strict";
 import { withIdReset } from "../../../core/plan/agent-identity";
-import { operationsBetween, renewedHosts, volumeName } from "../../../core/plan/changes/operations";
+import { operationsBetween, renewedHosts, volumeName } from "../../../core/update/changes/operations";
 import {
   hostIdOf,
   hostName,
@@ -11,8 +11,8 @@ import {
   readdressedHosts,
   sshHostsOf,
   successionOf,
-} from "../../../core/plan/hosts/moves";
-import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
+} from "../../../core/model/host-moves";
+import type { ClusterPlan, HostPlan } from "../../../core/model/plan";
 import { planOf, withAll, withHost } from "./edits";
 
 type Tweak = (plan: ClusterPlan) => ClusterPlan;

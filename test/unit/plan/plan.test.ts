@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MAX_AGENTS, MAX_GROUPS } from "../../../core/config/fields/field-rules";
+import { MAX_AGENTS, MAX_GROUPS } from "../../../core/validation/field-rules";
 import { acceptsFlag } from "../../../core/mesos/flags/flags";
 import { allVersions } from "../../../core/mesos/versions";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 
 const find = (plan: ClusterPlan, key: string): ContainerPlan => {

@@ -3,13 +3,13 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { imageSubject } from "../../../automation/explain/image-topic";
 import { packageRoot } from "../../../core/system/paths";
-import type { AgentGroupSpec, ClusterSpec } from "../../../core/config/spec";
+import type { AgentGroupSpec, ClusterSpec } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { presets } from "../../../core/plan/containers/presets";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import type { PlanInputs } from "../../../core/model/inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 
 const read = (file: string): string => readFileSync(path.join(packageRoot, file), "utf8");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { planned } from "../../../automation/cli/info/plan";
-import { hasFixedPorts, withFixedPorts } from "../../../core/plan/fixed-ports";
+import { hasFixedPorts, withFixedPorts } from "../../../core/placement/fixed-ports";
 import { unresolvedInputs, wantedImage } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { requestRefusal } from "../../../core/plan/request";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { requestRefusal } from "../../../core/update/request";
 import { planOf } from "./edits";
 import { deployedWith, onHosts, ownership, requestOf } from "./requests";
 

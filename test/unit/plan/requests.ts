@@ -1,8 +1,8 @@
-import type { ClusterSpec } from "../../../core/config/spec";
-import type { Deployed } from "../../../core/plan/cluster-change";
-import { ownershipIn } from "../../../core/plan/identity";
-import { type ChangeRequest, requestFor, type RequestOptions } from "../../../core/plan/request";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import type { Deployed } from "../../../core/model/cluster-change";
+import { ownershipIn } from "../../../core/model/identity";
+import { type ChangeRequest, requestFor, type RequestOptions } from "../../../core/update/request";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { specOf } from "./edits";
 
 export const ownership = { run: "planned", cell: "test", expires: undefined };

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { lacksResolver } from "../../../core/plan/kept/withheld-features";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { lacksResolver } from "../../../core/kept/withheld-features";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { taskNetworkNotes } from "../../../core/plan/kept/container-settings";
-import { hostNetworks } from "../../../core/plan/host-networks";
+import { taskNetworkNotes } from "../../../core/kept/container-settings";
+import { hostNetworks } from "../../../core/placement/host-networks";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
-import { resolverNetwork } from "../../../core/plan/subnet";
+import { resolverNetwork } from "../../../core/model/subnet";
 
 const dns = 'mesosDns: "0.6.0"';
 const dockerAgents = 'agents: [{ count: 2, containerizers: "docker,mesos" }]';

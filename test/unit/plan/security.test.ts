@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { reviewCluster } from "../../../core/config/compatibility/review";
-import type { ClusterSpec, Flags } from "../../../core/config/spec";
+import type { ClusterSpec, Flags } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import { SecretFilter } from "../../../core/plan/hidden/filter";
-import { redactArgument, learnPlan } from "../../../core/plan/hidden/in-cluster";
+import { SecretFilter } from "../../../core/redaction/filter";
+import { redactArgument, learnPlan } from "../../../core/redaction/in-cluster";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { matrix } from "../config/problems";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
 

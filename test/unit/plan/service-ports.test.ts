@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { openPortsOf } from "../../../core/hosts/open-ports";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { firewallRules } from "../../../core/plan/hosts/firewall";
+import { firewallRules } from "../../../core/placement/firewall";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import { plainReasons } from "./edits";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readSettings } from "../../../images/load-balancer/bridge/settings";
-import type { ClusterSpec, JsonObject, OwnImage } from "../../../core/config/spec";
+import type { ClusterSpec, JsonObject, OwnImage } from "../../../core/model/spec/spec";
 import { mesosDnsKeyType, mesosDnsReleases } from "../../../core/mesos/services/mesos-dns";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ResolvedImage } from "../../../core/plan/inputs";
-import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/plan/types";
+import type { ResolvedImage } from "../../../core/model/inputs";
+import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/model/plan";
 import { clusterSpec, image, marathon, planInputs } from "../fixtures";
 
 const dns = (change: Partial<NonNullable<ClusterSpec["mesosDns"]>> = {}): ClusterSpec["mesosDns"] => ({

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { parseCluster } from "../../../core/config/cluster-file";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { holdingBack, stagesOf, type StageOrder } from "../../../core/plan/changes/stages";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { holdingBack, stagesOf, type StageOrder } from "../../../core/update/changes/stages";
 import { planCluster } from "../../../core/plan/cluster";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterFile } from "../config/problems";
 
 const specOf = (mesos: string, keys: string) =>

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { dangersOf } from "../../../core/plan/changes/dangers";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { dangersOf } from "../../../core/update/changes/dangers";
 import { planCluster } from "../../../core/plan/cluster";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
-import { libmesosMountPoint } from "../../../core/plan/node-paths";
+import { libmesosMountPoint } from "../../../core/model/node-paths";
 import { withEarlierLibmesos } from "../../../core/checks/libmesos";
 
 function planOf(version: string, containers: object, libmesos: boolean | string = true): ClusterPlan {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { hasFixedPorts } from "../../../core/plan/fixed-ports";
-import { choosePorts } from "../../../core/plan/ports";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { hasFixedPorts } from "../../../core/placement/fixed-ports";
+import { choosePorts } from "../../../core/placement/ports";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, ContainerPlan } from "../../../core/plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import { plainReasons } from "./edits";
 

@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
 import { idResetOf } from "../../../core/plan/agent-identity";
-import { fitsIn, type Resource } from "../../../core/plan/agent-resources";
-import { operationsBetween } from "../../../core/plan/changes/operations";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { existingWorkDirs, withEmptyWorkDirs, withIdResets, workDirsOf } from "../../../core/plan/work-dirs";
+import { fitsIn, type Resource } from "../../../core/model/agent-resources";
+import { operationsBetween } from "../../../core/update/changes/operations";
+import type { ClusterPlan } from "../../../core/model/plan";
+import {
+  existingWorkDirs,
+  withEmptyWorkDirs,
+  withIdResets,
+  workDirsOf,
+} from "../../../core/update/work-dirs";
 import { edit, planAfter, planOf } from "./edits";
 
 const additive = { reconfiguration_policy: "additive" };

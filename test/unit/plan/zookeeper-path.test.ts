@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster, zookeeperUrl } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
-import { pathChangeRefusal } from "../../../core/plan/zookeeper-path";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { pathChangeRefusal } from "../../../core/update/changes/zookeeper-path";
 import { cluster, clusterFile, matrix, matrixFile, refusals } from "../config/problems";
 import { plainReasons } from "./edits";
 

@@ -3,7 +3,7 @@ import { compareWithPulumi } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
 import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
-import type { ContainerPlan } from "../../../core/plan/types";
+import type { ContainerPlan } from "../../../core/model/plan";
 
 /**
  * Returns the comparison for a case in which no change was predicted, but Pulumi's preview updates the given

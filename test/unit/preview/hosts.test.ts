@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { hostNeeds } from "../../../core/plan/hosts/needs";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { hostNeeds } from "../../../core/placement/needs";
 import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 

@@ -4,7 +4,7 @@ import { previewRows } from "../../../automation/preview/formats/summary";
 import { textPreview } from "../../../automation/preview/formats/text";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { wrapped } from "../../../automation/terminal/wrap";
-import { rowLines } from "../../../core/plan/changes/rows/text";
+import { rowLines } from "../../../core/update/rows/text";
 import { type Chain, type Settings, type Step, stepsOf } from "../../helpers/losses/chain";
 import { chains } from "../../helpers/losses/chains";
 import { db } from "../../helpers/losses/edits/small-cluster";

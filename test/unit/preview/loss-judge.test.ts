@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Held, Loss } from "../../../core/plan/changes/losses/types";
+import type { Held, Loss } from "../../../core/model/losses";
 import { type Fate, fatesOf, type Thing, wrongAlarm, wrongPromises } from "../../helpers/losses/judge";
 
 const task: Thing = { what: "tasks", node: "agent-1", host: "big", mark: "t1" };

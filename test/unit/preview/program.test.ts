@@ -7,7 +7,7 @@ import { textPreview } from "../../../automation/preview/formats/text";
 import { combine } from "../../../automation/preview/program-changes";
 import { pulumiSteps } from "../../../automation/preview/pulumi";
 import { previewExitCode } from "../../../automation/preview/report";
-import { clusterType } from "../../../core/plan/logical-names";
+import { clusterType } from "../../../core/model/logical-names";
 import { appText, configText, Repository } from "./repository";
 
 const config = "infra/mesos/Pulumi.dev.yaml";

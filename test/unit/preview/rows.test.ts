@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
 import { wrapped } from "../../../automation/terminal/wrap";
-import { emptyPlan, changesBetween } from "../../../core/plan/changes/changes";
-import { differingParts } from "../../../core/plan/changes/edits/values";
-import { harmSummary, type Harm, harms } from "../../../core/plan/changes/rows/harm";
-import { type Row, rowsOf } from "../../../core/plan/changes/rows/rows";
-import { rowLines } from "../../../core/plan/changes/rows/text";
+import { emptyPlan, changesBetween } from "../../../core/update/changes/changes";
+import { differingParts } from "../../../core/update/rows/edits/values";
+import { harmSummary, type Harm, harms } from "../../../core/update/rows/harm";
+import { type Row, rowsOf } from "../../../core/update/rows/rows";
+import { rowLines } from "../../../core/update/rows/text";
 import { edited, type Settings } from "../../helpers/losses/chain";
 import { planOf, specOf } from "../plan/edits";
 

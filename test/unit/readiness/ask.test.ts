@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { HostLinks } from "../../../core/engine/hosts";
-import { LocalLink } from "../../../core/engine/local-link";
+import type { HostLinks } from "../../../core/connection/host-links";
+import { LocalLink } from "../../../core/connection/local-link";
 import { planCluster } from "../../../core/plan/cluster";
-import { askNode } from "../../../core/readiness/ask";
-import type { NodeObservation } from "../../../core/readiness/observation";
-import { registryRefusal } from "../../../core/readiness/registry-refusal";
+import { askNode } from "../../../core/observation/ask";
+import type { NodeObservation } from "../../../core/observation/observation";
+import { registryRefusal } from "../../../core/readiness/rollout/registry-refusal";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const node = planCluster(clusterSpec(), planInputs()).readiness.nodes.find(({ role }) => role === "master")!;

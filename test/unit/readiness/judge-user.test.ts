@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ContainerState } from "../../../core/engine/container-state";
-import type { UserNode } from "../../../core/plan/types";
+import type { UserNode } from "../../../core/model/plan";
 import {
   hasFinished,
   isUserFailure,
@@ -8,8 +8,8 @@ import {
   unmetUserConditions,
   withOutdatedJobs,
   withUnawaitedJobs,
-} from "../../../core/readiness/judge-user";
-import type { NodeObservation } from "../../../core/readiness/observation";
+} from "../../../core/observation/judge-user";
+import type { NodeObservation } from "../../../core/observation/observation";
 
 function seen(key: string, state: Partial<ContainerState>, user: Partial<UserNode> = {}): NodeObservation {
   return {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import type { EngineEvent, Evidence } from "../../../automation/observation/evidence/evidence";
-import { parseCluster } from "../../../core/config/cluster-file";
-import type { ClusterSpec } from "../../../core/config/spec";
+import { parseCluster } from "../../../core/config/cluster/cluster-file";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { withoutLogNoise } from "../../../core/mesos/log-noise";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { marathonSessionSeconds } from "../../../core/plan/drills/facts";
+import { marathonSessionSeconds } from "../../../core/drills/facts";
 import { judge, type ReadinessJudgement } from "../../../core/readiness/judge";
-import type { NodeObservation } from "../../../core/readiness/observation";
+import type { NodeObservation } from "../../../core/observation/observation";
 import { at, evidence, logLines } from "../evidence/fixtures";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 

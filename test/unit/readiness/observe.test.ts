@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { LocalLink } from "../../../core/engine/local-link";
+import { LocalLink } from "../../../core/connection/local-link";
 import { planCluster } from "../../../core/plan/cluster";
-import { observeNode } from "../../../core/readiness/observe";
+import { observeNode } from "../../../core/observation/observe";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };

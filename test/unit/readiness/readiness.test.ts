@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { planned } from "../../../automation/cli/info/plan";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ReadinessNode } from "../../../core/plan/types";
+import type { ReadinessNode } from "../../../core/model/plan";
 import { judge } from "../../../core/readiness/judge";
-import type { NodeObservation } from "../../../core/readiness/observation";
+import type { NodeObservation } from "../../../core/observation/observation";
 import { describeCulprit } from "../../../core/readiness/prove";
 import { gentlePause, waitFor } from "../../../core/base/wait";
 import { cluster, clusterFile } from "../config/problems";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
 import { planCluster } from "../../../core/plan/cluster";
-import { rollOut } from "../../../core/readiness/rollout";
+import { rollOut } from "../../../core/readiness/rollout/rollout";
 import { Scratch } from "../../helpers/harness";
 import { clusterSpec, planInputs } from "../fixtures";
 

@@ -5,8 +5,8 @@ import {
   hasStagingTask,
   keptTasks,
   lostTasks,
-} from "../../../core/readiness/kept-tasks";
-import type { OperatorState, OperatorTask } from "../../../core/readiness/operator-state";
+} from "../../../core/readiness/rollout/kept-tasks";
+import type { OperatorState, OperatorTask } from "../../../core/observation/operator-state";
 import { capabilitiesFor, isFull, roleFor, taskInfo } from "../../../core/readiness/ready-task/tasks";
 
 const task = (id: string, state: string, status = {}, framework = "f1"): OperatorTask => ({

@@ -3,10 +3,10 @@ import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { describeCluster } from "../../../core/inventory/labelled-clusters";
 import type { FoundObjects } from "../../../core/inventory/sighting";
 import type { RemovalFacts } from "../../../automation/clusters/removal/plan-removal";
-import { LABEL } from "../../../core/plan/labels";
-import type { SshHostPlan } from "../../../core/plan/types";
+import { LABEL } from "../../../core/model/labels";
+import type { SshHostPlan } from "../../../core/model/plan";
 import type { StateResource } from "../../../core/pulumi/state";
-import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { ClusterRecord } from "../../../core/records/record-kinds";
 import type { Namesake } from "../../../core/inventory/namesakes";
 
 export const ownId = "0a1b2c3d";

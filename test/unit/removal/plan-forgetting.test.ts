@@ -6,8 +6,8 @@ import {
   planForgetting,
 } from "../../../automation/clusters/removal/plan-forgetting";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
-import { COMMAND } from "../../../core/plan/logical-names";
-import type { SshHostPlan } from "../../../core/plan/types";
+import { COMMAND } from "../../../core/model/logical-names";
+import type { SshHostPlan } from "../../../core/model/plan";
 import type { StateResource } from "../../../core/pulumi/state";
 import { host, object, resource, objectsFound, stack } from "./fixtures";
 

@@ -13,7 +13,7 @@ import {
 } from "../../../automation/clusters/removal/plan-removal";
 import type { FoundCluster } from "../../../core/inventory/find-cluster";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { ProgramStack } from "../../../core/pulumi/stack-folder";
 import {
   facts,
@@ -27,7 +27,7 @@ import {
   objectsFound,
   stack,
 } from "./fixtures";
-import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { ClusterRecord } from "../../../core/records/record-kinds";
 
 type Change = Partial<RemovalFacts>;
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { down, type DownOptions, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
-import { LABEL } from "../../../core/plan/labels";
+import { LABEL } from "../../../core/model/labels";
 import { otherId, ownId, resource } from "./fixtures";
 import { useFakeMachine } from "../fake/machine";
 

@@ -3,8 +3,8 @@ import { dropDeletedMachines } from "../../../automation/clusters/removal/delete
 import { forgetHost } from "../../../automation/clusters/removal/forget-host";
 import { down, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
-import { recordedHosts, recordHosts } from "../../../core/inventory/host-record";
-import { COMMAND } from "../../../core/plan/logical-names";
+import { recordedHosts, recordHosts } from "../../../core/records/host-record";
+import { COMMAND } from "../../../core/model/logical-names";
 import type { StateResource } from "../../../core/pulumi/state";
 import { host, resource as resourceOfC } from "./fixtures";
 import { useFakeMachine } from "../fake/machine";

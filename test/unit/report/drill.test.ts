@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { drillResult } from "../../../automation/observation/claims/result";
+import { drillResult } from "../../../automation/drills/claims/result";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
-import type { ClaimId } from "../../../core/config/drills/drill-spec";
+import type { ClaimId } from "../../../core/model/spec/drill-spec";
 import { framework, scene, task } from "../claims/scene";
 import { placedCell, runReport } from "./fixtures";
 

@@ -14,7 +14,7 @@ import fc from "fast-check";
 import { beginReports, readRunReport, writeReports } from "../../../automation/runs/results/run-folder";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError } from "../../../core/validation/problem";
 import { sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
 

@@ -4,7 +4,7 @@ import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { mergeReports, type ShardReport } from "../../../automation/runs/results/merge";
 import type { RunReport } from "../../../automation/report/run-report";
-import { ConfigError } from "../../../core/config/problems/problem";
+import { ConfigError } from "../../../core/validation/problem";
 import { cellResult, sampleReport } from "./fixtures";
 
 const whole = sampleReport();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { confoundersOf } from "../../../automation/report/confounders";
+import { confoundersOf } from "../../../automation/runs/results/confounders";
 import { renderers } from "../../../automation/runs/results/renderers";
 import { cellResult, sampleReport } from "./fixtures";
 

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import * as os from "node:os";
 import * as path from "node:path";
 import { keptFiles } from "../../../automation/runs/attempt/attempt-result";
-import { redactResult } from "../../../automation/runs/hide-secrets";
+import { redactResult } from "../../../automation/runs/results/redact-results";
 import type { CellResult } from "../../../automation/report/run-report";
-import { filterOf } from "../../../core/engine/redact";
+import { filterOf } from "../../../core/redaction/redact";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
 import { PreconditionError } from "../../../core/base/errors";
 import { readRunReport } from "../../../automation/runs/results/run-folder";

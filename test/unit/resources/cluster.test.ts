@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 import { type Cluster, plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../core/plan/cluster";
-import { withFixedPorts } from "../../../core/plan/fixed-ports";
+import { withFixedPorts } from "../../../core/placement/fixed-ports";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
 import { graphOf, promiseOf, type Registered } from "../../helpers/resource-graph";
 

@@ -3,8 +3,8 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import { hostSchema } from "../../../core/config/targets/target-schema";
-import { planGcp } from "../../../core/plan/hosts/gcp";
-import { parseStamp } from "../../../core/plan/hosts/gcp-stamp";
+import { planGcp } from "../../../core/placement/gcp";
+import { parseStamp } from "../../../core/gcp/stamp";
 import { gcpTarget } from "../gcp-fixtures";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ImageDelivery } from "../../../components/hosts/image-delivery";
-import type { SshHostPlan } from "../../../core/plan/types";
+import type { SshHostPlan } from "../../../core/model/plan";
 import { sshTarget } from "../fixtures";
 import { clearText, foreignImage, graphOf, promiseOf, type Registered } from "../../helpers/resource-graph";
 

@@ -1,16 +1,16 @@
 // Recovery from real stack states. test/integration/library-failures.test.ts does it with Pulumi and a running cluster.
 import assert from "node:assert/strict";
-import { recovered, recoveryRefusal } from "../../../core/plan/lost-plan";
+import { recovered, recoveryRefusal } from "../../../components/program/plan-recovery";
 import { reconcile } from "../../../core/inventory/reconcile";
-import { ownershipIn } from "../../../core/plan/identity";
+import { ownershipIn } from "../../../core/model/identity";
 import { snapshotIn } from "../../../core/inventory/remains";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { StackState } from "../../../core/pulumi/state";
-import type { ClusterSpec } from "../../../core/config/spec";
-import { changesBetween } from "../../../core/plan/changes/changes";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { same } from "../../../core/base/same";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { planAgain, stateOf, type StoredStack, storedStacks } from "../../fixtures/stored/stacks";
 import { forgotten, forgottenSettings, withPlan } from "../../fixtures/stored/lost-plan";
 

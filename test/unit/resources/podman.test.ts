@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../core/plan/cluster";
-import type { PlanInputs } from "../../../core/plan/inputs";
+import type { PlanInputs } from "../../../core/model/inputs";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 import { graphOf } from "../../helpers/resource-graph";
 

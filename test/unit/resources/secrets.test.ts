@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
 import { plannedCluster } from "../../../components/cluster";
 import { resourceArgs } from "../../../components/cluster-args";
-import { gcpPorts } from "../../../core/hosts/gcp/ports";
+import { gcpPorts } from "../../../core/gcp/ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { newPrivateKey } from "../../../core/security/authority";
 import { Scratch } from "../../helpers/harness";

@@ -2,27 +2,27 @@
 // stacks with the real Pulumi engine, to check that nothing is replaced.
 import assert from "node:assert/strict";
 import { cpSync, readFileSync } from "node:fs";
-import { lacksResolver } from "../../../core/plan/kept/withheld-features";
+import { lacksResolver } from "../../../core/kept/withheld-features";
 import { imageRequestKeys } from "../../../core/images/resolve";
-import { readRecord, recordedPlan } from "../../../core/inventory/cluster-record";
+import { readRecord, recordedPlan } from "../../../core/records/cluster-record";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
 import { snapshotInState } from "../../../core/inventory/stack-remains";
-import { existingCluster } from "../../../core/plan/existing";
-import { deletionRefusal } from "../../../core/plan/guards/deletions";
+import { existingCluster } from "../../../core/update/existing/existing";
+import { deletionRefusal } from "../../../core/update/losses/deletions";
 import { deployedWith } from "../plan/requests";
 import { readResults } from "../../../automation/runs/results/previous-runs";
 import { jsonReport } from "../../../automation/report/formats/json";
-import { changesBetween } from "../../../core/plan/changes/changes";
-import { loadClusterFile } from "../../../core/config/load";
-import { portablePlan } from "../../../core/plan/hosts/logins";
-import { withDeployedHosts } from "../../../core/plan/hosts/placement";
-import { ownershipIn } from "../../../core/plan/identity";
+import { changesBetween } from "../../../core/update/changes/changes";
+import { loadClusterFile } from "../../../core/config/files/load";
+import { portablePlan } from "../../../core/model/logins";
+import { withDeployedHosts } from "../../../core/placement/placed-nodes";
+import { ownershipIn } from "../../../core/model/identity";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { useFakeMachine } from "../fake/machine";
 
 for (const stored of storedStacks) {

@@ -9,7 +9,7 @@ import type { Recording } from "../../../automation/observation/exchange/recordi
 import type { Cell } from "../../../automation/runs/cell/cell";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { planCluster } from "../../../core/plan/cluster";
-import { keyedFilter } from "../../../core/engine/redact";
+import { keyedFilter } from "../../../core/redaction/redact";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { plain } from "./attempt-facts";

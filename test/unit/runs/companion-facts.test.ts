@@ -7,12 +7,12 @@ import * as engineEvents from "../../../automation/observation/evidence/engine-e
 import * as crashes from "../../../automation/observation/evidence/own-crashes";
 import { type Gap, type Json, noKeyLog } from "../../../automation/observation/exchange/message";
 import * as recordings from "../../../automation/observation/recorder/recording";
-import * as cellFilter from "../../../automation/runs/cell/cell-filter";
+import * as cellFilter from "../../../automation/runs/cell/redact-cell";
 import { agentsTakingPart } from "../../../automation/runs/cell/companions/agents";
 import { reportedBuilds } from "../../../automation/runs/cell/companions/builds";
 import { userContainers } from "../../../automation/runs/cell/companions/containers";
 import type { CellDrill } from "../../../automation/runs/cell/companions/drill";
-import { hiddenValues } from "../../../automation/runs/cell/companions/hidden-values";
+import { hiddenValues } from "../../../automation/runs/cell/companions/redaction";
 import { ownCrashWatch } from "../../../automation/runs/cell/companions/own-crashes";
 import { CellRecorder, gapWarning } from "../../../automation/runs/cell/companions/recorder";
 import { TestStatus } from "../../../automation/runs/cell/companions/status";
@@ -20,8 +20,8 @@ import * as otherMasters from "../../../automation/runs/test/other-masters";
 import * as testStart from "../../../automation/runs/test/test-start";
 import * as containers from "../../../automation/runs/test/user-containers";
 import { aborted } from "../../../core/base/wait";
-import type { ReadinessNode } from "../../../core/plan/types";
-import * as ask from "../../../core/readiness/ask";
+import type { ReadinessNode } from "../../../core/model/plan";
+import * as ask from "../../../core/observation/ask";
 import * as keys from "../../../core/security/keys";
 import { factsOf } from "./attempt-facts";
 import {

@@ -4,8 +4,8 @@ import fs from "node:fs";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
-import { redactFolder } from "../../../automation/runs/hide-secrets";
-import { filterOf } from "../../../core/engine/redact";
+import { redactFolder } from "../../../automation/runs/results/redact-results";
+import { filterOf } from "../../../core/redaction/redact";
 import type { UnreadFile } from "../../../automation/report/run-report";
 import { Scratch } from "../../helpers/harness";
 

@@ -4,9 +4,9 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { readJunit } from "../../../automation/runs/junit/junit-read";
-import { redactResult } from "../../../automation/runs/hide-secrets";
+import { redactResult } from "../../../automation/runs/results/redact-results";
 import type { CellResult } from "../../../automation/report/run-report";
-import { filterOf } from "../../../core/engine/redact";
+import { filterOf } from "../../../core/redaction/redact";
 
 const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text));
 

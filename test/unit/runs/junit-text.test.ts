@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readJunit } from "../../../automation/runs/junit/junit-read";
-import { filterOf } from "../../../core/engine/redact";
+import { filterOf } from "../../../core/redaction/redact";
 
 const file = (message: string, before = ""): string =>
   `<testsuite>${before}<testcase name="a"><failure message="${message}"/></testcase></testsuite>`;

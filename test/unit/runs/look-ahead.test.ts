@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { nextStep, type ScheduledCell, type Load } from "../../../automation/runs/scheduling/next-step";
 import { overlapOf } from "../../../automation/runs/scheduling/overlap";
-import type { DrillSpec } from "../../../core/config/drills/drill-spec";
-import type { CellSpec, ContainerSpec, GcpTargetSpec } from "../../../core/config/spec";
+import type { DrillSpec } from "../../../core/model/spec/drill-spec";
+import type { CellSpec, ContainerSpec, GcpTargetSpec } from "../../../core/model/spec/spec";
 import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
 import { peak, simulate, times, type Script, type Simulated, type Span } from "./simulated-run";
 

@@ -14,8 +14,8 @@ import * as tests from "../../../automation/runs/test/test";
 import * as containers from "../../../automation/runs/test/user-containers";
 import { runnerDiedReason } from "../../../automation/worker/protocol";
 import { PreconditionError } from "../../../core/base/errors";
-import * as records from "../../../core/inventory/cluster-record";
-import * as leases from "../../../core/inventory/lease";
+import * as records from "../../../core/records/cluster-record";
+import * as leases from "../../../core/lifetime/lease";
 import { factsOf, plain } from "./attempt-facts";
 import { bare, callsOf, cellWith, interrupted, useCells, withContainer } from "./cell-scene";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { CellSpec } from "../../../core/config/spec";
-import { ConfigError } from "../../../core/config/problems/problem";
-import { chooseCells, type Selection } from "../../../automation/runs/selection";
-import { parseShard } from "../../../automation/runs/shard";
+import type { CellSpec } from "../../../core/model/spec/spec";
+import { ConfigError } from "../../../core/validation/problem";
+import { chooseCells, type Selection } from "../../../automation/runs/selection/selection";
+import { parseShard } from "../../../automation/runs/selection/shard";
 import type { Verdict } from "../../../automation/report/run-report";
 import { clusterSpec } from "../fixtures";
 import { placedCell, runReport } from "../report/fixtures";

@@ -6,10 +6,10 @@ import { planSpread, type SpreadCell } from "../../../automation/runs/attempt/sp
 import { TargetHosts } from "../../../automation/runs/attempt/target-hosts";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
 import type { CellOutcome } from "../../../automation/worker/protocol";
-import type { ClusterSpec, SshTarget } from "../../../core/config/spec";
+import type { ClusterSpec, SshTarget } from "../../../core/model/spec/spec";
 import { prepareRemote } from "../../../core/hosts/prepare";
-import { recordHosts } from "../../../core/inventory/host-record";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import { recordHosts } from "../../../core/records/host-record";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { ownProcess } from "../../../core/system/process-name";

@@ -3,7 +3,7 @@ import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
-import { plannedRun } from "../../../automation/runs/dry-run";
+import { plannedRun } from "../../../automation/runs/selection/dry-run";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { matrix } from "../config/problems";

@@ -12,7 +12,7 @@ import {
   mayRunAgain,
   runExitCode,
 } from "../../../automation/runs/results/verdicts";
-import type { RuleNote } from "../../../core/config/spec";
+import type { RuleNote } from "../../../core/model/spec/spec";
 import { cellResult, runReport } from "../report/fixtures";
 import { isPass } from "../../../automation/report/judged-cell";
 

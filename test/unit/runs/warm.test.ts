@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Parser } from "tar";
-import { holdCluster } from "../../../core/inventory/holds/hold";
-import { warmStatus, writeWarm } from "../../../core/inventory/warm-record";
+import { holdCluster } from "../../../core/records/holds/hold";
+import { warmStatus, writeWarm } from "../../../core/records/warm-record";
 import {
   dueMaintenance,
   evictionOrder,
@@ -23,10 +23,10 @@ import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { withEnv } from "../../helpers/with-env";
 import { placedCell, runReport } from "../report/fixtures";
-import type { WarmState } from "../../../core/inventory/record-kinds";
+import type { WarmState } from "../../../core/records/record-kinds";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } fro
 import { FileWatcher } from "../../../automation/runs/watch/file-watcher";
 import { type WatchGap, ProjectWatcher } from "../../../automation/runs/watch/project-files";
 import { hasMoreFilesThan, isInScope, planScope } from "../../../automation/runs/watch/watch-scope";
-import { inspectPath } from "../../../core/config/load";
+import { inspectPath } from "../../../core/config/files/load";
 import { until } from "../../helpers/until";
 import { WatchedFolder } from "./watched-folder";
 import { needsLinux } from "../../helpers/needs";

@@ -138,10 +138,7 @@ describe("the GitHub Action", () => {
 
   it("reports a command that left no report, in a job with Node 18 and an earlier run", () => {
     using machine = new Machine();
-    for (const name of [
-      "core/launch",
-      ...["action", "cache-key.js", "cache-archives.js"].map((one) => `packages/toolchain/${one}`),
-    ])
+    for (const name of ["core/launch", "packages/toolchain/action"])
       cpSync(path.join(root, name), path.join(machine.folder, "action", name), { recursive: true });
     for (const name of ["cache", "setup"]) machine.write(`action/packages/toolchain/${name}.js`, "");
     machine.write(

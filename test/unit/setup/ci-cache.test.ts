@@ -94,7 +94,7 @@ describe("the cache of a CI job", function () {
 
   it("takes no image that may hold the user's files, script or base image", () => {
     const { isCacheable } = createRequire(path.join(root, "packages", "toolchain", "cache.js"))(
-      "./cache-parts",
+      "./action/cache-parts",
     ) as { isCacheable: (image: string) => boolean };
     const named = (name: string): string => `mesos-matrix/${name}:0123456789ab`;
     const ours = [named("zookeeper"), "mesos-matrix/apache:1.11.0-0123456789ab"];

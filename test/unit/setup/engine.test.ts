@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { debianRoot, debianUser, fedoraRoot, type Identity, load, macUser, Machine } from "./machine";
 
-const { removeStalePidFiles, dockerdRuns } = load("packages/toolchain/engine-leftovers.js") as Record<
+const { removeStalePidFiles, dockerdRuns } = load("packages/toolchain/set-up/engine-leftovers.js") as Record<
   "removeStalePidFiles" | "dockerdRuns",
   (machine: { runDir: string; procDir: string }) => unknown
 >;

@@ -9,8 +9,8 @@ describe("the build of a Go program for containers", () => {
       '[ "$1" = version ] && exit\nwhile [ "$1" != -o ]; do shift; done; echo "$GOOS" > "$2"',
     );
     const code = `
-      const { binaries } = require("./packages/toolchain/binaries");
-      require("./packages/toolchain/go-build").buildGoBinary({ ...binaries.clientV1, system: "linux" })
+      const { binaries } = require("./packages/toolchain/pulumi-builds/binaries");
+      require("./packages/toolchain/pulumi-builds/go-build").buildGoBinary({ ...binaries.clientV1, system: "linux" })
         .then((file) => console.log(require("node:fs").readFileSync(file, "utf8")));`;
     const { stdout } = await machine.script(macUser, code);
     assert.equal(stdout.trim(), "linux");

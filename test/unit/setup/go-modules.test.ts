@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { load } from "./machine";
 
-const { binaries } = load("packages/toolchain/binaries.js") as {
+const { binaries } = load("packages/toolchain/pulumi-builds/binaries.js") as {
   binaries: Record<"pulumi" | "language" | "docker" | "command", { module: string }>;
 };
 

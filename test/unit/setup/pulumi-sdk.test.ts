@@ -44,13 +44,13 @@ describe("loading of the Pulumi SDK", () => {
     [
       "a worker",
       ["automation/runs/cell/run", "automation/clusters/update/up"],
-      ["core/config/cluster-schema", "core/change/change", "core/hosts/gcp/project-check"],
+      ["core/config/cluster/cluster-schema", "core/change/change", "core/gcp/project-check"],
     ],
     ["a run", ["automation/cli/matrix/run"], ["automation/observation/evidence/keep", "core/hosts/prepare"]],
     [
       "the library",
       ["components/index"],
-      ["core/change/change", "core/images/resolve", "core/readiness/rollout"],
+      ["core/change/change", "core/images/resolve", "core/readiness/rollout/rollout"],
     ],
   ])
     it(`loads in ${String(who)} no large part that it may never use`, () => {

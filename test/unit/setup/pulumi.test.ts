@@ -15,8 +15,10 @@ import {
 import * as path from "node:path";
 import { debianUser, type Ended, load, Machine, root } from "./machine";
 
-const { isSuitable } = load("packages/toolchain/pulumi.js") as { isSuitable: (version: string) => boolean };
-const { goBinaryPath } = load("packages/toolchain/go-build.js") as {
+const { isSuitable } = load("packages/toolchain/set-up/pulumi.js") as {
+  isSuitable: (version: string) => boolean;
+};
+const { goBinaryPath } = load("packages/toolchain/pulumi-builds/go-build.js") as {
   goBinaryPath: (binary: { name: string; module: string; package: string; flags: string[] }) => string;
 };
 const { versions } = load("core/launch/layout.js") as {
@@ -39,7 +41,7 @@ describe("Pulumi setup", () => {
   /** Runs the Pulumi step of the setup. The fake machine has no npm unless a test adds one. */
   const provide = (env: Readonly<Record<string, string>> = {}, full = false): Promise<Ended> => {
     const code = `
-      require("./packages/toolchain/pulumi").providePulumi(console.log, { full: ${String(full)} }).catch((error) => {
+      require("./packages/toolchain/set-up/pulumi").providePulumi(console.log, { full: ${String(full)} }).catch((error) => {
         console.error(error.message, error.commands);
         process.exitCode = 1;
       });`;
@@ -216,13 +218,13 @@ describe("Pulumi setup", () => {
     const { code, stdout } = await provide();
     assert.equal(code, 0);
     assert.match(stdout, /undefined: name\nbuilding all of it instead/);
-    assert.match(cli(), /toolchain\/pulumi$/m);
+    assert.match(cli(), /pulumi-builds\/full-pulumi$/m);
     fakeGo();
     await provide();
-    assert.match(cli(), /toolchain\/slim-pulumi$/m);
+    assert.match(cli(), /pulumi-builds\/slim-pulumi$/m);
     assert.match((await machine.setup(debianUser, ["--only", "pulumi"])).stderr, /already there: pulumi/);
     await provide({}, true);
-    assert.match(cli(), /toolchain\/pulumi$/m);
+    assert.match(cli(), /pulumi-builds\/full-pulumi$/m);
     const again = await machine.setup(debianUser, ["--only", "pulumi", "--full-pulumi"]);
     assert.match(again.stderr, /already there: pulumi/);
   });
@@ -333,7 +335,7 @@ describe("Go build cache", () => {
     machine.program("go", '[ "$1" = version ] && exit\necho "main.go:1: mistake"; exit 1');
     const code = `
       const binary = ${JSON.stringify(binary(sources()))};
-      const { buildGoBinary, goBinaryPath } = require("./packages/toolchain/go-build");
+      const { buildGoBinary, goBinaryPath } = require("./packages/toolchain/pulumi-builds/go-build");
       buildGoBinary(binary).catch((error) => console.log(error.message, require("node:fs").existsSync(goBinaryPath(binary))));`;
     assert.match((await machine.script(debianUser, code)).stdout, /main\.go:1: mistake false\n$/);
   });

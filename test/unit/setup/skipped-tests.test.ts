@@ -12,7 +12,7 @@ interface Counts {
   readonly reasons?: readonly string[];
 }
 
-const { total, countsLine, skippedLines } = load("packages/toolchain/test-counts.js") as {
+const { total, countsLine, skippedLines } = load("packages/toolchain/test-runner/counts.js") as {
   total: (parts: Counts[]) => Counts;
   countsLine: (counts: Counts) => string;
   skippedLines: (counts: Counts) => string[];
@@ -33,7 +33,7 @@ function countsOf(uid: number, tests: string, ...flags: string[]): Counts {
   const args = [
     ...flags,
     "--reporter",
-    "packages/toolchain/mocha-reporter.js",
+    "packages/toolchain/test-runner/mocha-reporter.js",
     scratch.file("a.js", head + tests),
   ];
   const env = { ...process.env, MESOS_MATRIX_COUNTS: counts };

@@ -7,14 +7,14 @@ import { load } from "./machine";
 
 type Run = (argv: string[], options: { env: object }) => Promise<unknown>;
 
-const { runJobs } = load("packages/toolchain/test-queue.js") as {
+const { runJobs } = load("packages/toolchain/test-runner/queue.js") as {
   runJobs: (jobs: object[], options: object) => Promise<{ name: string; passed: number }[]>;
 };
-const { isGranted, mostClusters } = load("packages/toolchain/test-clusters.js") as {
+const { isGranted, mostClusters } = load("packages/toolchain/test-runner/clusters.js") as {
   isGranted: (log: object[], pid: number, limit: number, isAlive: (pid: number) => boolean) => boolean;
   mostClusters: number;
 };
-const { fileByFile } = load("packages/toolchain/test-jobs.js") as {
+const { fileByFile } = load("packages/toolchain/test-runner/jobs.js") as {
   fileByFile: (context: { run: Run; files: string[] }) => object[];
 };
 const { run } = load("core/launch/run.js") as { run: Run };

@@ -5,14 +5,14 @@ import * as path from "node:path";
 import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
-const { commands } = load("packages/toolchain/test-suites.js") as { commands: Record<string, object> };
-const { jobsOf, batchesOf, minutesFor } = load("packages/toolchain/test-selection.js") as {
+const { commands } = load("packages/toolchain/test-runner/suites.js") as { commands: Record<string, object> };
+const { jobsOf, batchesOf, minutesFor } = load("packages/toolchain/test-runner/selection.js") as {
   jobsOf: (choice: { name: string }, context?: object) => { name: string; work(): unknown }[];
   batchesOf: (jobs: { suite: string }[]) => { suite: string }[][];
   minutesFor: (choices: { name: string }[]) => number;
 };
 const suitesOf = (command: string) => Object.keys(commands[command]!).map((name) => ({ name }));
-const { countsIn } = load("packages/toolchain/test-counts.js") as {
+const { countsIn } = load("packages/toolchain/test-runner/counts.js") as {
   countsIn: (output: string, succeeded: boolean) => { passed: number; failed: number };
 };
 
@@ -175,7 +175,7 @@ describe(".ci/run", () => {
   it("repeats the failures of the first command at the end", () => {
     using scratch = new Scratch();
     const results = [{ suite: "unit", passed: 5, failed: 1, reasons: ["a plan is sorted"] }];
-    const summary = `require("./packages/toolchain/test-summary").printSummary(${JSON.stringify(results)}, "")`;
+    const summary = `require("./packages/toolchain/test-runner/summary").printSummary(${JSON.stringify(results)}, "")`;
     const npm = `#!/bin/sh\ncase $3 in test) node -e '${summary}' ;; *) echo 7 passed, 0 failed ;; esac\n`;
     chmodSync(scratch.file("npm", npm), 0o755);
     const env = { PATH: `${scratch.path}:${process.env.PATH}` };

@@ -9,18 +9,18 @@ interface Choice {
 }
 
 const { testsFor, filesOf, jobsOf, changedFiles, filesAt } = load(
-  "packages/toolchain/test-selection.js",
+  "packages/toolchain/test-runner/selection.js",
 ) as Record<
   "testsFor" | "filesOf" | "changedFiles" | "filesAt",
   (first?: string, second?: string) => string[]
 > & { jobsOf: (choice: Choice) => { name: string }[] };
-const { readRequest } = load("packages/toolchain/test-request.js") as {
+const { readRequest } = load("packages/toolchain/test-runner/request.js") as {
   readRequest: (args: string[]) => { choices: Choice[]; later: Choice[] };
 };
-const { subjects } = load("packages/toolchain/test-subjects.js") as {
+const { subjects } = load("packages/toolchain/test-runner/subjects.js") as {
   subjects: Record<string, (string | RegExp)[]>;
 };
-const { allSuites } = load("packages/toolchain/test-suites.js") as { allSuites: object };
+const { allSuites } = load("packages/toolchain/test-runner/suites.js") as { allSuites: object };
 const faults = load("test/soak/faults/faults.json") as { file: string; noticedBy: string }[];
 
 const checks = ["format", "types", "lint", "unit", "simulator"];
@@ -33,7 +33,7 @@ describe("the suites that a change needs", () => {
     const sources = filesAt("").filter((file) => /\/.*(\.(m?[jt]s|py|go|c|cpp|sh)|Dockerfile)$/.test(file));
     assert.ok(sources.length > 1000);
     const orphans = sources.filter((file) => testsFor(file).length === 0);
-    assert.deepEqual(orphans, [], "add their folders to packages/toolchain/test-subjects.js");
+    assert.deepEqual(orphans, [], "add their folders to packages/toolchain/test-runner/subjects.js");
   });
 
   it("come from a table of existing paths, and can be any suite", () => {
@@ -60,7 +60,7 @@ describe("the suites that a change needs", () => {
     assert.deepEqual(
       files.filter((file) => !selectable.has(file)),
       [],
-      "name them in packages/toolchain/test-subjects.js",
+      "name them in packages/toolchain/test-runner/subjects.js",
     );
   });
 

@@ -8,7 +8,7 @@ interface Job {
 }
 
 const { run } = load("core/launch/run.js") as { run: Run };
-const { fileByFile } = load("packages/toolchain/test-jobs.js") as {
+const { fileByFile } = load("packages/toolchain/test-runner/jobs.js") as {
   fileByFile: (context: { run: Run; files: string[] }) => Job[];
 };
 

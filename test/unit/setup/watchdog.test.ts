@@ -8,7 +8,7 @@ interface Job {
 }
 
 const { run } = load("core/launch/run.js") as { run: Run };
-const { inParallel } = load("packages/toolchain/test-jobs.js") as {
+const { inParallel } = load("packages/toolchain/test-runner/jobs.js") as {
   inParallel: (context: { run: Run; files: string[] }, name: string) => Job[];
 };
 

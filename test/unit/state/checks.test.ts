@@ -12,15 +12,15 @@ import {
   withoutLeader,
 } from "../../../core/checks/stopped-nodes";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
-import { recordProgramPlace } from "../../../core/inventory/program-record";
-import { whyOf } from "../../../core/plan/changes/losses/nodes";
-import type { Loss } from "../../../core/plan/changes/losses/types";
-import type { Change } from "../../../core/plan/changes/types";
-import type { Deployed } from "../../../core/plan/cluster-change";
-import { sshHostsOf } from "../../../core/plan/hosts/moves";
-import { LABEL } from "../../../core/plan/labels";
-import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/plan/types";
-import type { NodeObservation } from "../../../core/readiness/observation";
+import { recordProgramPlace } from "../../../core/records/program-record";
+import { whyOf } from "../../../core/update/losses/nodes";
+import type { Loss } from "../../../core/model/losses";
+import type { Change } from "../../../core/model/changes";
+import type { Deployed } from "../../../core/model/cluster-change";
+import { sshHostsOf } from "../../../core/model/host-moves";
+import { LABEL } from "../../../core/model/labels";
+import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/model/plan";
+import type { NodeObservation } from "../../../core/observation/observation";
 import { useFakeMachine } from "../fake/machine";
 import { replace } from "../../helpers/replace";
 import { agentGroup, clusterSpec } from "../fixtures";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
-import type { RecordedPlan } from "../../../core/inventory/cluster-record";
+import type { RecordedPlan } from "../../../core/records/cluster-record";
 import {
   type ClusterFacts,
   enginesOf,
@@ -14,15 +14,15 @@ import {
 import { describeStack, useStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
 import type { LabelledCluster } from "../../../core/inventory/labelled-clusters";
 import { requireOwnEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
-import { recordProgramPlan } from "../../../core/inventory/program-record";
-import { writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
-import { sshHostsOf } from "../../../core/plan/hosts/moves";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+import { recordProgramPlan } from "../../../core/records/program-record";
+import { writeWarm, type WarmRecord } from "../../../core/records/warm-record";
+import { sshHostsOf } from "../../../core/model/host-moves";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
 import { localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
-import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { ClusterRecord } from "../../../core/records/record-kinds";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId, creator: "joe@desk" });

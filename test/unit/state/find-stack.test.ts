@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import {
   describeStack,
   type FindOptions,
@@ -7,15 +7,15 @@ import {
   type StackOfCluster,
   useStackOf,
 } from "../../../core/inventory/find-stack";
-import { recordedHosts, recordHosts, recordMadeHost } from "../../../core/inventory/host-record";
-import { sshHostsOf } from "../../../core/plan/hosts/moves";
+import { recordedHosts, recordHosts, recordMadeHost } from "../../../core/records/host-record";
+import { sshHostsOf } from "../../../core/model/host-moves";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
 import { hasCluster, type StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
 import { useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import { removeStackFolder } from "../../../core/pulumi/stack-folder";
-import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { ClusterRecord } from "../../../core/records/record-kinds";
 
 const ours = c.planOf();
 const theirs = c.planOf({ id: c.theirId });

@@ -1,18 +1,18 @@
 // One small cluster `c`, as a plan, a record, a stack and an engine each have it.
-import type { ClusterSpec, SshHostSpec } from "../../../core/config/spec";
-import type { RecordedPlan } from "../../../core/inventory/cluster-record";
+import type { ClusterSpec, SshHostSpec } from "../../../core/model/spec/spec";
+import type { RecordedPlan } from "../../../core/records/cluster-record";
 import { planCluster } from "../../../core/plan/cluster";
-import { ownershipIn } from "../../../core/plan/identity";
-import type { Ownership } from "../../../core/plan/inputs";
-import { LABEL } from "../../../core/plan/labels";
-import { logicalName } from "../../../core/plan/logical-names";
+import { ownershipIn } from "../../../core/model/identity";
+import type { Ownership } from "../../../core/model/inputs";
+import { LABEL } from "../../../core/model/labels";
+import { logicalName } from "../../../core/model/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import type { StackState, StateResource } from "../../../core/pulumi/state";
 import type { FakeObject } from "../fake/docker";
 import { localEngine } from "../fake/machine";
 import { agentGroup, clusterSpec, sshTarget } from "../fixtures";
-import type { ClusterRecord } from "../../../core/inventory/record-kinds";
+import type { ClusterRecord } from "../../../core/records/record-kinds";
 
 export const ourId = "aaaaaaaaaaaaaaaa";
 export const theirId = "bbbbbbbbbbbbbbbb";

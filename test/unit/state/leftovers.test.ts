@@ -8,11 +8,11 @@ import {
   requireFreeName,
   reserveName,
 } from "../../../core/inventory/name-reservation";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { reserverLabel, untilLabel } from "../../../core/plan/guards/reservation";
-import { ownershipIn } from "../../../core/plan/identity";
-import { LABEL } from "../../../core/plan/labels";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { reserverLabel, untilLabel } from "../../../core/inventory/name-decision";
+import { ownershipIn } from "../../../core/model/identity";
+import { LABEL } from "../../../core/model/labels";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { ownProcess } from "../../../core/system/process-name";
 import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { readRecord } from "../../../core/inventory/cluster-record";
-import { confirmGarbage } from "../../../core/inventory/confirm-garbage";
-import { type ConfirmedFacts, judgeConfirmed, withoutHolders } from "../../../core/inventory/garbage";
-import { holdCluster } from "../../../core/inventory/holds/hold";
-import { recordMadeHost } from "../../../core/inventory/host-record";
+import { readRecord } from "../../../core/records/cluster-record";
+import { confirmGarbage } from "../../../core/lifetime/confirm-garbage";
+import { type ConfirmedFacts, judgeConfirmed, withoutHolders } from "../../../core/lifetime/garbage";
+import { holdCluster } from "../../../core/records/holds/hold";
+import { recordMadeHost } from "../../../core/records/host-record";
 import { expiryOf, inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
-import { extendCluster, keepCluster } from "../../../core/inventory/lease";
+import { extendCluster, keepCluster } from "../../../core/lifetime/lease";
 import { listClusters } from "../../../core/inventory/list-clusters";
-import { newOwnership } from "../../../core/inventory/ownership";
-import { recordProgramPlace, recordProgramPlan } from "../../../core/inventory/program-record";
+import { newOwnership } from "../../../core/lifetime/ownership";
+import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import {
   allWarm,
   changeWarm,
@@ -18,18 +18,18 @@ import {
   warmStatus,
   type WarmStatus,
   writeWarm,
-} from "../../../core/inventory/warm-record";
-import { sshHostsOf } from "../../../core/plan/hosts/moves";
-import { ownershipIn } from "../../../core/plan/identity";
-import type { ClusterPlan } from "../../../core/plan/types";
+} from "../../../core/records/warm-record";
+import { sshHostsOf } from "../../../core/model/host-moves";
+import { ownershipIn } from "../../../core/model/identity";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { ownProcess } from "../../../core/system/process-name";
 import type { FakeObject } from "../fake/docker";
 import { localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import { findCluster, usable } from "../../../core/inventory/find-cluster";
-import { LABEL } from "../../../core/plan/labels";
-import type { ClusterRecord, WarmState } from "../../../core/inventory/record-kinds";
+import { LABEL } from "../../../core/model/labels";
+import type { ClusterRecord, WarmState } from "../../../core/records/record-kinds";
 
 const soon = "2998-01-01T00:00:00.000Z";
 const expired = c.planOf({ expires: c.past });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
 import { useStackOf } from "../../../core/inventory/find-stack";
-import * as record from "../../../core/inventory/program-record";
+import * as record from "../../../core/records/program-record";
 import {
   clusterInStack,
   findInPrograms,

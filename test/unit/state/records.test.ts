@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
-import type { ClusterSpec } from "../../../core/config/spec";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import {
   changeRecord,
   readRecord,
@@ -8,20 +8,20 @@ import {
   recordedPlan,
   recordPool,
   recordStack,
-} from "../../../core/inventory/cluster-record";
-import { located, noteNewAddresses } from "../../../core/inventory/host-addresses";
-import * as hosts from "../../../core/inventory/host-record";
-import { readdressedHosts, sshHostsOf } from "../../../core/plan/hosts/moves";
-import { ownershipIn } from "../../../core/plan/identity";
-import type { Ownership } from "../../../core/plan/inputs";
-import type { ClusterPlan, SshHostPlan } from "../../../core/plan/types";
+} from "../../../core/records/cluster-record";
+import { located, noteNewAddresses } from "../../../core/records/host-addresses";
+import * as hosts from "../../../core/records/host-record";
+import { readdressedHosts, sshHostsOf } from "../../../core/model/host-moves";
+import { ownershipIn } from "../../../core/model/identity";
+import type { Ownership } from "../../../core/model/inputs";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import { useBackend } from "../../../core/pulumi/backend-choice";
 import { removeStackFolder, stackFolder } from "../../../core/pulumi/stack-folder";
 import { useFakeMachine } from "../fake/machine";
 import { sshTarget } from "../fixtures";
 import * as c from "./fixtures";
-import { readHostRecord } from "../../../core/engine/ssh/stored-login";
-import { isPool } from "../../../core/inventory/record-kinds";
+import { readHostRecord } from "../../../core/ssh/stored-login";
+import { isPool } from "../../../core/records/record-kinds";
 
 describe("a cluster's record", () => {
   const machines = useFakeMachine();

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { mock } from "node:test";
 import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation";
 import { projectStack } from "../../../core/inventory/project-stack";
-import { recordProgramPlace, recordProgramPlan } from "../../../core/inventory/program-record";
+import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
 import { searchedBackends } from "../../../core/pulumi/backend-search";
 import { locateStack, type StackQuery } from "../../../core/pulumi/locate-stack";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ensureCaretaker, caretakerLock } from "../../../automation/clusters/warm/caretaker";
 import { withFaults } from "../../../automation/drills/with-faults";
-import { deleteWarm, writeWarm, type WarmRecord } from "../../../core/inventory/warm-record";
+import { deleteWarm, writeWarm, type WarmRecord } from "../../../core/records/warm-record";
 import { leftoverProcessesOf, workerVariable } from "../../../core/system/leftover-processes";
 import { lockHolderOf } from "../../../core/system/lock-file";
 import { Scratch, uniqueName } from "../../helpers/harness";

@@ -4,13 +4,13 @@ import { finishUpdate, settleAgents } from "../../../core/change/after-change";
 import { readyToChange } from "../../../core/change/before-change";
 import { downWarning } from "../../../core/change/drift";
 import { frameworksOfMarathon } from "../../../core/change/end-marathon";
-import { marathonFlag } from "../../../core/plan/node-settings";
+import { marathonFlag } from "../../../core/model/node-settings";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
 import { reconcile } from "../../../core/inventory/reconcile";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
-import { LABEL } from "../../../core/plan/labels";
+import type { ClusterChange } from "../../../core/model/cluster-change";
+import { LABEL } from "../../../core/model/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import type { ClusterPlan } from "../../../core/plan/types";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, image, marathon, planInputs } from "../fixtures";
 import { useFakeMachine } from "../fake/machine";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { bringUp } from "../../../automation/clusters/update/up";
-import { readRecord } from "../../../core/inventory/cluster-record";
+import { readRecord } from "../../../core/records/cluster-record";
 import { lastUpdateFailed } from "../../../core/inventory/deployed";
 import { fromRecord } from "../../../core/inventory/find-stack";
 import { reconcile } from "../../../core/inventory/reconcile";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../fixtures";
 import { useFakeMachine } from "../fake/machine";

@@ -9,15 +9,15 @@ import {
   type Stray,
   straysAmong,
 } from "../../../core/change/relocation";
-import type { SshTarget } from "../../../core/config/spec";
+import type { SshTarget } from "../../../core/model/spec/spec";
 import { buildHost } from "../../../core/config/targets/target";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ClusterChange, Deployed } from "../../../core/plan/cluster-change";
-import { LABEL } from "../../../core/plan/labels";
+import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
+import { LABEL } from "../../../core/model/labels";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
-import { logicalName } from "../../../core/plan/logical-names";
+import { logicalName } from "../../../core/model/logical-names";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan, HostPlan } from "../../../core/plan/types";
+import type { ClusterPlan, HostPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 
 const base = cluster(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { takeStages } from "../../../automation/clusters/update/in-stages";
-import type { Stage } from "../../../core/plan/changes/stages";
+import type { Stage } from "../../../core/update/changes/stages";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
 describe("an upgrade in stages", () => {

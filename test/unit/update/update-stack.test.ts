@@ -5,7 +5,7 @@ import { requireGuardsKept } from "../../../automation/clusters/update/guarded";
 import { type ClusterStack, open, updateExisting } from "../../../automation/clusters/update/update-stack";
 import { fromRecord } from "../../../core/inventory/find-stack";
 import { reconcile } from "../../../core/inventory/reconcile";
-import type { ClusterChange } from "../../../core/plan/cluster-change";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { StackState } from "../../../core/pulumi/state";
 import { graphOf } from "../../helpers/resource-graph";

@@ -9,7 +9,7 @@ import { workerLimits } from "../../../automation/worker/fitness";
 import { WorkerPool } from "../../../automation/worker/pool";
 import type { DownJob } from "../../../automation/worker/protocol";
 import type { Worker, WorkerOverrides } from "../../../automation/worker/spawn";
-import { runProgram } from "../../../core/engine/program";
+import { runProgram } from "../../../core/system/program";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { eventually } from "../../helpers/mesos";
 import { needsLinux } from "../../helpers/needs";
@@ -116,7 +116,7 @@ describe("a pool of workers", function () {
     "a changed folder": 'process.chdir("/")',
     "a listener": 'process.on("uncaughtException", () => undefined)',
     "a lock": `${ours("core/system/lock-file")}.takeLock(SCRATCH + "/lock", "")`,
-    "a child process": `const { child } = ${ours("core/engine/program")}.startProgram("cat", [], { stdio: ["pipe", "ignore", "ignore"] });
+    "a child process": `const { child } = ${ours("core/system/program")}.startProgram("cat", [], { stdio: ["pipe", "ignore", "ignore"] });
       child.unref(); child.stdin.unref()`,
     "an error that a library swallowed": `await new Promise((resolve) => {
       process.once("uncaughtException", resolve); setImmediate(() => { throw new Error("lost"); }); })`,

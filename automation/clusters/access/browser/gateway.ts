@@ -7,7 +7,7 @@ import {
   sendSocksRequest,
   socksReply,
   speaksSocks,
-} from "../../../../core/engine/relay/socks";
+} from "../../../../core/connection/relay/socks";
 import { proxyScript, type Routes } from "./routes";
 
 /** A browser's way into a cluster. */

@@ -1,7 +1,7 @@
 // Mesos' UI calls the leader and the agents at their advertised addresses, and a standby redirects there too. Forwarded
 // ports cannot serve such pages, so a browser keeps those addresses and reaches them through a proxy.
 // Source: agentURLPrefix and leadingMasterURLPrefix in apache/mesos src/webui/app/controllers.js.
-import type { ClusterPlan } from "../../../../core/plan/types";
+import type { ClusterPlan } from "../../../../core/model/plan";
 import { type Endpoints, webServices } from "../endpoints";
 
 /** The part of the network that a browser reaches through the gateway. */

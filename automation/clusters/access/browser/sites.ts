@@ -1,9 +1,9 @@
 // Looks up what a browser needs to know about a running cluster, beyond its endpoints.
 import { X509Certificate } from "node:crypto";
 import { fileText } from "../../../../core/engine/container-log";
-import { linkOf } from "../../../../core/engine/hosts";
-import type { ClusterPlan } from "../../../../core/plan/types";
-import { askEach, askNode } from "../../../../core/readiness/ask";
+import { linkOf } from "../../../../core/connection/host-links";
+import type { ClusterPlan } from "../../../../core/model/plan";
+import { askEach, askNode } from "../../../../core/observation/ask";
 import type { Endpoints } from "../endpoints";
 
 /** A host name under which the load balancer serves an app. */

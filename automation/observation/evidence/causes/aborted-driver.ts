@@ -1,6 +1,6 @@
 import { abortedDriverCause } from "../../../report/summary";
 import { oneLine } from "../../../report/text";
-import { statusIn } from "../../claims/fields";
+import { statusIn } from "../../exchange/fields";
 import { deactivation, type Message, textAt } from "../../exchange/message";
 import { type DriverException, driverException } from "../driver-exception";
 import { type Evidence, taskFile } from "../evidence";

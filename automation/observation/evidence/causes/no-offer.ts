@@ -1,7 +1,7 @@
 import { type ScalarName, kinds, minimum } from "../../../../core/mesos/allocation";
 import { noOfferCause } from "../../../report/summary";
 import { shownId } from "../../../report/text";
-import { statusIn } from "../../claims/fields";
+import { statusIn } from "../../exchange/fields";
 import type { Evidence } from "../evidence";
 import {
   type Cause,

@@ -1,7 +1,7 @@
 import { kinds, quotasIn } from "../../../../core/mesos/allocation";
 import { hasArrived } from "../../exchange/delivery";
 import { listAt, type Message, textAt } from "../../exchange/message";
-import { launchedIn, statusIn } from "../../claims/fields";
+import { launchedIn, statusIn } from "../../exchange/fields";
 import { oneLine } from "../../../report/text";
 import type { Evidence } from "../evidence";
 import {

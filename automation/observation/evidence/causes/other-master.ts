@@ -1,4 +1,4 @@
-import { testNodeIn } from "../../../../core/plan/user-dependencies";
+import { testNodeIn } from "../../../../core/model/user-dependencies";
 import type { Contact } from "../../../report/run-report";
 import type { Cause } from "./cause";
 import { usableName } from "../../../../core/config/containers/names";

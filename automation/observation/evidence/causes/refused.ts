@@ -1,5 +1,5 @@
 import { advise } from "../../../../core/base/advice";
-import { nearest } from "../../../../core/config/problems/nearest";
+import { nearest } from "../../../../core/base/nearest";
 import { everyCall, knowsCall } from "../../../../core/mesos/api/calls";
 import { everyEndpoint, servesEndpoint } from "../../../../core/mesos/api/endpoints";
 import { atLeast } from "../../../../core/mesos/versions";

@@ -1,4 +1,4 @@
-import { usesTls } from "../../../../core/plan/scheme";
+import { usesTls } from "../../../../core/model/scheme";
 import { oneLine } from "../../../report/text";
 import { type Message, textAt, tlsHandshake } from "../../exchange/message";
 import type { Evidence } from "../evidence";

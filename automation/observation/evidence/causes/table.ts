@@ -12,7 +12,7 @@ import type { LikelyCause } from "../facts";
 import { userContainerFailed } from "./user-containers";
 import { containerMisconfigured } from "./logged-problem";
 import { otherMaster } from "./other-master";
-import { testNodeIn } from "../../../../core/plan/user-dependencies";
+import { testNodeIn } from "../../../../core/model/user-dependencies";
 
 /**
  * The detectors for all known causes of failure. The first match wins, so specific detectors come before

@@ -16,7 +16,7 @@ import {
   messagesOf,
   nodesWithRole,
 } from "./cause";
-import { testNodeIn } from "../../../../core/plan/user-dependencies";
+import { testNodeIn } from "../../../../core/model/user-dependencies";
 import { CrashLoops, loopText } from "../crash-loops";
 import { taskFile } from "../evidence";
 import { lastOwnLine } from "../task-output";

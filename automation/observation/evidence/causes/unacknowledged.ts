@@ -1,4 +1,4 @@
-import { Ledger, type OpenUpdate, wrongAgent } from "../../claims/ledger";
+import { Ledger, type OpenUpdate, wrongAgent } from "../../../drills/claims/ledger";
 import { oneLine, shownId } from "../../../report/text";
 import type { Evidence, TestEvidence } from "../evidence";
 import { type Cause, everythingSent, nodesWithRole } from "./cause";

@@ -1,4 +1,4 @@
-import { failsHealthCheck, troubleOf } from "../../../../core/readiness/user-trouble";
+import { failsHealthCheck, troubleOf } from "../../../../core/observation/user-trouble";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 import { securityProblem } from "./secured";

@@ -1,7 +1,7 @@
-import type { ClusterPlan } from "../../../../core/plan/types";
+import type { ClusterPlan } from "../../../../core/model/plan";
 import type { Decoder, PacketSink } from "./decoder";
 import { keyLineIn } from "./tls/key-ring";
-import { keyLogAddress, keyLogPort } from "../../../../core/plan/node-settings";
+import { keyLogAddress, keyLogPort } from "../../../../core/model/node-settings";
 
 /** The packets between the test and the agents of one host. */
 export interface AgentTraffic extends PacketSink {

@@ -1,4 +1,4 @@
-import { ownUserAgent } from "../../../../core/plan/own-requests";
+import { ownUserAgent } from "../../../../core/model/own-requests";
 import { type Message, tlsHandshake } from "../message";
 import { Body, RecordIoReader } from "./body";
 import { type Head, HttpReader } from "./http";

@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../../core/base/errors";
-import type { ClusterPlan } from "../../../../core/plan/types";
+import type { ClusterPlan } from "../../../../core/model/plan";
 import type { Reach } from "../recording";
 import type { AgentTraffic } from "./agent-traffic";
 import { Capture, type CaptureSite } from "./capture";

@@ -2,8 +2,8 @@ import { docker, dockerStream } from "../../../../core/engine/docker";
 import { inspectContainers } from "../../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../../core/engine/docker-types";
 import { errorMessage } from "../../../../core/base/errors";
-import type { ClusterPlan } from "../../../../core/plan/types";
-import { bridgeOf } from "../../../../core/plan/user-container-addresses";
+import type { ClusterPlan } from "../../../../core/model/plan";
+import { bridgeOf } from "../../../../core/placement/user-container-addresses";
 
 /** Follows the engine's events for commands that start in the user's containers. */
 export interface ExecWatch {

@@ -1,6 +1,6 @@
 import { dockerArgs, dockerFailure } from "../../../../core/engine/docker";
-import { startProgram, type StartedProgram } from "../../../../core/engine/program";
-import { LABEL } from "../../../../core/plan/labels";
+import { startProgram, type StartedProgram } from "../../../../core/system/program";
+import { LABEL } from "../../../../core/model/labels";
 
 export interface PipedOptions {
   readonly cluster: string;

@@ -1,9 +1,9 @@
 import { errorMessage } from "../../../../core/base/errors";
-import { filterOf, type Secrets } from "../../../../core/engine/redact";
+import { filterOf, type Secrets } from "../../../../core/redaction/redact";
 import { SchedulerProcesses } from "../delivery";
 import type { Gap, Message, Versions } from "../message";
 import { RecordFile } from "./record-file";
-import { LineFilter } from "./secrets";
+import { LineFilter } from "./redact-lines";
 import type { WireBody } from "./translate";
 
 export interface RecordOptions {

@@ -1,11 +1,11 @@
-import { ownServerName, ownUserAgent } from "../../../../core/plan/own-requests";
-import { isAgentOrTask } from "../../../../core/plan/subnet";
-import type { ClusterPlan, ReadinessNode } from "../../../../core/plan/types";
-import { bridgeOf, userAddressesIn } from "../../../../core/plan/user-container-addresses";
-import { isOwnQuery } from "../../../../core/readiness/dns";
+import { ownServerName, ownUserAgent } from "../../../../core/model/own-requests";
+import { isAgentOrTask } from "../../../../core/model/subnet";
+import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
+import { bridgeOf, userAddressesIn } from "../../../../core/placement/user-container-addresses";
+import { isOwnQuery } from "../../../../core/observation/dns";
 import { type Link, mesos, theTest } from "./contact-graph";
 import { isClientHello, offersTls13 } from "./tls/handshake";
-import { testNodeIn } from "../../../../core/plan/user-dependencies";
+import { testNodeIn } from "../../../../core/model/user-dependencies";
 
 const tcp = 6;
 const udp = 17;

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
-import { sortIntoActions } from "../../../observation/exchange/difference/actions";
+import { sortIntoActions } from "../../../observation/difference/actions";
 import { alignExchanges } from "./rows";
-import { timedCases, type TimedCase } from "../../../observation/exchange/difference/cases";
+import { timedCases, type TimedCase } from "../../../observation/difference/cases";
 import type { Exchange } from "../../../observation/exchange/message";
 import { casesOf, findingLabel, testStart, tiedFindings } from "../../explanation";
 import { placeFault } from "../../fault-moment";

@@ -1,7 +1,7 @@
 import type { Exchange, Message } from "../../../observation/exchange/message";
-import { final } from "../../../observation/exchange/difference/action";
-import { sortIntoActions } from "../../../observation/exchange/difference/actions";
-import { matchActions, type Matched, type Side } from "../../../observation/exchange/difference/match";
+import { final } from "../../../observation/difference/action";
+import { sortIntoActions } from "../../../observation/difference/actions";
+import { matchActions, type Matched, type Side } from "../../../observation/difference/match";
 
 /** A message next to its counterpart in the other record. At least one of them is present. */
 export interface AlignedRow {

@@ -1,14 +1,14 @@
-import type { PlanInputs } from "../../../../core/plan/inputs";
-import type { ClusterPlan, ReadinessNode } from "../../../../core/plan/types";
-import { askEach, askNode } from "../../../../core/readiness/ask";
-import { buildIn } from "../../../../core/readiness/observe";
-import { located } from "../../../../core/inventory/host-addresses";
+import type { PlanInputs } from "../../../../core/model/inputs";
+import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
+import { askEach, askNode } from "../../../../core/observation/ask";
+import { buildIn } from "../../../../core/observation/observe";
+import { located } from "../../../../core/records/host-addresses";
 import type { Build } from "../../../report/run-report";
 import { clip } from "../../../../core/base/text";
 import { type Warning, warningsWith } from "../../../report/warnings";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";
-import { ownerName } from "../../../../core/plan/changes/types";
+import { ownerName } from "../../../../core/model/changes";
 
 /** An image chooses what it reports, so its length needs a limit. */
 const longestText = 100;

@@ -6,7 +6,7 @@ import { reportedBuilds } from "./builds";
 import type { Companion, CellFindings } from "./companion";
 import { userContainers } from "./containers";
 import { crashLoopWatch } from "./crash-loops";
-import { hiddenValues } from "./hidden-values";
+import { hiddenValues } from "./redaction";
 import { ownCrashWatch } from "./own-crashes";
 import { TestStatus } from "./status";
 import { upgradeDuringTest } from "./upgrade";

@@ -1,5 +1,5 @@
-import { located } from "../../../../core/inventory/host-addresses";
-import { statusIn } from "../../../observation/claims/fields";
+import { located } from "../../../../core/records/host-addresses";
+import { statusIn } from "../../../observation/exchange/fields";
 import type { OwnCrash } from "../../../observation/evidence/facts";
 import {
   crashedProxies,

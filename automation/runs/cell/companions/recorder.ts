@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { errorMessage } from "../../../../core/base/errors";
-import type { SecretFilter } from "../../../../core/plan/hidden/filter";
-import type { ClusterPlan } from "../../../../core/plan/types";
+import type { SecretFilter } from "../../../../core/redaction/filter";
+import type { ClusterPlan } from "../../../../core/model/plan";
 import { recordExchange } from "../../../observation/recorder/recording";
 import { isFarewell } from "../../../observation/exchange/delivery";
 import { exchangeFile, type Gap, noKeyLog } from "../../../observation/exchange/message";

@@ -3,7 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { getCACertificates } from "node:tls";
 import { clientConfigFolder } from "../../../engine/engine-choice";
-import { runProgram } from "../../../engine/program";
+import { runProgram } from "../../../system/program";
 import { readClientConfig, type RegistryAuth } from "../../../engine/client-config";
 import { basic, loginKey, registryHost, type Registry } from "../login";
 

@@ -1,7 +1,7 @@
-import { referencesFor } from "../../../config/images/references";
+import { referencesFor } from "../../../model/spec/image-references";
 import { readdir } from "node:fs/promises";
 import * as path from "node:path";
-import type { ImageSource } from "../../../config/spec";
+import type { ImageSource } from "../../../model/spec/spec";
 import { isReusable } from "../../../../legacy/data/install-tree";
 import type { MesosRole } from "../../../mesos/flags/flags";
 import { packageRoot } from "../../../system/paths";
@@ -15,7 +15,7 @@ import { readTree, type InstallTree } from "./layout";
 import { sharedLibraries } from "./libraries";
 import { hostLibraryFolder, inImage, pack, type Packed } from "./pack";
 import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "../../registry/look-up";
-import { agentProgram, masterProgram } from "../../../plan/node-paths";
+import { agentProgram, masterProgram } from "../../../model/node-paths";
 
 /**
  * Builds an image from the user's `make install` output, along with the shared libraries it needs from this

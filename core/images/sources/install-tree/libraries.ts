@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { PreconditionError } from "../../../base/errors";
-import { runProgram } from "../../../engine/program";
+import { runProgram } from "../../../system/program";
 import { listFirst } from "../../../base/text";
 
 /** The shared libraries that some binaries need from this machine. */

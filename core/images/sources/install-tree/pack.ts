@@ -8,7 +8,7 @@ import { copyIntoContext, withContextFolder } from "../../build/context";
 import { build, type BuiltImage } from "../../engine-images";
 import type { ImageOptions } from "../../registry/look-up";
 import type { InstallTree } from "./layout";
-import { cniConfigFolder } from "../../../plan/node-paths";
+import { cniConfigFolder } from "../../../model/node-paths";
 
 /**
  * The folder in the image for libraries copied from this machine. They take precedence over the base image's

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { unescape } from "node:querystring";
-import { redaction } from "../../../engine/redact";
+import { redaction } from "../../../redaction/redact";
 import type { DownloadSettings } from "../../build/download-job";
 import { namesLoopback, type DownloadEnvironment } from "../../proxy/machine";
 import { passwordRedaction, proxyAddress, type ProxySettings } from "../../proxy/settings";

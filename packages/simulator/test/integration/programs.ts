@@ -177,7 +177,7 @@ export async function read(program: Program, path: string): Promise<Record<strin
   const get = (at: string): Promise<Response> =>
     fetch(`http://127.0.0.1:${program.port}${at}`, { signal: AbortSignal.timeout(2_000) });
   try {
-    // A real Mesos that has no /health yet can crash on its metrics: see core/readiness/observe.ts.
+    // A real Mesos that has no /health yet can crash on its metrics: see core/observation/observe.ts.
     if (path === "/metrics/snapshot" && (await get("/health")).status === 404) return undefined;
     const response = await get(path);
     return response.ok ? ((await response.json()) as Record<string, unknown>) : undefined;

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import type { ReadinessNode } from "../../../../core/plan/types";
-import { resumeProgram, stopProgram } from "../../../../core/readiness/keeper";
+import type { ReadinessNode } from "../../../../core/model/plan";
+import { resumeProgram, stopProgram } from "../../../../core/readiness/rollout/keeper";
 import { eventually, Framework, type Json, type Offer, type Status } from "../../../helpers/framework";
 import { scalar } from "../messages";
 import { Task } from "../task";

@@ -4,13 +4,13 @@ import { stringify } from "yaml";
 import { judgeRefused, runExitCode } from "../../../../automation/runs/results/verdicts";
 import { verdictTable } from "../../../../automation/report/formats/table";
 import { planned } from "../../../../automation/cli/info/plan";
-import { clusterNotes, matrixNotes } from "../../../../core/plan/notes";
+import { clusterNotes, matrixNotes } from "../../../../core/change/notes";
 import { reviewCluster } from "../../../../core/config/compatibility/review";
-import { ConfigError } from "../../../../core/config/problems/problem";
+import { ConfigError } from "../../../../core/validation/problem";
 import { allVersions } from "../../../../core/mesos/versions";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "../problems";
 import { cellResult, runReport } from "../../report/fixtures";
-import { noteLine } from "../../../../core/config/compatibility/rule";
+import { noteLine } from "../../../../core/model/spec/rule";
 
 const OLD = 'mesos: { version: "1.3.0", image: simulator }\nagents: [{ version: «"0.28.3" }]';
 

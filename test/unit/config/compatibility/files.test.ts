@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { planCluster } from "../../../../core/plan/cluster";
 import { reviewCluster } from "../../../../core/config/compatibility/review";
-import type { HostFacts } from "../../../../core/config/compatibility/rule";
+import type { HostFacts } from "../../../../core/model/spec/rule";
 import { clusterRules } from "../../../../core/config/compatibility/rules";
 import { cluster, clusterFile } from "../problems";
 import { planInputs } from "../../fixtures";

@@ -6,7 +6,7 @@ import {
 } from "../../../../core/config/compatibility/pairs";
 import type { PairFinding } from "../../../../core/config/compatibility/pairs";
 import { reviewCluster } from "../../../../core/config/compatibility/review";
-import { type HostFacts, noteLine } from "../../../../core/config/compatibility/rule";
+import { type HostFacts, noteLine } from "../../../../core/model/spec/rule";
 import { allRules, clusterRules, findRule, ruleIdRule } from "../../../../core/config/compatibility/rules";
 import { buildContainers } from "../../../../core/config/containers/containers";
 import type {
@@ -15,7 +15,7 @@ import type {
   ImageSource,
   MastersSpec,
   RuleNote,
-} from "../../../../core/config/spec";
+} from "../../../../core/model/spec/spec";
 import { agentGroup, clusterSpec, sshTarget } from "../../fixtures";
 import { longSentences } from "../../sentences";
 import { securityScenes } from "./security-scenes";

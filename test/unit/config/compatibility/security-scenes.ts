@@ -1,4 +1,4 @@
-import type { ClusterSpec, Flags } from "../../../../core/config/spec";
+import type { ClusterSpec, Flags } from "../../../../core/model/spec/spec";
 import { agentGroup, clusterSpec, marathon } from "../../fixtures";
 
 type Env = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import type { AgentGroupSpec, ClusterSpec, Flags, JsonObject } from "../../../../core/config/spec";
+import type { AgentGroupSpec, ClusterSpec, Flags, JsonObject } from "../../../../core/model/spec/spec";
 import { agentGroup, clusterSpec, marathon } from "../../fixtures";
 
 interface Scene {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { RecordedRun } from "../../../../automation/observation/exchange/difference/cases";
-import { explainFailure, listChanges } from "../../../../automation/observation/exchange/difference/compare";
-import type { RecordComparison } from "../../../../automation/observation/exchange/difference/result";
-import { mismatches } from "../../../../automation/observation/exchange/difference/shape";
+import type { RecordedRun } from "../../../../automation/observation/difference/cases";
+import { explainFailure, listChanges } from "../../../../automation/observation/difference/compare";
+import type { RecordComparison } from "../../../../automation/observation/difference/result";
+import { mismatches } from "../../../../automation/observation/difference/shape";
 import type { Json } from "../../../../automation/observation/exchange/message";
-import { refusedRequests } from "../../../../automation/observation/exchange/refusals";
+import { refusedRequests } from "../../../../automation/observation/difference/refusals";
 import { Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();

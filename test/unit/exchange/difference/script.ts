@@ -1,6 +1,6 @@
-import type { Case } from "../../../../automation/observation/exchange/difference/cases";
-import { explainFailure } from "../../../../automation/observation/exchange/difference/compare";
-import type { RecordComparison } from "../../../../automation/observation/exchange/difference/result";
+import type { Case } from "../../../../automation/observation/difference/cases";
+import { explainFailure } from "../../../../automation/observation/difference/compare";
+import type { RecordComparison } from "../../../../automation/observation/difference/result";
 import type {
   Exchange,
   Gap,

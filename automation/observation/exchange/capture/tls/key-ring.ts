@@ -1,4 +1,4 @@
-import { keyLogPort } from "../../../../../core/plan/node-settings";
+import { keyLogPort } from "../../../../../core/model/node-settings";
 
 /** A connection that cannot be read further without a secret. */
 export interface Waiter {

@@ -1,4 +1,4 @@
-import { ownServerName } from "../../../../../core/plan/own-requests";
+import { ownServerName } from "../../../../../core/model/own-requests";
 import type { Reader } from "../tcp";
 import {
   headerSize,

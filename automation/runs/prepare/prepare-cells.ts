@@ -1,0 +1,202 @@
+import type { ClusterSpec, TestSpec } from "../../../core/model/spec/spec";
+import { upgradedCluster } from "../../../core/config/matrix/test-upgrade";
+import { needsNetworkTools } from "../../../core/drills/faults";
+import type { PlanInputs } from "../../../core/model/inputs";
+import type { TestLibmesos } from "../../../core/model/test-libmesos";
+import type { WorkOptions } from "../../../core/engine/docker";
+import { impliedEnvironment } from "../../../core/engine/container-environment";
+import { LibmesosError, prepareLibmesos } from "../../../core/checks/libmesos";
+import { keyLogs, type Preloads } from "../../../core/checks/preloads";
+import type { Recorder } from "../../observation/exchange/recording";
+import { type ImageAnswer, registryOf } from "../../../core/images/registry/look-up";
+import { drillToolsImage } from "../../../core/images/sources/helper-images";
+import { prepareRecorder } from "../../observation/recorder/image";
+import { cellPlatform } from "../../../core/hosts/platform";
+import { enginePlatform, x86 } from "../../../core/images/platform";
+import { checkPlatform, resolveImages, type ResolveOptions } from "../../../core/images/resolve";
+import { errorMessage, PreconditionError } from "../../../core/base/errors";
+import { isPrecondition } from "../../../core/connection/failure";
+import { readContents } from "../../../core/system/secrets";
+import { maxPreparations } from "../scheduling/next-step";
+import type { ChosenCell } from "../selection/selection";
+import { prepareTest } from "../test/test-program";
+import { contentsOf, secretVariables } from "../../../core/plan/contents";
+import { selectedMachine } from "../../../core/system/machine-selection";
+import { shareLocalImages } from "../../../core/images/from-this-machine";
+import { sendTestFiles, type TestCopies } from "../test/test-copies";
+
+/** A cell's images, or a message saying why they are unavailable. */
+export type Prepared = PlanInputs["images"] | string;
+
+/** The images and libraries of the cells of a run. */
+export interface Preparation {
+  /** The images of the cells that have been prepared, keyed by cell index. */
+  readonly images: ReadonlyMap<number, Prepared>;
+  /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
+  readonly testImage: string | undefined;
+  /** Set if that image runs on another machine. */
+  readonly testCopies?: TestCopies | undefined;
+  /** Each cell's libmesos, keyed by cell index. */
+  readonly libmesos: ReadonlyMap<number, TestLibmesos | undefined>;
+  /** The libraries with which each cell's nodes log their TLS keys, keyed by cell index. Empty without a recorder. */
+  readonly keyLogs: ReadonlyMap<number, Preloads>;
+  /** Undefined if `test.record` is false. */
+  readonly recorder?: Recorder | undefined;
+  /** Prepares a cell that `onlyFirst` left out. Returns undefined if that was interrupted. */
+  readonly prepare: (cell: ChosenCell) => Promise<Prepared | undefined>;
+  /** Interrupts the calls of `prepare`, and waits for them. */
+  readonly close: () => Promise<void>;
+}
+
+interface Request {
+  readonly run: string;
+  readonly test: TestSpec;
+  /** In the order of need. */
+  readonly cells: readonly ChosenCell[];
+  /** Whether to leave the images of all cells but the first to `prepare`. */
+  readonly onlyFirst?: boolean;
+}
+
+/**
+ * Prepares the secrets, the test's program and the images, before any cell's timer starts. Skips refused
+ * cells, and stops if the run is interrupted. A cell whose images are unavailable does not block the others.
+ * @throws PreconditionError if a secret, the test's program or its image is missing, or if the test cannot
+ * use libmesos
+ */
+export async function prepareCells(
+  { run, test, cells, onlyFirst = false }: Request,
+  given: WorkOptions & Pick<ResolveOptions, "refresh">,
+): Promise<Preparation> {
+  const closed = new AbortController();
+  const signal = AbortSignal.any([closed.signal, ...(given.signal === undefined ? [] : [given.signal])]);
+  const options = { ...given, signal };
+  const later: Promise<unknown>[] = [];
+  const close = async (): Promise<void> => {
+    closed.abort();
+    await Promise.allSettled(later);
+  };
+  const images = new Map<number, Prepared>();
+  const libmesos = new Map<number, TestLibmesos | undefined>();
+  const found = { images, libmesos, keyLogs: new Map<number, Preloads>() };
+  const wanted = cells.filter(({ cell }) => cell.refused.length === 0);
+  const secrets = wanted.flatMap(({ cell }) => contentsOf(cell.cluster)).filter(({ secret }) => secret);
+  readContents([...secretVariables(test.env, "test"), ...secrets]);
+  if (wanted.length === 0)
+    return { ...found, testImage: undefined, prepare: () => Promise.resolve(undefined), close };
+  const clusters = wanted.map(({ cell }) => cell.cluster);
+  const platform = await platformOf(clusters, options);
+  const resolving = { ...options, platform, known: new Map<string, Promise<ImageAnswer>>() };
+  const refusals = await Promise.allSettled(clusters.map((cluster) => checkPlatform(cluster, resolving)));
+  const mayStart = refusals.some(({ status }) => status === "fulfilled");
+  const emulated =
+    clusters.some(({ libmesos: version }) => version !== undefined) && (await enginePlatform()) !== x86;
+  const testImage = await prepareTest(test, run, { ...options, platform: emulated ? x86 : undefined });
+  // Build this alongside the cells' images, which take much longer on a first run.
+  const recorder =
+    test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
+  await prepareAppImages(clusters, options);
+  const isRemote = selectedMachine() !== undefined;
+  const testCopies = isRemote && testImage !== undefined ? await sendTestFiles(test, options) : undefined;
+  const libmesosOf = libmesosOnce(test, testImage, options);
+  const stopped = (): boolean => signal.aborted;
+  const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {
+    if (stopped()) return;
+    try {
+      libmesos.set(index, await libmesosOf(cell.cluster));
+      if (!withImages) return;
+      const kept = await resolveImages(cell.cluster, resolving);
+      if (recorder !== undefined)
+        found.keyLogs.set(index, await keyLogs(cell.cluster, kept, undefined, options));
+      // Fetch the upgrade's images now, so that they do not count toward the cell's time.
+      if (test.upgrade !== undefined)
+        await resolveImages(upgradedCluster(cell.cluster, test.upgrade), { ...resolving, kept });
+      images.set(index, kept);
+      if (cell.drill !== undefined && needsNetworkTools(cell.drill, cell.cluster.target.kind === "local"))
+        await drillToolsImage({
+          ...options,
+          platform,
+          refresh: false,
+          registry: registryOf(cell.cluster.registry),
+        });
+    } catch (error) {
+      if (stopped()) return;
+      if (!(error instanceof PreconditionError) || error instanceof LibmesosError) throw error;
+      images.set(index, error.message);
+    }
+  };
+  const queue = wanted.values();
+  const drain = async (): Promise<void> => {
+    // Check every cell's libmesos now, because one that the test cannot load ends the run.
+    for (const cell of queue) await prepare(cell, !onlyFirst || cell === wanted[0]);
+  };
+  const ends = await Promise.allSettled(Array.from({ length: maxPreparations }, drain));
+  const prepareLater = async (cell: ChosenCell): Promise<Prepared | undefined> => {
+    const preparing = prepare(cell, true);
+    later.push(preparing);
+    await preparing.catch((error: unknown) => {
+      // Other cells are running by now, so a missing engine does not end the run.
+      if (!isPrecondition(error)) throw error;
+      images.set(cell.index, errorMessage(error));
+    });
+    return images.get(cell.index);
+  };
+  const prepared = {
+    ...found,
+    testImage,
+    testCopies,
+    recorder: await recorder,
+    prepare: prepareLater,
+    close,
+  };
+  for (const end of ends) if (end.status === "rejected") throw end.reason;
+  return prepared;
+}
+
+/** Mesos pulls the images of Docker apps itself, unless the engine has one under that name. */
+async function prepareAppImages(
+  clusters: readonly ClusterSpec[],
+  options: WorkOptions & Pick<ResolveOptions, "refresh">,
+): Promise<void> {
+  const [first] = clusters;
+  if (first?.target.kind !== "local" || (options.refresh !== true && selectedMachine() === undefined)) return;
+  const { appImages, pullAgain } = await import("../../../core/change/app-images.js");
+  const names = [...new Set(clusters.flatMap(appImages))];
+  await shareLocalImages(names, { ...options, registry: registryOf(first.registry) });
+  if (options.refresh === true) await pullAgain(first, names, options);
+}
+
+/** Returns the platform of the cells' hosts. All cells have the same target. */
+async function platformOf(
+  [first]: readonly ClusterSpec[],
+  { signal }: WorkOptions,
+): Promise<string | undefined> {
+  if (first === undefined) return undefined;
+  return cellPlatform(first, signal).catch((error: unknown) => {
+    // An interrupted run starts no cell.
+    if (signal?.aborted === true) return undefined;
+    throw error;
+  });
+}
+
+/** Prepares each release of libmesos once, however many cells use it. */
+function libmesosOnce(
+  test: TestSpec,
+  image: string | undefined,
+  work: WorkOptions,
+): (cluster: ClusterSpec) => Promise<TestLibmesos | undefined> {
+  const known = new Map<string, Promise<TestLibmesos | undefined>>();
+  const prepare = async (cluster: ClusterSpec): Promise<TestLibmesos | undefined> => {
+    const inherited = image === undefined ? process.env : await impliedEnvironment(image);
+    return prepareLibmesos(cluster, { image, env: { ...inherited, ...test.env } }, work);
+  };
+  return async (cluster) => {
+    // A service gets the library as every container does.
+    if (cluster.libmesos === undefined || test.service !== undefined) return undefined;
+    // The library is then meant for the user's containers, since no master could call back a test on this machine.
+    if (selectedMachine() !== undefined && image === undefined && !("LIBPROCESS_IP" in test.env))
+      return undefined;
+    const prepared = known.get(cluster.libmesos) ?? prepare(cluster);
+    known.set(cluster.libmesos, prepared);
+    return prepared;
+  };
+}

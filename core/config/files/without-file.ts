@@ -1,0 +1,28 @@
+import { advise } from "../../base/advice";
+import type { Problem } from "../../validation/problem";
+
+/** The options that set these keys of a cluster that has no file. */
+const options: readonly (readonly [key: RegExp, option: string])[] = [
+  [/\.version$|^cluster\.mesos$/, "--mesos"],
+  [/\.image$/, "--image"],
+  [/^cluster\.masters/, "--masters"],
+  [/^cluster\.agents/, "--agents"],
+  [/^cluster\.name$/, "--name"],
+];
+
+/** Rewords a problem of a cluster that was described by options alone, so that the user has no keys to edit. */
+export function withoutFile(problem: Problem): Problem {
+  const path = options.find(([key]) => key.test(problem.path))?.[1] ?? problem.path;
+  const remedy = problem.cure
+    .replace(/, or allow: \[[\w-]+\]$/, "")
+    .replaceAll(/\bimage: (?=\w+\b)/g, "--image ");
+  const needsFile = /\b[a-z]\w*: \S/.test(remedy);
+  return {
+    ...problem,
+    place: { file: "command line", line: 0, column: 0 },
+    path,
+    cure: needsFile
+      ? `${remedy}\n  keys need a cluster file; to write one: ${advise("init", "cluster.yaml")}`
+      : remedy,
+  };
+}

@@ -1,0 +1,52 @@
+import { advise } from "../../base/advice";
+import type { Fault, View } from "../../validation/fault";
+import { isMapping, valueAt } from "../../base/json";
+import { printable } from "../../base/text";
+
+/** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
+export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source: string): Fault | undefined {
+  if (!isMapping(value)) return undefined;
+  // For a script's settings, the source is the name of a function.
+  const file = /\.(?:ya?ml|json)$/.test(source) ? printable(source) : "FILE";
+  if (wanted === "Matrix" && documentKind(value) === "Cluster") {
+    return {
+      path: ["kind"],
+      at: "value",
+      message: "this file describes one cluster, and a matrix is needed here",
+      remedy: `use \`${advise("up", file)}\` for one cluster, or write kind: Matrix and add axes: and test:`,
+    };
+  }
+  if (wanted === "Cluster" && documentKind(value) === "Matrix") {
+    return {
+      path: ["kind"],
+      at: "value",
+      message: "this file describes a matrix, and one cluster is needed here",
+      remedy: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
+    };
+  }
+  if (isMapping(value.services) && !("kind" in value) && !("cluster" in value)) {
+    return {
+      path: ["services"],
+      at: "key",
+      message: "this looks like a Compose file",
+      remedy: `create a file that names it, and use that one: ${advise("init", `${wanted.toLowerCase()}.yaml`, "--compose", file)}`,
+    };
+  }
+  if ("config" in value && !("kind" in value)) {
+    return {
+      path: ["config"],
+      at: "key",
+      message: "this looks like a stack's config (Pulumi.<stack>.yaml)",
+      remedy: `write a file with apiVersion: mesos-matrix/v1 and kind: ${wanted}, or use \`${advise("pulumi", "up")}\` with the stack`,
+    };
+  }
+  return undefined;
+}
+
+/** Returns a document's `kind`, ignoring letter case, or undefined if it is neither Cluster nor Matrix. */
+export function documentKind(document: unknown): "Cluster" | "Matrix" | undefined {
+  const kind = valueAt(document, ["kind"]);
+  return (["Cluster", "Matrix"] as const).find(
+    (one) => typeof kind === "string" && one.toLowerCase() === kind.toLowerCase(),
+  );
+}

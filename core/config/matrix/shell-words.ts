@@ -1,0 +1,64 @@
+import { testValueRule } from "../fields/test-variables";
+import { show, yamlText } from "../../validation/fault";
+
+/** Shell operators. Users almost never intend to pass these as literal arguments. */
+const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
+const shells = /(?:^|\/)(?:ba|da|z|k)?sh$/;
+const password = /\$\{MESOS_MATRIX_SECRET\}|\$MESOS_MATRIX_SECRET\b/g;
+
+/**
+ * Warns if a command contains shell syntax, because commands are not run by a shell. It is only a warning, since the
+ * user may mean the characters literally.
+ */
+export function shellSyntaxWarnings(key: string, command: readonly string[]): string[] {
+  return [...(key === "command" ? passwordWarnings(command) : []), ...syntaxWarnings(key, command)];
+}
+
+/** Warns of a variable whose value is meant to come from the user's shell. */
+export function unexpandedVariables(env: Readonly<Record<string, unknown>> = {}): string[] {
+  return Object.entries(env).flatMap(([key, value]) => {
+    if (typeof value === "string" && /^MESOS_MATRIX_\w+$/.test(value))
+      return `test.env.${key}: ${show(value)} reaches the test as text\n  write "\${${value}}"`;
+    const [, name] = /^\$\{?(?!MESOS_)([A-Z]\w*)\}?$/.exec(typeof value === "string" ? value : "") ?? [];
+    if (name === undefined) return [];
+    return `test.env.${key}: ${show(value)} reaches the test unchanged, because no shell reads it\n  write { secret: { env: ${name} } }`;
+  });
+}
+
+/** We do not replace the password in a command, so only the script after a shell's `-c` can refer to it. */
+function passwordWarnings(command: readonly string[]): string[] {
+  const shell = command.findIndex((word) => shells.test(word));
+  const option = shell < 0 ? -1 : command.findIndex((word, i) => i > shell && /^-[a-z]*c[a-z]*$/.test(word));
+  const script = option < 0 ? -1 : command.findIndex((word, i) => i > option && !word.startsWith("-"));
+  const [written] = command.flatMap((word, i) => (i === script ? [] : (word.match(password) ?? [])));
+  if (written === undefined) return [];
+  return [
+    `test.command: ${show(written)} reaches the test unchanged, because other users could read a password in its arguments\n  read MESOS_MATRIX_SECRET from the environment, or pass it on under test.env`,
+  ];
+}
+
+function syntaxWarnings(key: string, command: readonly string[]): string[] {
+  const [program = ""] = command;
+  if (shells.test(program)) return [];
+  const variables = command.flatMap((word) => {
+    const finding = testValueRule(key === "command" ? word.replaceAll(password, "") : word);
+    return finding === undefined ? [] : [`test.${key}: ${finding.message}\n  ${finding.remedy}`];
+  });
+  const word = command.find((one) => shellOperators.includes(one));
+  if (word !== undefined) {
+    return [
+      `test.${key}: no shell reads the command, so ${program} gets ${show(word)} as an argument\n  write [sh, -c, ${show(command.join(" "))}]`,
+    ];
+  }
+  if (!/^[\w.-]+\s+\S/.test(program)) return variables;
+  const parts = program.split(/\s+/);
+  // Each item may be a command of its own, as in the script of a CI job.
+  const isScript = command.every((word) => /^[\w./][\w./-]* /.test(word));
+  const needsShell = (isScript && command.length > 1) || /[|&;<>$"']/.test(program);
+  const meant = needsShell
+    ? ["sh", "-c", show(command.join(isScript ? " && " : " "))]
+    : [...parts, ...command.slice(1).map(yamlText)];
+  return [
+    `test.${key}: the program is called ${show(program)}, with the space\n  write [${meant.join(", ")}]`,
+  ];
+}

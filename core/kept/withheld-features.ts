@@ -1,0 +1,55 @@
+// Features that a running cluster does not get by itself, because adding them would replace its containers.
+import { advise } from "../base/advice";
+import type { ClusterSpec } from "../model/spec/spec";
+import type { ClusterPlan } from "../model/plan";
+import { leaderAddressUse, leaderName } from "../model/spec/leader-address";
+import { tlsMode } from "../mesos/flags/ssl";
+import type { PlanInputs } from "../model/inputs";
+import { leaderProxyOf } from "../model/node-settings";
+
+/** Says how to ask for such a feature, both with the CLI and with a program's stack. */
+export function renewalRemedy(effect: string): string {
+  return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true ${advise("pulumi", "up")}; ${effect}`;
+}
+
+/** A new name replaces a node, so a cluster of an earlier release gets none until the user writes the roles. */
+export function keepingWithoutNames(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
+  const { nodeNames = [], ...rest } = spec;
+  if (deployed === undefined || !nodeNames.some(({ isImplied }) => isImplied)) return spec;
+  const hasNames = deployed.containers.some(({ role, aliases }) => role !== "user" && aliases !== undefined);
+  return hasNames || deployed.containers.every(({ role }) => role !== "user") ? spec : rest;
+}
+
+/** Whether an earlier release gave a cluster Mesos-DNS without a resolver. Adding one would replace its agents. */
+export function lacksResolver(plan: Pick<ClusterPlan, "containers"> | undefined): boolean {
+  const roles = plan?.containers.map(({ role }) => role) ?? [];
+  return roles.includes("mesos-dns") && !roles.includes("resolver");
+}
+
+/**
+ * An earlier release ignored `leader.mesos` in a container or an app. Such a cluster stays without the proxy until the
+ * user asks for it, because masters with TLS would be replaced for the sake of their certificates.
+ */
+export function keepingWithoutLeader(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
+  if (leaderAddressUse(spec) !== "implied" || deployed === undefined || leaderProxyOf(deployed)) return spec;
+  const hadName = JSON.stringify([deployed.containers, deployed.apps]).includes(leaderName);
+  return hadName ? { ...spec, leaderAddress: false } : spec;
+}
+
+/**
+ * Returns the deployed images that may be reused. An `apache` image of an earlier mesos-matrix release has no TLS, so it
+ * is dropped when TLS is turned on, which replaces its containers anyway.
+ */
+export function keptImages(
+  spec: ClusterSpec,
+  deployed: ClusterPlan | undefined,
+): PlanInputs["images"] | undefined {
+  if (deployed === undefined || deployed.containers.some(({ env }) => tlsMode(env) !== "off"))
+    return deployed?.images;
+  const outdated = [spec.masters, ...spec.agents].flatMap(({ image, env }, i) =>
+    image.kind === "apache" && (spec.tls === true || tlsMode(env) !== "off")
+      ? [i === 0 ? "masters" : `agents[${i - 1}]`]
+      : [],
+  );
+  return Object.fromEntries(Object.entries(deployed.images).filter(([owner]) => !outdated.includes(owner)));
+}

@@ -1,0 +1,141 @@
+import type { ClusterPlan, HostPlan, SshHostPlan } from "./plan";
+
+/** Identifies a host for as long as it is in the cluster, whatever its address becomes. */
+export function hostId({ id, ip }: Pick<SshHostPlan, "id" | "ip">): string {
+  return id ?? ip;
+}
+
+export function isSameHost(
+  one: Pick<SshHostPlan, "id" | "ip">,
+  other: Pick<SshHostPlan, "id" | "ip">,
+): boolean {
+  return hostId(one) === hostId(other);
+}
+
+/**
+ * Returns the suffix for a host's Pulumi resource names, which is empty for this machine. Names must differ between
+ * hosts, because Pulumi does not move resources when their provider's host changes.
+ */
+export function hostSuffix(host: HostPlan): string {
+  return host.kind === "local" ? "" : `@${hostId(host)}`;
+}
+
+/** The resource name of a container or volume: `agent-1`, or `agent-1@10.0.0.7` on an SSH host. */
+export function logicalName(
+  { hosts }: Pick<ClusterPlan, "hosts">,
+  { key, host }: { readonly key: string; readonly host: string },
+): string {
+  const found = hosts.find((one) => one.key === host);
+  if (found === undefined) throw new Error(`${key} is on host ${host}, which the plan does not have`);
+  return `${key}${hostSuffix(found)}`;
+}
+
+/** The key of the volume that holds an agent's work_dir. */
+export function workDirKey(agent: string): string {
+  return `${agent}-work`;
+}
+
+/** The Pulumi type of `Cluster`. It is part of the URN of each of a cluster's resources. */
+export const clusterType = "mesos:cluster:MesosCluster";
+
+const kinds: Readonly<Record<string, ResourceKind>> = {
+  "docker:index/container:Container": "container",
+  "docker:index/volume:Volume": "volume",
+  "docker:index/network:Network": "network",
+};
+
+/** The names of the Pulumi `Command` resources. Existing stacks store them, so they must never change. */
+export const COMMAND = {
+  readiness: "ready",
+  retirement: "retired",
+  /** Removes the containers that a killed update created but did not record. */
+  orphans: "orphans",
+  /** Counts a Pulumi program's updates. */
+  update: "update",
+  /** Holds the plan that the last update has applied. */
+  appliedPlan: "applied-plan",
+  /** Sends the apps to Marathon, and waits until all are healthy. */
+  allApps: "all-apps",
+  /** Records an app that has been deployed. */
+  app: (app: string): string => `${app}-applied`,
+  /** Removes an agent's Docker tasks. */
+  tasks: (agent: string): string => `${agent}-tasks`,
+  /** Waits until a new machine's SSH port responds. */
+  reachable: (machine: string): string => `${machine}-reachable`,
+  /** Waits until a new machine has Docker. */
+  machine: (machine: string): string => `${machine}-prepared`,
+} as const;
+
+/**
+ * Extracts the app, agent or machine from a command resource's name: `app-shop` for `app-shop-applied`. Undefined if
+ * the command is of another kind.
+ */
+export function subjectOf(kind: "app" | "tasks" | "machine", name: string): string | undefined {
+  const ending = COMMAND[kind]("");
+  return name.endsWith(ending) ? name.slice(0, -ending.length) : undefined;
+}
+
+/** Maps a Pulumi resource to its kind in a plan. Undefined for resources that plans do not describe. */
+export function kindOf(type: string, name: string): ResourceKind | undefined {
+  if (type !== "command:local:Command") return kinds[type];
+  if (subjectOf("app", name)?.startsWith("app") === true) return "app";
+  const withoutHost = name.replace(/@.*$/, "");
+  if (/^agent[\d-]*$/.test(subjectOf("tasks", withoutHost) ?? "")) return "tasks";
+  return (["readiness", "retirement"] as const).find((kind) => COMMAND[kind] === withoutHost);
+}
+
+/** Pulumi's name for a resource of a cluster or host pool: `ci/agent-1`. No key contains a slash. */
+export function scopedName(owner: string, name: string): string {
+  return `${owner}/${name}`;
+}
+
+/**
+ * Extracts the name of the cluster or host pool from a resource's URN. Returns undefined for stacks from release 0.2.0,
+ * whose resource names have no such prefix.
+ */
+export function ownerOf(urn: string): string | undefined {
+  return /::([^:/]+)\/[^:]*$/.exec(urn)?.[1];
+}
+
+/**
+ * Extracts the type and name from `urn:pulumi:stack::project::parent$type::owner/name`. The cluster prefix is stripped
+ * from the name, so it is the same in stacks from every release.
+ */
+export function typeAndName(urn: string): readonly [type: string, name: string] {
+  const [types = "", name = ""] = urn.split("::").slice(-2);
+  return [types.split("$").at(-1) ?? "", name.slice(name.indexOf("/") + 1)];
+}
+
+/** Extracts a resource's name from its URN, with any cluster prefix. The name itself may contain `::`. */
+export function resourceName(urn: string): string {
+  return urn.split("::").slice(3).join("::");
+}
+
+/** Extracts the `hostId` from the name of a resource on a host: `master-1@10.0.0.11`, `h1@10.0.0.11-check`. */
+export function hostOfResource(urn: string): string | undefined {
+  return /@(\d+(?:\.\d+){3,})/.exec(typeAndName(urn)[1])?.[1];
+}
+
+/** Whether a resource is one of a cluster or of its machines. One without an owner in its name counts for any. */
+export function belongsTo(
+  cluster: string,
+  { urn, parent = "" }: { readonly urn: string; readonly parent?: string },
+): boolean {
+  return (ownerOf(urn) ?? cluster) === cluster || parent.endsWith(`::${cluster}-hosts`);
+}
+
+/** The name of a cluster's Docker network. It must never change, because running clusters are looked up by it. */
+export function networkName(cluster: string): string {
+  return `${cluster}-net`;
+}
+
+/**
+ * The kinds of resource in a plan. `retirement` stops containers that are no longer planned, `readiness` waits for the
+ * cluster, and `tasks` removes an agent's tasks when the agent is removed.
+ */
+export type ResourceKind = "container" | "volume" | "network" | "retirement" | "readiness" | "tasks" | "app";
+
+/** The name of a container's section in the config, which is also the key of its image. */
+export function sectionOf(container: string): string {
+  return `containers.${container}`;
+}

@@ -1,0 +1,26 @@
+import type { ClusterPlan } from "../model/plan";
+import { bridgeOf } from "./user-container-addresses";
+import { resolverNetwork } from "../model/subnet";
+
+/** A Docker network on an SSH host. */
+export interface HostNetwork {
+  readonly key: string;
+  readonly host: string;
+  readonly name: string;
+  /** Absent if Docker chooses the addresses. */
+  readonly addresses?: { readonly subnet: string; readonly gateway: string };
+}
+
+/** Lists a cluster's networks on SSH hosts: that of the user's containers, and one for each resolver. */
+export function hostNetworks(plan: Pick<ClusterPlan, "cluster" | "containers">): HostNetwork[] {
+  const { cluster, containers } = plan;
+  const ofResolvers = containers
+    .filter(({ role, network }) => role === "resolver" && network === "host")
+    .map(({ host }) => ({
+      key: "resolver",
+      host,
+      name: `${cluster}-resolver`,
+      addresses: resolverNetwork(cluster),
+    }));
+  return [...[bridgeOf(plan) ?? []].flat(), ...ofResolvers];
+}

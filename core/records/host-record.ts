@@ -1,0 +1,114 @@
+import { mkdirSync, rmSync } from "node:fs";
+import * as path from "node:path";
+import { hasLoginFiles, hostsInState, isSameLogin, readHostRecord } from "../ssh/stored-login";
+import { hostRecordFile } from "../system/state-folder";
+import type { ClusterPlan, SshHostPlan } from "../model/plan";
+import { replaceFile } from "../system/replace-file";
+import { endReservations } from "./login-files";
+import { hostId, isSameHost } from "../model/logical-names";
+import { sshHostsOf } from "../model/host-moves";
+
+/** A cluster's host, as recorded on this machine. */
+export interface RecordedHost extends SshHostPlan {
+  /** Set if the cluster's own stack created the host, and will delete it. */
+  readonly made?: true;
+  /** The ISO time at which Google deletes the host. */
+  readonly until?: string;
+}
+
+/**
+ * The hosts that this process has found in a stack's state, and that the record lacks or has with another login, because
+ * another machine created them. A preview must leave nothing behind, so they are recorded only with an update.
+ */
+const unrecorded = new Map<string, readonly RecordedHost[]>();
+
+/** Lets this process reach the hosts in a stack's state, even if this machine has never run the stack. */
+export function noteStoredHosts(cluster: string, resources: Parameters<typeof hostsInState>[0]): void {
+  const stored = hostsInState(resources, cluster);
+  const all = readHostRecord(cluster);
+  // A host whose key only the stack had is out of reach once it has left the stack.
+  const recorded = all.filter(
+    (host) => host.login.stored === undefined || stored.some((one) => isSameHost(one, host)),
+  );
+  if (recorded.length < all.length) write(cluster, recorded);
+  const isRecorded = (host: SshHostPlan): boolean =>
+    recorded.some(
+      (one) =>
+        isSameHost(one, host) &&
+        one.ip === host.ip &&
+        isSameLogin(one.login, host.login) &&
+        hasLoginFiles(one.login),
+    );
+  const hosts = stored
+    .filter((host) => !isRecorded(host))
+    .map((host): RecordedHost => (host.until === undefined ? host : { ...host, made: true }));
+  if (hosts.length === 0) unrecorded.delete(cluster);
+  else unrecorded.set(cluster, hosts);
+}
+
+/** Lets this process reach hosts at their new addresses, before an update has recorded those. */
+export function noteHosts(cluster: string, hosts: readonly SshHostPlan[]): void {
+  if (hosts.length > 0) unrecorded.set(cluster, merged(hosts, unrecorded.get(cluster) ?? []));
+}
+
+/**
+ * Records a cluster's hosts. Hosts that the cluster no longer uses stay in the record until `keepHosts` drops them,
+ * because Docker objects may have been left on them.
+ */
+export function recordHosts({ cluster, hosts }: Pick<ClusterPlan, "cluster" | "hosts">): void {
+  keep(cluster, sshHostsOf({ hosts }));
+}
+
+/** Records a machine that the cluster's own stack created, once its address is known. */
+export function recordMadeHost(cluster: string, host: SshHostPlan, until: string): void {
+  keep(cluster, [{ ...host, made: true, until }]);
+}
+
+/**
+ * Call this in a preview, which records nothing. It leaves the keys of an existing cluster to that cluster's record, so
+ * that a later destroy can delete them while this process still runs.
+ */
+export function relyOnRecordedHosts(cluster: string): void {
+  endReservations(recordedHosts(cluster).map(({ login }) => login));
+}
+
+function keep(cluster: string, hosts: readonly RecordedHost[]): void {
+  if (hosts.length === 0) return;
+  write(cluster, merged(hosts, recordedHosts(cluster)));
+  unrecorded.delete(cluster);
+  endReservations(hosts.map(({ login }) => login));
+}
+
+/** Returns the recorded hosts of a cluster, or an empty list for a local cluster. */
+export function recordedHosts(cluster: string): RecordedHost[] {
+  return merged(unrecorded.get(cluster) ?? [], readHostRecord(cluster));
+}
+
+function merged(hosts: readonly RecordedHost[], earlier: readonly RecordedHost[]): RecordedHost[] {
+  return [...hosts, ...earlier.filter((one) => !hosts.some((host) => isSameHost(one, host)))];
+}
+
+/** Removes the given hosts from a cluster's record, or all hosts if none are given. */
+export function removeRecordedHosts(cluster: string, keys?: readonly string[]): void {
+  const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
+  unrecorded.delete(cluster);
+  write(cluster, left);
+}
+
+/** Removes the hosts from a cluster's record that have none of these ids. */
+export function keepHosts(cluster: string, ids: readonly string[]): void {
+  const all = recordedHosts(cluster);
+  const left = all.filter((host) => ids.includes(hostId(host)));
+  if (left.length === all.length) return;
+  unrecorded.delete(cluster);
+  write(cluster, left);
+}
+
+function write(cluster: string, hosts: readonly RecordedHost[]): void {
+  if (hosts.length === 0) {
+    rmSync(hostRecordFile(cluster), { force: true });
+    return;
+  }
+  mkdirSync(path.dirname(hostRecordFile(cluster)), { recursive: true });
+  replaceFile(hostRecordFile(cluster), JSON.stringify(hosts));
+}

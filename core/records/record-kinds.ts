@@ -1,0 +1,76 @@
+// What a cluster's record contains, and what follows from that alone.
+import type { ClusterSpec, RegistrySpec } from "../model/spec/spec";
+import type { Ownership } from "../model/inputs";
+import type { RemoteMachine } from "../system/machine-selection";
+
+/**
+ * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
+ * Pulumi.
+ */
+export interface ClusterRecord {
+  readonly schema: 1;
+  readonly name: string;
+  readonly target: ClusterSpec["target"]["kind"];
+  /**
+   * The address of a local cluster's Docker engine. The engines of a remote cluster are in its host record. Absent in
+   * records up to 0.3.
+   */
+  readonly engine?: string | undefined;
+  /** The Google Cloud project of a run's machines. Absent in records of earlier releases. */
+  readonly project?: string | undefined;
+  /** The machine of that engine, if a run with `runOn` has created the cluster. */
+  readonly machine?: RemoteMachine | undefined;
+  /** The backend of the cluster's stack, from `pointerTo`. Absent in records up to 0.6. */
+  readonly backend?: string | undefined;
+  /** The stack's `organization/project/name`, once the stack has been seen. */
+  readonly stack?: string | undefined;
+  /** Whether the stack was created, and not deleted by us. Absent if a record of an earlier release does not say. */
+  readonly hasStack?: boolean | undefined;
+  readonly mesos: string;
+  /** The ISO time at which the cluster was created. */
+  readonly made: string;
+  readonly ownership: Ownership;
+  /** For a matrix cell, the working directory of its run. */
+  readonly folder?: string | undefined;
+  /** Whether a run deliberately left the cluster running. */
+  readonly kept: boolean;
+  /** The `test.env` variables from the matrix file, excluding secrets. Set only if a run left the cluster running. */
+  readonly testEnv?: Readonly<Record<string, string>> | undefined;
+  /** The new expiry as an ISO time, if the user has extended the cluster's lifetime. */
+  readonly extended: string | undefined;
+  /**
+   * The name of the separate stack that owns this cluster's machines. Undefined if the cluster runs on the user's
+   * machines or creates the machines itself.
+   */
+  readonly hostsFrom: string | undefined;
+  /** The arguments of the `up` command that created the cluster. Absent if it was created in another way. */
+  readonly given?: GivenCluster | undefined;
+  /** The cluster's registry. Its login names the variable or file that holds the password, never the password. */
+  readonly registry?: RegistrySpec | undefined;
+}
+
+/** A cluster file and the command-line options that were passed with it. */
+export interface GivenCluster {
+  /** The file's absolute path. Undefined if the cluster was created without a file. */
+  readonly file: string | undefined;
+  readonly image: string | undefined;
+  /** The master and agent counts from the command line. They are set only if no cluster file was given. */
+  readonly masters?: number | undefined;
+  readonly agents?: number | undefined;
+}
+
+/** Whether the record describes a pool of machines. */
+export function isPool(record: ClusterRecord | undefined): boolean {
+  return record !== undefined && !("plan" in record);
+}
+
+/**
+ * The lifecycle state of a warm (reusable) cluster. It is `in-use` during a test, and then moves through
+ * `used` and `resetting` to `ready`. A process must hold the cluster to change the state.
+ */
+export type WarmState = "in-use" | "used" | "resetting" | "ready";
+
+/** Whether the state means that a process is changing the cluster, or died while doing so. */
+export function isBusy(state: WarmState): boolean {
+  return state === "in-use" || state === "resetting";
+}

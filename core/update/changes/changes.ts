@@ -1,0 +1,323 @@
+import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
+import { agentsGoFirst } from "../../mesos/upgrades";
+import { SecretFilter } from "../../redaction/filter";
+import { learnPlan, learnVariables } from "../../redaction/in-cluster";
+import type { ClusterPlan, ReadinessNode, Role } from "../../model/plan";
+import { marathonEnd } from "./marathon-end";
+import { zookeeperPathIn } from "../../model/node-settings";
+import { impactsOf, lossesOfRemoval, reconciled, withImpact } from "../losses/impacts";
+import type { Impact } from "../../model/losses";
+import { effectOnAgents } from "./effects/agents";
+import { appChanges } from "./apps";
+import { effectOnMasters } from "./effects/masters";
+import { moveReasons } from "./effects/moves";
+import { labelKeys, layoutKeys } from "../rows/edits/causes";
+import { changedKeysOf } from "../rows/edits/values";
+import { withShiftedGroups } from "../rows/edits/shifted-groups";
+import { operationsBetween, renewedHosts } from "./operations";
+import { effectOnService, rerunJobs } from "./effects/services";
+import { ownersOf, type Owner } from "./owners";
+import { reasonsOf } from "./reasons";
+import { same } from "../../base/same";
+import { stepsOf } from "./steps";
+import type {
+  Change,
+  Consequence,
+  Described,
+  Effect,
+  PlanChanges,
+  Reason,
+  ResourceOperation,
+} from "../../model/changes";
+import { hostChanges, vacatedHosts } from "./hosts";
+import { appIds } from "../../model/spec/app-definition";
+import { count, list } from "../../base/text";
+import { effectOnZookeeper } from "./effects/zookeeper";
+
+/**
+ * Describes the effects of moving a cluster from one plan to another. Equal plans give no changes.
+ * @param lost the keys of the nodes whose data is gone already
+ */
+export function changesBetween(
+  before: ClusterPlan,
+  after: ClusterPlan,
+  lost: readonly string[] = [],
+): PlanChanges {
+  const operations = operationsBetween(before, after);
+  const owners = ownersOf(before, after, operations, lost);
+  const renewed = renewedHosts(before, after);
+  const filter = new SecretFilter();
+  for (const plan of [before, after]) learnPlan(plan, filter);
+  for (const { env } of [...before.containers, ...after.containers]) learnVariables(env, filter);
+  const endsMarathon = marathonEnd(before, after) !== undefined;
+  const impacts = impactsOf({ before, after, operations, lost }, owners);
+  const ofNodes = shared(
+    owners,
+    owners.flatMap((owner) => {
+      const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
+      return changeOf(owner, owners, operations, renewed, sideEffects, filter);
+    }),
+  );
+  const inTurn = owners.flatMap(({ takesTurns, replaced }) => (takesTurns ? replaced : []));
+  const described = [
+    ...withShiftedGroups(ofNodes, owners),
+    ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
+      ? []
+      : readinessChange(before, after, operations)),
+    ...appChanges(before, after, operations, filter),
+  ];
+  const changes = [
+    ...networkChange(before, after, operations).map((change) => withImpact(change)),
+    ...hostChanges(before, after),
+    ...[...described, ...indirectChanges(described, impacts)].map((change) =>
+      withImpact(change, impacts.get(change.subject)),
+    ),
+  ];
+  return {
+    changes: needsNewCluster(before, after)
+      ? changes.map((one) => asNewCluster(one, before))
+      : reconciled(before.containers.length === 0 ? asCreation(changes, after) : changes),
+    steps: [
+      ...(endsMarathon ? [endOfMarathon] : []),
+      ...stepsOf(
+        after,
+        operations,
+        inPlaceOrder(owners),
+        owners.flatMap(({ role, succession, moves }) =>
+          role === "zookeeper" && succession.kind === "rolling" ? moves.map(({ key }) => key) : [],
+        ),
+        inTurn,
+      ),
+    ],
+    operations,
+    vacatedHosts: vacatedHosts(before, after),
+    ...(inTurn.length > 0 && { mastersInTurn: inTurn.map((name) => name.replace(/@.*/, "")) }),
+    ...(endsMarathon && { endsMarathon }),
+  };
+}
+
+const endOfMarathon = "stop Marathon, erase its state, and end its framework with its tasks";
+
+function inPlaceOrder(owners: readonly Owner[]): string[] {
+  const keysOf = (wanted: Role): string[] =>
+    owners.flatMap(({ role, keptRunning }) => (role === wanted ? keptRunning : []));
+  const { before, after } = owners.find(({ role }) => role === "master")?.versions ?? {};
+  return (
+    agentsGoFirst(before, after) ? (["agent", "master"] as const) : (["master", "agent"] as const)
+  ).flatMap(keysOf);
+}
+
+/** Returns an empty plan, which serves as the baseline when a cluster is first created. */
+export function emptyPlan(plan: ClusterPlan): ClusterPlan {
+  return {
+    ...plan,
+    network: undefined,
+    volumes: [],
+    containers: [],
+    readiness: { ...plan.readiness, nodes: [] },
+    apps: [],
+  };
+}
+
+const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
+  zookeeper: effectOnZookeeper,
+  master: effectOnMasters,
+  agent: effectOnAgents,
+  "docker-proxy": effectOnService,
+  "leader-proxy": effectOnService,
+  marathon: effectOnService,
+  "mesos-dns": effectOnService,
+  resolver: effectOnService,
+  "load-balancer": effectOnService,
+  user: effectOnService,
+};
+
+function changeOf(
+  owner: Owner,
+  owners: readonly Owner[],
+  operations: readonly ResourceOperation[],
+  renewed: ReadonlySet<string>,
+  sideEffects: readonly Consequence[],
+  filter: SecretFilter,
+): Described[] {
+  const keys = new Set([...owner.after, ...owner.before].map(({ key }) => key));
+  const touched = operations.filter(({ kind, key }) => kind === "container" && keys.has(key));
+  if (touched.length === 0 && owner.keptRunning.length === 0) return [];
+  const machines = owner.after.some(({ host }) => renewed.has(host))
+    ? [
+        {
+          what: `other machines in place of ${list([...renewed])}`,
+          key: "target",
+          edit: { action: "Replace the machines", settings: [{ key: "target", how: "changed" } as const] },
+        },
+      ]
+    : [];
+  const reasons = [...machines, ...moveReasons(owner, owners), ...reasonsOf(owner, filter)];
+  const { consequences, dangers } = effects[owner.role](owner);
+  return [
+    {
+      subject: owner.name,
+      reasons,
+      touched,
+      consequences: [...consequences, ...newPorts(owner), ...sideEffects],
+      dangers,
+    },
+  ];
+}
+
+/** Names the recreated containers whose ports on this machine Docker chooses anew. */
+function newPorts({ before, replaced }: Owner): Consequence[] {
+  const keys = before
+    .filter(({ key, publish }) => replaced.includes(key) && publish.some(({ at }) => at === undefined))
+    .map(({ key }) => key);
+  const text = `new ports at 127.0.0.1 for ${list(keys)}; addresses stay`;
+  return keys.length === 0 ? [] : [{ about: "endpoints", text }];
+}
+
+/** Returns a warning that Marathon will restart, if a change to the masters can trigger a leader election. */
+function onMarathon(
+  { role, keptRunning, replaced, deleted }: Owner,
+  owners: readonly Owner[],
+): Consequence[] {
+  const marathon = owners.find((owner) => owner.role === "marathon");
+  const stays = marathon !== undefined && marathon.before.length > 0 && marathon.after.length > 0;
+  const isElection = role === "master" && keptRunning.length + replaced.length + deleted.length > 0;
+  return stays && isElection ? [{ about: "frameworks", text: marathonFailover }] : [];
+}
+
+/** Gives a change to each part that loses something although none of its containers changes, so that no loss is dropped. */
+function indirectChanges(described: readonly Described[], impacts: ReadonlyMap<string, Impact>): Described[] {
+  const subjects = new Set(described.map(({ subject }) => subject));
+  return [...impacts]
+    .filter(([subject, { losses }]) => losses.length > 0 && !subjects.has(subject))
+    .map(([subject]) => ({
+      subject,
+      reasons: [
+        {
+          what: "it is affected by the rest of the update",
+          key: subject,
+          edit: { follows: [subject, ...layoutKeys] },
+        },
+      ],
+      touched: [],
+      consequences: [],
+      dangers: [],
+    }));
+}
+
+/** Everything in a cluster that does not exist yet is one edit. */
+function asCreation(changes: readonly Change[], { readiness: { nodes }, apps }: ClusterPlan): Change[] {
+  const having = (wanted: Role): ReadinessNode[] => nodes.filter(({ role }) => role === wanted);
+  const version = having("master")[0]?.version ?? "";
+  const parts = [count(having("master").length, "master"), count(having("agent").length, "agent")];
+  if (apps.length > 0) parts.push(count(apps.flatMap(({ definition }) => appIds(definition)).length, "app"));
+  const edit = { action: `Create a cluster of Mesos ${version} with ${list(parts)}` };
+  return changes.map((change) => ({
+    ...change,
+    reasons: change.reasons.map((reason) => ({ ...reason, edit })),
+  }));
+}
+
+/** Only a comparison of two files gets here, because `planChange` refuses another ZooKeeper path. */
+function needsNewCluster(before: ClusterPlan, after: ClusterPlan): boolean {
+  const hasMasters = ({ containers }: ClusterPlan): boolean =>
+    containers.some(({ role }) => role === "master");
+  return hasMasters(before) && hasMasters(after) && zookeeperPathIn(before) !== zookeeperPathIn(after);
+}
+
+function asNewCluster(change: Change, before: ClusterPlan): Change {
+  const losses =
+    change.subject === "masters" ? lossesOfRemoval(before, "the cluster must be created again") : [];
+  return withImpact(change, { losses, kept: [] });
+}
+
+/** If the masters and all agent groups have the same change, reports it once, under the `mesos` or `flags` key. */
+function shared(owners: readonly Owner[], changes: readonly Described[]): Described[] {
+  const everyone = owners.filter(({ role }) => role === "master" || role === "agent").map(({ name }) => name);
+  const all = changes.filter(({ subject }) => everyone.includes(subject));
+  if (all.length < everyone.length || everyone.length < 2) return [...changes];
+  const common = ({ subject, reasons }: Described): Reason[] =>
+    reasons.map((reason) => {
+      const key = reason.key.startsWith(`${subject}.`) ? reason.key.slice(subject.length + 1) : "";
+      if (!/^(?:version|image|flags\..*)$/.test(key)) return reason;
+      const everywhere = all.every((other) =>
+        other.reasons.some(
+          ({ what, key: theirs }) => what === reason.what && theirs === `${other.subject}.${key}`,
+        ),
+      );
+      if (!everywhere) return reason;
+      const sharedKey = key.startsWith("flags.") ? key : `mesos.${key}`;
+      const settings = (reason.edit?.settings ?? []).map((one) => ({
+        ...one,
+        key: one.key.replace(reason.key, () => sharedKey),
+      }));
+      return {
+        ...reason,
+        key: sharedKey,
+        edit: { action: "Update the masters and agents", ...reason.edit, settings },
+      };
+    });
+  return changes.map((change) => ({ ...change, reasons: common(change) }));
+}
+
+function networkChange(
+  before: ClusterPlan,
+  after: ClusterPlan,
+  operations: readonly ResourceOperation[],
+): Described[] {
+  const network = operations.find(({ kind, key }) => kind === "network" && key === "network");
+  if (network === undefined) return [];
+  const was = before.network?.subnet ?? "none";
+  const is = after.network?.subnet ?? "none";
+  const edit =
+    network.operation === "replace"
+      ? { action: "Change the subnet", settings: changedKeysOf("target.subnet", was, is) }
+      : { follows: ["target"] };
+  const reasons: Reason[] = [
+    ...(was === is ? [] : [{ what: `subnet ${was} -> ${is}`, key: "the cluster's network", edit }]),
+    ...(same(before.labels, after.labels)
+      ? []
+      : [
+          {
+            what: "labels of everything in the cluster",
+            key: "mesos-matrix:run, ttl",
+            edit: { follows: Object.values(labelKeys) },
+          },
+        ]),
+  ];
+  const consequences: Consequence[] =
+    network.operation === "create"
+      ? []
+      : [{ about: "endpoints", text: "the network and every container on it are recreated" }];
+  return [{ subject: "network", reasons, touched: [], consequences, dangers: [] }];
+}
+
+/**
+ * Describes a change to the readiness check alone, such as its timeout or the expected version. Such a change affects
+ * no running container.
+ */
+function readinessChange(
+  before: ClusterPlan,
+  after: ClusterPlan,
+  operations: readonly ResourceOperation[],
+): Described[] {
+  if (!operations.some(({ kind, operation }) => kind === "readiness" && operation === "update")) return [];
+  const was = before.readiness.timeoutSeconds;
+  const is = after.readiness.timeoutSeconds;
+  const key = before.readiness.task === after.readiness.task ? "mesos-matrix itself" : "readyTask";
+  const edit =
+    key === "readyTask"
+      ? { settings: changedKeysOf(key, before.readiness.task ?? false, after.readiness.task ?? false) }
+      : { follows: ["target"] };
+  const reasons =
+    was === is
+      ? [{ what: "what is checked before the cluster counts as ready", key, edit }]
+      : [
+          {
+            what: `deadline ${was} s -> ${is} s`,
+            key: "readyTimeout",
+            edit: { settings: changedKeysOf("readyTimeout", `${was} s`, `${is} s`) },
+          },
+        ];
+  return [{ subject: "readiness", reasons, touched: [], consequences: [], dangers: [] }];
+}

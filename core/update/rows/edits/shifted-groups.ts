@@ -1,0 +1,76 @@
+// A group of agents is known by its position. One that is inserted, removed or moved gives its neighbours' agents other
+// settings, although the user has edited none of theirs.
+import { same } from "../../../base/same";
+import { list, plural } from "../../../base/text";
+import { flagOf } from "../../../model/node-settings";
+import type { ContainerPlan } from "../../../model/plan";
+import type { Owner } from "../../changes/owners";
+import type { Described, Edit } from "../../../model/changes";
+import { groupSettings } from "./nodes";
+
+/** Attributes the changes of all shifted groups to the one edit that has shifted them. */
+export function withShiftedGroups(changes: readonly Described[], owners: readonly Owner[]): Described[] {
+  const groups = owners
+    .filter(({ role }) => role === "agent")
+    .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  const shift = shiftIn(groups);
+  return changes.map((change) => {
+    if (shift?.groups.includes(change.subject) !== true) return change;
+    const group = groups.find(({ name }) => name === change.subject);
+    const isNew = group?.before.length === 0;
+    const reasons = change.reasons.map((reason) =>
+      isNew || isPositional(reason.key, change.subject) ? { ...reason, edit: shift.edit } : reason,
+    );
+    return { ...change, reasons };
+  });
+}
+
+/** Versions, variables and mounts keep their own row, because they may have been edited as well. */
+function isPositional(key: string, group: string): boolean {
+  return ["count", "attributes", "resources"].some((name) => key === `${group}.${name}`);
+}
+
+function shiftIn(groups: readonly Owner[]): { groups: string[]; edit: Edit } | undefined {
+  const was = groups.flatMap(({ before }) => signatureOf(before));
+  const is = groups.flatMap(({ after }) => signatureOf(after));
+  const at = was.findIndex((signature, i) => i < is.length && signature !== is[i]);
+  const first = groups[at];
+  if (first === undefined) return undefined;
+  const shifted = groups.filter((_, i) => was[i] !== is[i]);
+  const agents = shifted.flatMap(({ before, after }) =>
+    before.slice(0, after.length).map(({ key }) => key.replace(/@.*/, "")),
+  );
+  const fact = `Groups are known by their position, so ${list(agents, 3)} ${plural(agents.length, "gets", "get")} another group's settings on top of the old data.`;
+  const found = (
+    action: string,
+    agent: ContainerPlan | undefined,
+    remedy: string,
+  ): { groups: string[]; edit: Edit } => ({
+    groups: shifted.map(({ name }) => name),
+    edit: {
+      action,
+      settings: agent ? groupSettings(first.name, agent).slice(0, 1) : [],
+      note: `${fact} ${remedy}`,
+    },
+  });
+  if (is.length > was.length && isWithin(was, is))
+    return found("Insert a group of agents", first.after[0], "Add it at the end to avoid that.");
+  if (is.length < was.length && isWithin(is, was))
+    return found("Remove a group of agents", first.before[0], "The last group's agents are removed instead.");
+  return same(was.toSorted(), is.toSorted())
+    ? found("Reorder the groups of agents", undefined, "Keep their order to avoid that.")
+    : undefined;
+}
+
+/** The ports are left out, because each agent on an ssh host gets its own. */
+function signatureOf(agents: readonly ContainerPlan[]): string[] {
+  const [agent] = agents;
+  if (agent === undefined) return [];
+  const resources = flagOf(agent, "resources")?.replace(/;?ports:[^;]*/, "");
+  return [JSON.stringify([agents.length, flagOf(agent, "attributes"), resources])];
+}
+
+/** Whether a list has all items of another, in their order. */
+function isWithin(items: readonly string[], all: readonly string[]): boolean {
+  return all.reduce((found, item) => (item === items[found] ? found + 1 : found), 0) === items.length;
+}

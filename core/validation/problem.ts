@@ -1,0 +1,83 @@
+import { advise } from "../base/advice";
+import { printable, withRemedy } from "../base/text";
+
+/**
+ * A position in a user's file. Line and column are 1-based, or both 0 for a problem with the whole file
+ * (missing, too big, not text).
+ */
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** One problem in the user's config. All strings except `place.file` are safe to print on a terminal. */
+export interface Problem {
+  /** The problem's location. For settings from a program, `file` names the function or resource, and `line` is 0. */
+  readonly place: Place;
+  /** The key path: `cluster.agents[0].count`, `mesos-matrix:cluster.masters` or "". */
+  readonly path: string;
+  /** A user-facing description of the invalid value and the rule that it breaks. */
+  readonly message: string;
+  /** What to write instead. */
+  readonly cure: string;
+  /** The id of the compatibility rule that was broken, if any. */
+  readonly rule?: string;
+}
+
+/** An error that lists all the problems in a config file, in the order in which they appear. */
+export class ConfigError extends Error {
+  override readonly name = "ConfigError";
+  constructor(
+    readonly problems: readonly Problem[],
+    options?: ErrorOptions,
+  ) {
+    super(problems.map(formatProblem).join("\n"), options);
+  }
+}
+
+/** Renames `remedy` to `cure`, its released name in a `Problem`. */
+export function withCure<T extends { readonly remedy: string }>({
+  remedy,
+  ...rest
+}: T): Omit<T, "remedy"> & Pick<Problem, "cure"> {
+  return { ...rest, cure: remedy };
+}
+
+/** Builds the error for a file or folder that cannot be used at all. */
+export function fileError(
+  file: string,
+  message: string,
+  remedy: string,
+  options?: ErrorOptions,
+): ConfigError {
+  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure: remedy }], options);
+}
+
+/** Builds the error for an invalid command-line argument or API option. */
+export function optionError(path: string, message: string, remedy: string): ConfigError {
+  return new ConfigError([
+    { place: { file: "command line", line: 0, column: 0 }, path, message, cure: remedy },
+  ]);
+}
+
+/**
+ * Formats a problem as `file:line:column: path: message`, with the remedy on the next line. A problem with the whole
+ * file is formatted as `file: message`.
+ */
+export function formatProblem(problem: Problem): string {
+  const { place } = problem;
+  const position = place.line === 0 ? "" : `:${place.line}:${place.column}`;
+  return `${printable(place.file)}${position}: ${problemText(problem)}`;
+}
+
+/** Formats a problem's key path, message and remedy, without the file name and position. */
+export function problemText({ path, message, cure, rule }: Problem): string {
+  const hints = rule === undefined ? [] : [explainHint(rule)];
+  return withRemedy(path === "" ? message : `${path}: ${message}`, cure, ...hints);
+}
+
+/** Returns the hint that tells the user where to read more about a rule. */
+export function explainHint(rule: string): string {
+  return `details: ${advise("explain", rule)}`;
+}
