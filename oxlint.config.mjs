@@ -1,24 +1,6 @@
-import * as path from "node:path";
 import { defineConfig } from "oxlint";
 
-const below = (parent, names) => names.split(" ").map((name) => `${parent}/${name}`);
-const pure = below("core", "base mesos config plan");
-/** The layers, lowest first. A layer may import only from itself and from lower layers. */
-const layers = [
-  ...pure,
-  ...below("core", "engine readiness apps system pulumi inventory images hosts checks security change"),
-  "components",
-  ...below("automation/clusters", "access removal machines update warm"),
-  ...below("automation", "observation/exchange report"),
-  ...below("automation/observation", "recorder claims evidence"),
-  ...below(
-    "automation",
-    "worker drills runs operations doctor explain preview terminal library cli declarations",
-  ),
-];
-/** The highest layer that each folder of legacy/ may import. */
-const legacy = { "legacy/data": "core/change", "legacy/api": "automation/runs" };
-const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];
+const product = ["index.ts", "{core,components,automation,legacy}/**/*.ts"];
 
 // Restricted imports: some modules are reserved for the readers of stored data (see CONTRIBUTING.md).
 const reading = [
@@ -62,7 +44,6 @@ const stateFiles = {
   message: "Call stack-state.ts or stack-lock.ts: nothing else knows Pulumi's files.",
 };
 const restricted = [...reading, oldCode, ...owning, processes, stateFiles];
-const allowing = (...patterns) => restricted.filter((pattern) => !patterns.includes(pattern));
 
 // A later override replaces the patterns of an earlier override, so each must list every pattern that applies.
 const never = (files, patterns) => ({
@@ -70,28 +51,19 @@ const never = (files, patterns) => ({
   rules: { "no-restricted-imports": ["error", { patterns }] },
 });
 
-const upwards = "Imports point one way: automation/, components/, core/ (CONTRIBUTING.md).";
-
-/** Limits the imports of files at one depth of a layer. A relative path means something else at every depth. */
-function limit(files, reserved = restricted) {
-  const folder = [...layers, ...Object.keys(legacy)].find((name) => files.startsWith(`${name}/`));
-  const level = layers.indexOf(legacy[folder] ?? folder);
-  const relative = (other) => path.posix.relative(path.posix.dirname(files), other).replaceAll(".", "\\.");
-  const regex = [...layers.slice(level + 1), "packages", "images"]
-    .map((other) => `^${relative(other)}/`)
-    .join("|");
-  const purity = {
-    group: [...impure, "**/base/wait"],
-    message: `${folder} is pure: no Pulumi, no processes, no network.`,
-  };
-  return never(files, [{ regex, message: upwards }, ...(level < pure.length ? [purity] : []), ...reserved]);
-}
-
-const atEveryDepth = (folder) => [0, 1, 2, 3].map((depth) => limit(`${folder}/${"*/".repeat(depth)}*.ts`));
+/** Lifts some of the restrictions for these files. */
+const allow = (files, ...lifted) =>
+  never(
+    files,
+    restricted.filter((pattern) => !lifted.includes(pattern)),
+  );
 
 /** For the programs that are bundled into images. */
 const standalone = (...allowed) => ({
-  regex: `^(\\.\\./)+(core/(${layers.flatMap((name) => (name.startsWith("core/") && !allowed.includes(name) ? name.slice(5) : [])).join("|")})|components|automation|legacy|packages)/`,
+  group: [
+    ...["core", "components", "automation", "legacy", "packages"].map((folder) => `../**/${folder}/**`),
+    ...allowed.flatMap((folder) => [`!../**/${folder}`, `!../**/${folder}/**`]),
+  ],
   message: "This program runs inside an image, and must not import the product.",
 });
 
@@ -106,6 +78,7 @@ const on = (prefix, names) =>
 
 export default defineConfig({
   plugins: ["typescript", "import"],
+  jsPlugins: ["./packages/toolchain/lint/boundaries.js"],
   categories: { correctness: "off" },
   options: { typeAware: true, reportUnusedDisableDirectives: "error", maxWarnings: 0 },
   ignorePatterns: ["dist/**", "**/*.mjs", "examples/frameworks/*/{.venv,.env,target}/**"],
@@ -170,7 +143,7 @@ export default defineConfig({
       },
     },
     {
-      files: ["index.ts", "{core,components,automation,legacy}/**/*.ts"],
+      files: product,
       excludeFiles: ["core/inventory/deployed.ts"],
       rules: {
         "no-restricted-properties": [
@@ -199,76 +172,60 @@ export default defineConfig({
       rules: { "no-undef": "off" },
     },
     {
-      files: [
-        "index.ts",
-        "{core,components,automation,legacy}/**/*.ts",
-        "packages/simulator/src/**/*.ts",
-        "images/**/*.ts",
-      ],
+      files: [...product, "packages/simulator/src/**/*.ts", "images/**/*.ts"],
       rules: { "import/no-cycle": ["error", { ignoreExternal: true, ignoreTypes: false }] },
     },
-    ...layers.flatMap(atEveryDepth),
-    ...Object.keys(legacy).map((folder) => limit(`${folder}/*.ts`)),
-    never("index.ts", [{ regex: "^\\./automation/", message: upwards }, ...restricted]),
-    limit("core/system/program.ts", []),
-    never("core/config/compose/run.ts", [{ regex: "^\\.\\./\\.\\./[^bm]", message: upwards }]),
+    { files: product, rules: on("own/", "imports pure one-assignment") },
+    never(product, restricted),
+    allow("core/system/program.ts", processes),
+    allow("core/config/compose/run.ts", processes),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
-    limit(
-      "automation/clusters/removal/{remove-cluster,clean-hosts,forget-host,without-state}.ts",
-      allowing(removing),
-    ),
-    limit("automation/clusters/warm/reset.ts", allowing(removing)),
-    limit("core/lifetime/ownership.ts", allowing(expiring)),
-    ...["core/records/login-files.ts", "legacy/data/locks.ts"].map((file) => limit(file, allowing(locking))),
+    allow("automation/clusters/removal/{remove-cluster,clean-hosts,forget-host,without-state}.ts", removing),
+    allow("automation/clusters/warm/reset.ts", removing),
+    allow("core/lifetime/ownership.ts", expiring),
+    allow(["core/records/login-files.ts", "legacy/data/locks.ts"], locking),
     // These lock something other than a cluster: an image build, an upload, a run's folder, ports, and the caretakers' slots.
-    ...[
-      "core/system/reservation.ts",
-      "core/pulumi/plugins.ts",
-      "core/images/one-builder.ts",
-      "core/images/upload/spool.ts",
-      "automation/runs/run-context.ts",
-      "automation/clusters/warm/{slots,caretaker-main}.ts",
-    ].map((files) => limit(files, allowing(locking))),
-    // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
-    limit("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", allowing(...reading)),
-    // The readers of stored data.
-    limit("core/inventory/declarations.ts", allowing(oldCode, ...reading)),
-    limit("core/records/holds/hold.ts", allowing(oldCode, locking)),
-    ...[
-      "core/inventory/{cluster-record,stored-plans,warm-record}.ts",
-      "core/images/sources/build-inputs.ts",
-      "core/images/sources/install-tree/install-tree.ts",
-      "automation/report/warnings.ts",
-    ].map((files) => limit(files, allowing(oldCode))),
-    // The public entry points.
-    ...[
-      "components/index.ts",
-      "components/hosts/gcp-hosts.ts",
-      "components/program/cluster-spec.ts",
-      "automation/library/{automation,matrix,matrix-spec,spec-from-argument}.ts",
-      "automation/terminal/json.ts",
-    ].map((files) => limit(files, allowing(oldCode))),
-    limit("core/pulumi/stack-lock.ts", allowing(stateFiles)),
-    limit("core/pulumi/stack-state.ts", allowing(stateFiles, oldCode)),
-    never("packages/simulator/{src,bench}/**/*.ts", [standalone("core/base", "core/mesos")]),
-    never(
-      below("images", "load-balancer/bridge docker-tasks/docker-proxy leader/proxy").map(
-        (folder) => `${folder}/**/*.ts`,
-      ),
-      [standalone()],
-    ),
-    {
-      files: ["core/mesos/**/*.ts", "core/config/**/*.ts", "core/plan/**/*.ts"],
-      excludeFiles: [
-        "core/config/files/load.ts",
-        "core/config/similar-files.ts",
-        "core/config/compose/run.ts",
+    allow(
+      [
+        "core/system/reservation.ts",
+        "core/pulumi/plugins.ts",
+        "core/images/one-builder.ts",
+        "core/images/upload/spool.ts",
+        "automation/runs/run-context.ts",
+        "automation/clusters/warm/{slots,caretaker-main}.ts",
       ],
-      rules: {
-        "no-restricted-globals": ["error", "process", "Date"],
-        "no-restricted-properties": ["error", { object: "Date", property: "now" }],
-      },
-    },
+      locking,
+    ),
+    // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
+    allow("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", ...reading),
+    // The readers of stored data.
+    allow("core/inventory/declarations.ts", oldCode, ...reading),
+    allow("core/records/holds/hold.ts", oldCode, locking),
+    allow(
+      [
+        "core/records/{cluster-record,warm-record}.ts",
+        "core/inventory/stored-plans.ts",
+        "core/images/sources/build-inputs.ts",
+        "core/images/sources/install-tree/install-tree.ts",
+        "automation/report/warnings.ts",
+      ],
+      oldCode,
+    ),
+    // The public entry points.
+    allow(
+      [
+        "components/index.ts",
+        "components/hosts/gcp-hosts.ts",
+        "components/program/cluster-spec.ts",
+        "automation/library/{automation,matrix,matrix-spec,spec-from-argument}.ts",
+        "automation/terminal/json.ts",
+      ],
+      oldCode,
+    ),
+    allow("core/pulumi/stack-lock.ts", stateFiles),
+    allow("core/pulumi/stack-state.ts", stateFiles, oldCode),
+    never("packages/simulator/{src,bench}/**/*.ts", [standalone("core/base", "core/mesos")]),
+    never("images/{load-balancer/bridge,docker-tasks/docker-proxy,leader/proxy}/**/*.ts", [standalone()]),
     {
       files: ["test/**/*.ts", "packages/simulator/test/**/*.ts"],
       rules: { "typescript/no-non-null-assertion": "off" },

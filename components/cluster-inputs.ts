@@ -1,3 +1,4 @@
+// Pure.
 import { hasLeaderAddress } from "../core/model/spec/leader-address";
 import { hasPrivateValue } from "../core/model/spec/private-values";
 import type { AgentGroupSpec, ClusterSpec, Flags, MastersSpec, TargetSpec } from "../core/model/spec/spec";

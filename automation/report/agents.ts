@@ -1,3 +1,4 @@
+// Pure.
 import { count, list } from "../../core/base/text";
 import { groupBy, sum } from "../../core/base/collections";
 import type { CellAgent, CellResult } from "./run-report";

@@ -1,3 +1,4 @@
+// Pure.
 import { joinRemedy } from "../../core/base/text";
 import type { CellResult, Claim, DrillResult, TestCase } from "./run-report";
 import { duration } from "./text";

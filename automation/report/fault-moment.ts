@@ -1,5 +1,5 @@
 // Ties a fault at a message to the record. The gate and the recorder number messages independently, and the record is
-// made on the scheduler's side of the gate: it has the calls that were lost, but not the events and answers.
+// made on the scheduler's side of the gate: it has the calls that were lost, but not the events and answers. Pure.
 import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../core/base/collections";
 import type { MessageMoment } from "../../core/model/spec/drill-spec";

@@ -1,4 +1,4 @@
-// What a run knows about a cell once it has its verdict.
+// What a run knows about a cell once it has its verdict. Pure.
 import type { CellResult } from "./report-types.generated";
 
 /** A verdict, with its reason and exit code. */

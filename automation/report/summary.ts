@@ -1,3 +1,4 @@
+// Pure.
 import { advise } from "../../core/base/advice";
 import { count, list, plural } from "../../core/base/text";
 import { groupBy } from "../../core/base/collections";

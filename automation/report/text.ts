@@ -1,3 +1,4 @@
+// Pure.
 import { clip, printable } from "../../core/base/text";
 import { longestId } from "../observation/exchange/mask";
 

@@ -1,3 +1,4 @@
+// Pure.
 import { releasedId } from "../../legacy/data/warning-ids";
 import type { CellResult, WarningId } from "./report-types.generated";
 

@@ -1,3 +1,4 @@
+// Pure.
 import { advise } from "../../core/base/advice";
 import { printableLines } from "../../core/base/text";
 import type { DangerId } from "../../core/mesos/dangers";

@@ -1,3 +1,4 @@
+// Impure.
 import { addAbortListener, once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 

@@ -1,3 +1,4 @@
+// Pure.
 import type { ClusterChange } from "../model/cluster-change";
 import type { AppPlan } from "../model/plan";
 

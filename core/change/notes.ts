@@ -1,3 +1,4 @@
+// Pure.
 import { advise } from "../base/advice";
 import { reviewCluster } from "../config/compatibility/review";
 import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";

@@ -1,4 +1,4 @@
-// Decides which nodes an update must stop, restart or declare gone. Everything here is pure.
+// Decides which nodes an update must stop, restart or declare gone. Pure.
 import type { ContainerSummary } from "../engine/docker-queries";
 import { majorityOf } from "../mesos/majority";
 import { type ClusterChange, type Deployed, readdressedIn } from "../model/cluster-change";

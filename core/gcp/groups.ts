@@ -1,4 +1,4 @@
-// Recognises our resources in a Google Cloud project, without any state.
+// Recognises our resources in a Google Cloud project, without any state. Pure.
 import { groupBy } from "../base/collections";
 import { count, list } from "../base/text";
 import { accountId, firewallKeys, ownerOfNetwork } from "../placement/gcp";

@@ -1,3 +1,4 @@
+// Pure.
 import type { GcpPlan } from "../placement/gcp";
 
 /** An organisation policy, as Resource Manager's `getEffectiveOrgPolicy` reports it. */

@@ -1,3 +1,4 @@
+// Pure.
 import type { GcpTargetSpec } from "../model/spec/spec";
 
 /** A Compute Engine quota, as `regions.get` and `projects.get` list it. */

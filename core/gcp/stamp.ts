@@ -1,4 +1,4 @@
-// Networks, firewall rules and service accounts take no labels, so their descriptions say who owns them.
+// Networks, firewall rules and service accounts take no labels, so their descriptions say who owns them. Pure.
 import type { Ownership } from "../model/inputs";
 
 /** The ownership that a description records. */

@@ -1,4 +1,4 @@
-// Chooses other zones for a run's machines if Google has none left in the usual one.
+// Chooses other zones for a run's machines if Google has none left in the usual one. Pure.
 import { numbers } from "../base/collections";
 import type { GcpTargetSpec } from "../model/spec/spec";
 import { type GcpMachinePlan, zoneOf } from "../placement/gcp";

@@ -1,5 +1,5 @@
 // Decides which of a cluster's hosts each listed machine is. An address alone does not say: a machine may get a new one
-// when it reboots, and its old one may pass to another machine.
+// when it reboots, and its old one may pass to another machine. Pure.
 import type { Deployed } from "../model/cluster-change";
 import type { RemoteHost } from "../model/inputs";
 import { hostId } from "../model/logical-names";

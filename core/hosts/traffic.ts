@@ -1,3 +1,4 @@
+// Pure.
 import type { WantedPorts } from "../placement/addresses-and-ports";
 import type { PortsOf } from "../model/inputs";
 import type { Role } from "../model/plan";

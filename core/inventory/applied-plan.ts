@@ -1,3 +1,4 @@
+// Pure.
 import { differences } from "../model/differences";
 import { same } from "../base/same";
 import type { ResourceOperation } from "../model/changes";

@@ -1,3 +1,4 @@
+// Pure.
 import { byOwner, type Labelled, type OwnIds } from "../model/identity";
 import type { StartedPulumi } from "../pulumi/lock-decision";
 

@@ -1,4 +1,4 @@
-// What to tell the user about another stack's cluster of the same name.
+// What to tell the user about another stack's cluster of the same name. Pure.
 import { advise } from "../base/advice";
 import { printable } from "../base/text";
 import { someOf } from "../pulumi/state-recovery";

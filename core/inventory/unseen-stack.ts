@@ -1,5 +1,5 @@
 // A stack that we cannot see is not absent. Pulumi Cloud gives the same answer for a stack that was deleted, and for one
-// that the login may not read.
+// that the login may not read. Pure.
 import { advise } from "../base/advice";
 
 /** A stack that was created, and was not found. */

@@ -1,3 +1,4 @@
+// Pure.
 /** A task in the operator API. Source: apache/mesos include/mesos/v1/mesos.proto. */
 export interface OperatorTask {
   readonly task_id: Id;

@@ -1,5 +1,5 @@
 // Pulumi's lock names a host and a pid. That proves nothing: CI runners and containers share host names, and cannot see
-// each other's processes. So we note each Pulumi process that we start, and release only the locks of those.
+// each other's processes. So we note each Pulumi process that we start, and release only the locks of those. Pure.
 
 export interface StackLock {
   readonly id: string;

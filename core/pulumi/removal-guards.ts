@@ -1,3 +1,4 @@
+// Pure.
 import { someOf } from "./state-recovery";
 
 /** A resource that Pulumi must not delete. */

@@ -1,3 +1,4 @@
+// Pure.
 import type { Guard } from "./removal-guards";
 import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
 import type { Deployed } from "../model/cluster-change";

@@ -1,4 +1,4 @@
-// What a cluster's record contains, and what follows from that alone.
+// What a cluster's record contains, and what follows from that alone. Pure.
 import type { ClusterSpec, RegistrySpec } from "../model/spec/spec";
 import type { Ownership } from "../model/inputs";
 import type { RemoteMachine } from "../system/machine-selection";

@@ -1,3 +1,4 @@
+// Pure.
 import { CredentialsError, parseCredentials, readsCredentials } from "../mesos/flags/credentials";
 import { credentialsIn } from "../mesos/flags/flag-files";
 import { same } from "../base/same";

@@ -1,3 +1,4 @@
+// Pure.
 /** Reports up to 0.5.0 have no ids. These prefixes are what those releases wrote, so they must not be reworded. */
 const releasedPrefixes = [
   ["allowed: ", "allowed-rule"],

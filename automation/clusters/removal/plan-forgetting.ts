@@ -1,4 +1,4 @@
-// The decisions of `forget-host`. Everything here is pure.
+// The decisions of `forget-host`. Pure.
 import { advise } from "../../../core/base/advice";
 import { printable } from "../../../core/base/text";
 import type { SshLogin } from "../../../core/model/spec/spec";

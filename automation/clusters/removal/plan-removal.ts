@@ -1,4 +1,4 @@
-// Decides whether and how a cluster is removed, from the facts that remove-cluster.ts has gathered. Everything here is pure.
+// Decides whether and how a cluster is removed, from the facts that remove-cluster.ts has gathered. Pure.
 import { advise, type ProgramCluster } from "../../../core/base/advice";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";

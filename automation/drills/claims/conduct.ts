@@ -1,3 +1,4 @@
+// Pure.
 import { type Message, textAt } from "../../observation/exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "../../observation/exchange/fields";
 import { isActive } from "./history";

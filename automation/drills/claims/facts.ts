@@ -1,3 +1,4 @@
+// Pure.
 import type { ClaimId } from "../../../core/model/spec/drill-spec";
 import { isVersion } from "../../../core/mesos/versions";
 import { type Earlier, isOwnFramework } from "../../../core/drills/earlier";

@@ -1,3 +1,4 @@
+// Pure.
 import { hasArrived } from "../../observation/exchange/delivery";
 import { type Message, textAt } from "../../observation/exchange/message";
 import { statusIn, type TaskStatus } from "../../observation/exchange/fields";

@@ -1,3 +1,4 @@
+// Pure.
 import { count } from "../../../core/base/text";
 import { oneLine } from "../../report/text";
 import {

@@ -1,3 +1,4 @@
+// Pure.
 import { type Json, jsonAt, listAt, type Message, textAt } from "./message";
 
 export interface TaskStatus {

@@ -1,3 +1,4 @@
+// Pure.
 /** Mesos refuses an id that is too long for a folder's name (apache/mesos src/common/validation.cpp). */
 export const longestId = 255;
 

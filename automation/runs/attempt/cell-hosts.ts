@@ -1,4 +1,4 @@
-// Chooses the hosts of a matrix's cell. The cell is then planned like any cluster whose file lists only those.
+// Chooses the hosts of a matrix's cell. The cell is then planned like any cluster whose file lists only those. Pure.
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ClusterSpec, Placement, SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
 import { placements } from "../../../core/model/spec/agent-placement";

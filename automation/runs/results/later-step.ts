@@ -1,3 +1,4 @@
+// Pure.
 import { isNumbered } from "../../../core/drills/message-moment";
 import type { CellSpec } from "../../../core/model/spec/spec";
 import { stepAxis } from "../../../core/model/spec/drill-spec";

@@ -1,3 +1,4 @@
+// Pure.
 import type { RuleNote } from "../../../core/model/spec/spec";
 import type { CellResult } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";

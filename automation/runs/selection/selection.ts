@@ -1,3 +1,4 @@
+// Pure.
 import { meantBy } from "../../../core/validation/other-words";
 import { ConfigError, optionError } from "../../../core/validation/problem";
 import type { ClusterSpec, CellSpec, MatrixSpec } from "../../../core/model/spec/spec";

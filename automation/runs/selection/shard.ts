@@ -1,3 +1,4 @@
+// Pure.
 /** The part of a matrix that one of several parallel jobs runs. */
 export interface Shard {
   /** This job's number, counted from 1. */

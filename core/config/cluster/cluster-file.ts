@@ -1,3 +1,4 @@
+// Impure.
 import { posix, win32 } from "node:path";
 import { withBuild } from "../axes/axis-builds";
 import { buildCluster, checkCluster } from "./cluster";

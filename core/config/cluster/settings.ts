@@ -1,3 +1,4 @@
+// Impure.
 import { buildCluster, checkCluster } from "./cluster";
 import { clusterSchema } from "./cluster-schema";
 import { refusals } from "../compatibility/review";

@@ -1,4 +1,4 @@
-// Runs Docker Compose. Config files are loaded synchronously, so this cannot go through core/system/program.ts.
+// Runs Docker Compose. Config files are loaded synchronously, so this cannot go through core/system/program.ts. Impure.
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -410,8 +410,10 @@ function argumentListRemedy(value: unknown): string | undefined {
 
 /** Rewrites `{ mesos: [a, b] }`, which has the shape of `axes`, as a list of cells. */
 function cellPerValue(written: unknown): string | undefined {
-  const [[axis = "", values] = [], ...others] = Object.entries(isMapping(written) ? written : {});
-  if (!Array.isArray(values) || others.length > 0) return undefined;
+  const [only, ...others] = Object.entries(isMapping(written) ? written : {});
+  if (only === undefined || others.length > 0) return undefined;
+  const [axis, values] = only;
+  if (!Array.isArray(values)) return undefined;
   return inlineYaml(
     values.map((value: unknown) => ({ [axis]: value })),
     [],

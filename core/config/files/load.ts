@@ -1,3 +1,4 @@
+// Impure.
 import {
   closeSync,
   constants,

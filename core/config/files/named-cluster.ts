@@ -1,4 +1,4 @@
-// Puts the cluster of another file in the place of its name, so that a matrix's rules and axes apply to it.
+// Puts the cluster of another file in the place of its name, so that a matrix's rules and axes apply to it. Impure.
 import { isDeepStrictEqual } from "node:util";
 import { isMapping, valueAt } from "../../base/json";
 import type { Locate } from "./files-beside";

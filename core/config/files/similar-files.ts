@@ -1,4 +1,4 @@
-// Looks on the disk for the file that the user meant by a wrong path.
+// Looks on the disk for the file that the user meant by a wrong path. Impure.
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { advise } from "../../base/advice";

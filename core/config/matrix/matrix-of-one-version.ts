@@ -1,3 +1,4 @@
+// Impure.
 import { isMap, parseDocument } from "yaml";
 import { cellView, readAxes, type AxisValue } from "../axes/axes";
 import { readCells } from "../axes/cells";

@@ -1,3 +1,4 @@
+// Impure.
 import { versionRemedy } from "../containers/container-schema";
 import { advise } from "../../base/advice";
 import { mergeSimilar } from "../../validation/repeated-faults";

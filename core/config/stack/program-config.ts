@@ -1,5 +1,5 @@
 // Pulumi passes a program its config, but not the file that it came from. That may be the file of `--config-file`, or
-// Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret.
+// Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret. Impure.
 import { types } from "node:util";
 import { parse } from "yaml";
 import { viewAt, type View } from "../../validation/fault";

@@ -1,3 +1,4 @@
+// Impure.
 import { buildCluster, checkCluster } from "../cluster/cluster";
 import { clusterSchema } from "../cluster/cluster-schema";
 import { withComposeFile } from "../compose/expand";

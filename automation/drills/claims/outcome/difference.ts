@@ -1,3 +1,4 @@
+// Pure.
 import type { DifferenceKind, Guarantee } from "../../../../core/model/spec/drill-spec";
 import type { Period } from "./fault";
 import type { Launch } from "./launches";

@@ -1,4 +1,4 @@
-// Derives the status of each launched task from Mesos' updates and state, never from what the framework believes.
+// Derives the status of each launched task from Mesos' updates and state, never from what the framework believes. Pure.
 import { isLost, type OperatorState, type OperatorTask } from "../../../../core/observation/operator-state";
 import { groupBy } from "../../../../core/base/collections";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../../../observation/exchange/message";

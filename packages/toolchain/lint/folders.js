@@ -1,0 +1,139 @@
+// @ts-check
+// The product's folders, and how they may use each other. CONTRIBUTING.md says what each is about.
+"use strict";
+
+/** Marks the model, the tables of facts and the boxes of tools, of which any file may be imported. */
+const open = "*";
+
+/**
+ * The folders, lowest first, each with its entry files. A folder may import only the entry files of those before it.
+ * Before you add an entry, see whether the importer belongs in that folder, or the imported name in the model.
+ * @type {Record<string, string>}
+ */
+const folders = {
+  "core/base": open,
+  "core/mesos": open,
+  "core/validation": open,
+  "core/model": open,
+  "core/redaction": "filter free-text in-cluster in-json redact values",
+  "core/drills": `connections drill-schema earlier facts faults linger message-moment needs-baseline
+    obstacles packet-rules performed scheduler-apps wording`,
+  "core/config": `cluster/cluster-file cluster/cluster-overrides cluster/cluster-schema cluster/settings
+    compatibility/apache compatibility/clusterd compatibility/environment compatibility/host
+    compatibility/observed compatibility/review compatibility/rules compatibility/security compose/file-text
+    compose/node-settings compose/overrides compose/request compose/run compose/selection
+    compose/version-variables containers/compose-syntax containers/container-settings containers/ignored-keys
+    containers/names containers/shared-folders fields/resources files/build-outputs files/file-schema
+    files/files-beside files/json-schema files/load files/mounted-paths files/similar-files files/wrong-kind
+    flags/closed-acls flags/flag-names flags/known-flags images/image-source matrix/matrix
+    matrix/matrix-of-one-version matrix/test-service matrix/test-upgrade matrix/upgrade-target
+    services/app-env services/mesos-dns-config services/service-specs stack/encrypted-values
+    stack/program-config stack/project-config stack/stack-keys targets/gcp-rules targets/gcp-schema
+    targets/run-on targets/target targets/target-rules targets/target-schema yaml/flow-text yaml/source`,
+  "core/placement": `addresses-and-ports crowding firewall fixed-ports gcp host-choice host-networks
+    host-setups needs placed-nodes pools port-claims ports preparation service-ports
+    user-container-addresses`,
+  "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets
+    containers/cgroup-view containers/docker-tasks containers/leader-proxy containers/mesos-dns
+    containers/preload containers/presets containers/user-containers containers/user-flags
+    containers/zookeeper-members contents generated living-containers removal-plans sample-inputs var-run`,
+  "core/kept": `agent-rights app-revisions certificate-names container-settings defaults stored-contents
+    withheld-features`,
+  "core/update": `assessment changes/changed-values changes/changes changes/cluster-removal changes/dangers
+    changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
+    existing/recovered-plan losses/deletions losses/findings losses/impacts losses/live-apps losses/nodes
+    losses/text losses/unseen request rows/edits/values rows/harm rows/rows rows/text work-dirs`,
+  "core/system": open,
+  "core/engine": open,
+  "core/ssh": `closed-ports datagrams forwarding helpers host-error link login own-address script-main
+    session settings stored-login tools tunnel-opener tunnels`,
+  "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/socks
+    relay/tunnels retire routed zookeeper-session`,
+  "core/observation": `ask command-fault dns judge-user last-exit log-excerpt marathon observation observe
+    operator-state stack-traces user-trouble`,
+  "core/readiness": `judge prove ready-task/prove reported-version rollout/gone-agents rollout/hand-over
+    rollout/keeper rollout/master-turns rollout/registry-refusal rollout/rollout rollout/rollout-steps
+    rollout/zookeeper-members stop-user-containers variables wait-progress`,
+  "core/apps": "apply check client guard input remove requests",
+  "core/pulumi": `backend-choice backend-search backend-url environment failure locate-stack lock-decision
+    lost-program plugins program-refusal program-state removal-guards short-diff ssh-agent stack
+    stack-folder stack-lock stack-name stack-state state state-recovery up-outcome`,
+  "core/records": `cluster-record expiry fault-log holds/hold holds/purpose host-addresses host-record
+    login-files program-record record-kinds warm-record`,
+  "core/inventory": `advised-cluster all-engines applied-plan damaged-state declarations deployed
+    engine-labels find-cluster find-stack known-clusters list-clusters name-reservation namesakes own-engine
+    program-stack project-stack reconcile resource-history resource-ids sighting stack-remains stored-plans
+    unseen-stack`,
+  "core/images": `build/build-once build/package-functions content-hash copies/mounts copies/send
+    copies/volumes debian-base deliver emulation from-this-machine libmesos/load-check
+    libmesos/portable-copy on-hosts one-builder platform proxy/download registry/login registry/look-up
+    registry/pull resolve sources/container-image sources/helper-images sources/install-tree/pack
+    sources/preload sources/user-image unused-images`,
+  "core/gcp": `client-config google-apis google-sdk groups hosts-order leftovers machine-types policies
+    ports project-check refusals stamp stamped-resources zones`,
+  "core/lifetime": "confirm-garbage garbage lease ownership planned-expiry",
+  "core/hosts": `forgotten-hosts host-load host-remedies hosts-of-stack log-in logins machines/connect
+    machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
+    provider-connections reserve-ports restore-firewalls script`,
+  "core/checks": `capacity direct-socket docker-client engine-access engine-review engine-rights
+    failing-nodes former-data holdings libmesos on-engines open-files preloads stopped-nodes subnet work-dir`,
+  "core/security": "certificates earlier-credentials generated keys passwords",
+  "core/change": `abandoned-apps after-change app-images app-names app-ports app-readiness apps
+    before-change change danger-text drift forgotten-processes leaving-hosts notes restore-images resume`,
+  components: `client-access cluster cluster-args deployment hosts/declare-machines hosts/docker-host
+    hosts/gcp-hosts nodes/master-turns program/cluster-in-file program/cluster-spec program/docker-provider
+    program/from-settings program/mocked-cluster program/moved-cluster program/plan-in-program
+    program/preview-notes program/resolve-inputs program/stack-config settings/args settings/inputs
+    settings/open-keys stored-plan`,
+  "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
+    container-endpoints endpoints leader test-variables`,
+  "automation/clusters/removal": `attached deleted-machines forget-host plan-removal remove-cluster
+    without-state`,
+  "automation/clusters/machines": "machines-stack project ssh-access",
+  "automation/clusters/update": "in-stages program prove-again up upgrade-steps",
+  "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm reuse shared-clusters
+    signature standby-recorders warm-clusters`,
+  "automation/observation/exchange": `capture/agent-traffic capture/capture capture/connection
+    capture/contact-watch capture/decoder capture/definitions capture/piped-container capture/protobuf
+    capture/record capture/tap capture/tls/handshake capture/translate delivery fields mask message
+    recording`,
+  "automation/observation/difference": "action actions cases compare match refusals result",
+  "automation/report": `agents claims explanation fault-moment formats/html formats/json formats/junit
+    formats/markdown formats/markdown-text formats/markup formats/page/exchange formats/reply formats/table
+    judged-cell run-report summary text warnings`,
+  "automation/observation/recorder": "agent-census contact image message-definitions recording",
+  "automation/drills/claims": `baseline-facts facts history judge ledger monitor outcome/account
+    outcome/claim outcome/compare outcome/compare-work outcome/course outcome/fault outcome/footprint
+    outcome/launches outcome/observer outcome/rest outcome/work steps tasks visibility witness`,
+  "automation/observation/evidence": `causes/other-master crash-loops crash-output engine-events
+    engine-stop evidence exceptions facts files inspect keep own-crashes story task-output test-lines
+    values-on-nodes`,
+  "automation/drills": `actions baseline baselines/coverage baselines/learn clear deliveries earlier
+    gate/open journal leader-view moment perform poll problem registry running-cluster step-outcome
+    with-faults`,
+  "automation/worker": "delegate-removal pool protocol serve spawn",
+  "automation/runs": `bisect/bisect bisect/earlier-results bisect/newest-change bisect/series bisect/text
+    cell/judge cell/run events machines/cloud-garbage machines/cloud-pools results/confounders
+    results/differences results/merge results/old-runs results/previous-runs results/redact-results
+    results/renderers results/run-folder results/timeline results/verdicts run run-options scheduling/order
+    scheduling/overlap selection/dry-run selection/planned-cells selection/selection selection/shard
+    test/test-start test/user-containers watch/change-filter watch/project-files watch/round-folders
+    watch/session`,
+  "automation/operations": "caller kill logs manual-test start up",
+  "automation/doctor": "finding findings machine trial",
+  "automation/explain": "explain topic",
+  "automation/preview": `formats/github-annotations formats/markdown formats/text preview report
+    stack-source`,
+  "automation/terminal": "interruption json run-with-progress status-line summary view wrap",
+  "automation/library": "lending/cluster-error lending/lend",
+  "automation/cli": "",
+  "automation/declarations": "",
+};
+
+/** The highest folder that each folder of legacy/ may import. @type {Record<string, string>} */
+const legacy = { "legacy/data": "core/change", "legacy/api": "automation/runs" };
+
+/** The files in this folder and the lower ones are pure, unless their first comment ends with "Impure." */
+const lastPure = "core/update";
+
+module.exports = { folders, legacy, lastPure, open };
