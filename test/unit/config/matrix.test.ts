@@ -260,7 +260,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a value that is not a scalar",
     `axes: { mesos: [1.9.0, «[1.8.0]] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /a list was given/, remedy: /"1\.11\.0"/ },
+    { path: "axes.mesos[1]", message: /a list was given/, remedy: /a separate entry for each/ },
   ],
   [
     "too many masters on an axis",

@@ -141,7 +141,7 @@ describe("an attempt's entry in the report", () => {
       rule,
       message: rule,
 
-      remedy: "c",
+      cure: "c",
       allowed,
     });
     const cell = { warnings: [note("a", false), note("b", true)], omittedSteps: "omitted" };

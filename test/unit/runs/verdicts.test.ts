@@ -53,7 +53,7 @@ describe("a verdict", () => {
 
   it("of a refused cell is an error only with --strict, and has a line for each rule", () => {
     const notes = ["a", "b"].map(
-      (rule) => ({ rule, message: `breaks ${rule}`, remedy: "c" }) as unknown as RuleNote,
+      (rule) => ({ rule, message: `breaks ${rule}`, cure: "c" }) as unknown as RuleNote,
     );
     assert.deepEqual(
       [false, true].map((strict) => judgeRefused(notes, strict).exitCode),
