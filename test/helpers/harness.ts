@@ -1,6 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { badCommands } from "./advice";
@@ -126,16 +126,31 @@ export function cli(args: readonly string[], options?: Parameters<typeof start>[
   return start(["bin/mesos-matrix", ...args], options).ended;
 }
 
-/** A temporary folder that is removed at the end of the scope. */
-export class Scratch {
-  readonly path = record("folders", mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-")));
+/** A folder that a test fills. */
+export abstract class Folder {
+  abstract readonly path: string;
 
-  /** Writes a file, and returns its path. */
-  file(name: string, text: string): string {
-    const file = path.join(this.path, name);
-    writeFileSync(file, text);
+  at(...names: string[]): string {
+    return path.join(this.path, ...names);
+  }
+
+  /** Writes a file, with the folders above it, and returns its path. */
+  file(name: string, content: string | Uint8Array): string {
+    const file = this.at(name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, content);
     return file;
   }
+
+  git(...args: string[]): string {
+    const user = ["-c", "user.name=dev", "-c", "user.email=dev@example.org", "-c", "commit.gpgSign=false"];
+    return execFileSync("git", ["-C", this.path, ...user, ...args], { encoding: "utf8", stdio: "pipe" });
+  }
+}
+
+/** A temporary folder that is removed at the end of the scope. */
+export class Scratch extends Folder {
+  readonly path = record("folders", mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-")));
 
   [Symbol.dispose](): void {
     rmSync(this.path, { recursive: true, force: true });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { mkdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { findComposeFile } from "../../../automation/cli/info/compose-project";
 import { startingFile } from "../../../automation/cli/info/init";
@@ -9,6 +8,7 @@ import { testCommand } from "../../../automation/cli/info/test-command";
 import { packageRoot } from "../../../core/system/paths";
 import { clusterNotes, matrixNotes } from "../../../core/change/notes";
 import { cluster, matrix } from "../config/problems";
+import { Scratch } from "../../helpers/harness";
 
 /** Uncomments every commented-out key and list entry. */
 const uncommentAll = (text: string): string =>
@@ -73,122 +73,106 @@ describe("mesos-matrix init", () => {
   });
 
   it("passes the master's address in the environment variable that the project already uses", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
     const found = (files: Record<string, string>): string => {
-      const project = mkdtempSync(path.join(folder, "project-"));
-      for (const [name, text] of Object.entries(files)) {
-        mkdirSync(path.dirname(path.join(project, name)), { recursive: true });
-        writeFileSync(path.join(project, name), text);
-      }
-      const text = startingFile("matrix", "matrix.yaml", { command: ["a"] }, masterVariable(project));
+      using project = new Scratch();
+      for (const [name, text] of Object.entries(files)) project.file(name, text);
+      const text = startingFile("matrix", "matrix.yaml", { command: ["a"] }, masterVariable(project.path));
       return Object.entries(matrix(text).test.env)
         .map(([name, value]) => `{ ${name}: ${JSON.stringify(value)} }`)
         .join();
     };
-    try {
-      const go = 'addr := os.Getenv("TASKER_MASTER")';
-      assert.equal(found({ "pkg/main.go": go }), '{ TASKER_MASTER: "${MESOS_MATRIX_MASTER}" }');
-      assert.equal(
-        found({ "f.ts": "const url = process.env.TASKER_MESOS_URL;" }),
-        '{ TASKER_MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }',
-      );
-      assert.equal(
-        found({ "f.py": 'os.getenv("MESOS_URL", "localhost:5050")' }),
-        '{ MESOS_URL: "${MESOS_MATRIX_MASTER}" }',
-      );
-      const python = 'M = os.environ.get("MESOS_URL", "http://localhost:5050")';
-      assert.equal(found({ "f.py": python }), '{ MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }');
-      assert.equal(
-        found({ "f.ts": "const m = process.env.MY_MASTER ?? fail();" }),
-        '{ MY_MASTER: "${MESOS_MATRIX_MASTER}" }',
-      );
-      assert.equal(
-        found({ "src/main.rs": '    #[arg(long, env = "SCHED_MASTER")]' }),
-        '{ SCHED_MASTER: "${MESOS_MATRIX_MASTER}" }',
-      );
-      for (const files of [
-        { "lib/a.rb": 'ENV.fetch("MESOS_MASTER", "localhost:5050")' },
-        { "a.cpp": 'std::getenv("MESOS_MASTER")' },
-        { "A.java": 'System.getenv().getOrDefault("MESOS_MASTER", "localhost:5050")' },
-        { "A.kt": 'System.getenv()["MESOS_MASTER"]' },
-        { "A.scala": 'sys.env.getOrElse("MESOS_MASTER", "localhost:5050")' },
-      ])
-        assert.equal(found(files), '{ MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }');
-      assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "two candidates are ambiguous");
-      assert.equal(
-        found({
-          "node_modules/x/f.js": "process.env.MY_MASTER",
-          "f.js": "process.env.MESOS_MATRIX_MASTER + process.env.MASTER_KEY",
-          "f.rs": 'env::var("MESOS_NATIVE_JAVA_LIBRARY")',
-        }),
-        "",
-      );
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const go = 'addr := os.Getenv("TASKER_MASTER")';
+    assert.equal(found({ "pkg/main.go": go }), '{ TASKER_MASTER: "${MESOS_MATRIX_MASTER}" }');
+    assert.equal(
+      found({ "f.ts": "const url = process.env.TASKER_MESOS_URL;" }),
+      '{ TASKER_MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }',
+    );
+    assert.equal(
+      found({ "f.py": 'os.getenv("MESOS_URL", "localhost:5050")' }),
+      '{ MESOS_URL: "${MESOS_MATRIX_MASTER}" }',
+    );
+    const python = 'M = os.environ.get("MESOS_URL", "http://localhost:5050")';
+    assert.equal(found({ "f.py": python }), '{ MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }');
+    assert.equal(
+      found({ "f.ts": "const m = process.env.MY_MASTER ?? fail();" }),
+      '{ MY_MASTER: "${MESOS_MATRIX_MASTER}" }',
+    );
+    assert.equal(
+      found({ "src/main.rs": '    #[arg(long, env = "SCHED_MASTER")]' }),
+      '{ SCHED_MASTER: "${MESOS_MATRIX_MASTER}" }',
+    );
+    for (const files of [
+      { "lib/a.rb": 'ENV.fetch("MESOS_MASTER", "localhost:5050")' },
+      { "a.cpp": 'std::getenv("MESOS_MASTER")' },
+      { "A.java": 'System.getenv().getOrDefault("MESOS_MASTER", "localhost:5050")' },
+      { "A.kt": 'System.getenv()["MESOS_MASTER"]' },
+      { "A.scala": 'sys.env.getOrElse("MESOS_MASTER", "localhost:5050")' },
+    ])
+      assert.equal(found(files), '{ MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }');
+    assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "two candidates are ambiguous");
+    assert.equal(
+      found({
+        "node_modules/x/f.js": "process.env.MY_MASTER",
+        "f.js": "process.env.MESOS_MATRIX_MASTER + process.env.MASTER_KEY",
+        "f.rs": 'env::var("MESOS_NATIVE_JAVA_LIBRARY")',
+      }),
+      "",
+    );
   });
 
   it("detects the project's test command", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
     const found = (files: Record<string, string>): string | undefined => {
-      const project = mkdtempSync(path.join(folder, "project-"));
-      for (const [name, text] of Object.entries(files)) {
-        mkdirSync(path.dirname(path.join(project, name)), { recursive: true });
-        writeFileSync(path.join(project, name), text);
-      }
-      const { command = [], build } = testCommand(project) ?? {};
+      using project = new Scratch();
+      for (const [name, text] of Object.entries(files)) project.file(name, text);
+      const { command = [], build } = testCommand(project.path) ?? {};
       const before = build === undefined ? [] : [`once before: ${build.join(" ")}`];
       return command.length === 0 ? undefined : [command.join(" "), ...before].join(", ");
     };
-    try {
-      const script = (test: string): Record<string, string> => ({
-        "package.json": JSON.stringify({ scripts: { test } }),
-      });
-      assert.equal(found(script("mocha -R dot")), "npm test -- --exit");
-      assert.equal(found({ ...script("tsc && jest -i"), "yarn.lock": "" }), "yarn test --forceExit");
-      for (const test of ["node --test", "mocha --exit -R dot", "jest && eslint ."])
-        assert.equal(found(script(test)), "npm test");
-      assert.equal(
-        found({
-          "package.json": '{"scripts": {"test": "echo \\"Error: no test specified\\" && exit 1"}}',
-          Makefile: "all: x\ntest: all\n\t./run\n",
-        }),
-        "make test",
-      );
-      assert.equal(
-        found({ "go.mod": "module x\n" }),
-        "go test -count=1 ./..., once before: go test -exec=true ./...",
-      );
-      const ignored = { "Cargo.toml": "[package]", "tests/a.rs": "#[test]\n#[ignore]\nfn runs() {}\n" };
-      assert.equal(
-        found(ignored),
-        "cargo test --no-fail-fast -- --include-ignored, once before: cargo test --no-run",
-      );
-      assert.equal(
-        found({ "pom.xml": "<project/>" }),
-        "mvn -B test -Dmaven.test.failure.ignore=false, once before: mvn -B test-compile",
-      );
-      assert.equal(found({ "test_a.py": "import unittest" }), "python3 -m unittest");
-      assert.match(found({ "test_a.py": "import pytest", "uv.lock": "" }) ?? "", /^uv run python -m pytest /);
-      assert.match(
-        found({ "a_test.py": "import pytest", ".venv/bin/python": "" }) ?? "",
-        /^\.venv\/bin\/python -m pytest /,
-      );
-      assert.match(found({ "setup.py": "", "a_test.py": "import pytest" }) ?? "", /^python3 -m pytest /);
-      assert.equal(found({ Rakefile: "Rake::TestTask.new" }), "rake test");
-      assert.equal(found({ Rakefile: "task :test do", Gemfile: "" }), "bundle exec rake test");
-      assert.equal(found({ Rakefile: "task :build do" }), undefined);
-      assert.equal(found({ ".rspec": "", Gemfile: "" }), "bundle exec rspec");
-      assert.match(
-        found({ "CMakeLists.txt": "project(x)\nenable_testing()" }) ?? "",
-        /^ctest .*--output-on-failure.*, once before: sh -c cmake -B build && /,
-      );
-      assert.equal(found({ "CMakeLists.txt": "project(x)" }), undefined);
-      assert.equal(found({ "pyproject.toml": "[project]" }), undefined);
-      assert.equal(found({ Makefile: "all:\n" }), undefined);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const script = (test: string): Record<string, string> => ({
+      "package.json": JSON.stringify({ scripts: { test } }),
+    });
+    assert.equal(found(script("mocha -R dot")), "npm test -- --exit");
+    assert.equal(found({ ...script("tsc && jest -i"), "yarn.lock": "" }), "yarn test --forceExit");
+    for (const test of ["node --test", "mocha --exit -R dot", "jest && eslint ."])
+      assert.equal(found(script(test)), "npm test");
+    assert.equal(
+      found({
+        "package.json": '{"scripts": {"test": "echo \\"Error: no test specified\\" && exit 1"}}',
+        Makefile: "all: x\ntest: all\n\t./run\n",
+      }),
+      "make test",
+    );
+    assert.equal(
+      found({ "go.mod": "module x\n" }),
+      "go test -count=1 ./..., once before: go test -exec=true ./...",
+    );
+    const ignored = { "Cargo.toml": "[package]", "tests/a.rs": "#[test]\n#[ignore]\nfn runs() {}\n" };
+    assert.equal(
+      found(ignored),
+      "cargo test --no-fail-fast -- --include-ignored, once before: cargo test --no-run",
+    );
+    assert.equal(
+      found({ "pom.xml": "<project/>" }),
+      "mvn -B test -Dmaven.test.failure.ignore=false, once before: mvn -B test-compile",
+    );
+    assert.equal(found({ "test_a.py": "import unittest" }), "python3 -m unittest");
+    assert.match(found({ "test_a.py": "import pytest", "uv.lock": "" }) ?? "", /^uv run python -m pytest /);
+    assert.match(
+      found({ "a_test.py": "import pytest", ".venv/bin/python": "" }) ?? "",
+      /^\.venv\/bin\/python -m pytest /,
+    );
+    assert.match(found({ "setup.py": "", "a_test.py": "import pytest" }) ?? "", /^python3 -m pytest /);
+    assert.equal(found({ Rakefile: "Rake::TestTask.new" }), "rake test");
+    assert.equal(found({ Rakefile: "task :test do", Gemfile: "" }), "bundle exec rake test");
+    assert.equal(found({ Rakefile: "task :build do" }), undefined);
+    assert.equal(found({ ".rspec": "", Gemfile: "" }), "bundle exec rspec");
+    assert.match(
+      found({ "CMakeLists.txt": "project(x)\nenable_testing()" }) ?? "",
+      /^ctest .*--output-on-failure.*, once before: sh -c cmake -B build && /,
+    );
+    assert.equal(found({ "CMakeLists.txt": "project(x)" }), undefined);
+    assert.equal(found({ "pyproject.toml": "[project]" }), undefined);
+    assert.equal(found({ Makefile: "all:\n" }), undefined);
     const command = ["go", "test", "-run", "A|B: C", "./..."];
     const { test } = matrix(startingFile("matrix", "matrix.yaml", { command }));
     assert.deepEqual([test.command, test.build], [command, undefined]);
@@ -202,26 +186,22 @@ describe("mesos-matrix init", () => {
   });
 
   it("refers to the JSON Schema only if the project has it, so that the path is right in every checkout", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
+    using scratch = new Scratch();
     const firstLine = (target: string): string =>
       startingFile("cluster", target, { command: [] }).split("\n")[0] ?? "";
-    try {
-      const target = path.join(folder, "ci", "c.yaml");
-      assert.match(firstLine(target), /^# For completion .*`mesos-matrix schema cluster`/);
-      mkdirSync(path.join(folder, "node_modules"));
-      symlinkSync(packageRoot, path.join(folder, "node_modules", "mesos-matrix"));
-      assert.equal(
-        firstLine(target),
-        "# yaml-language-server: $schema=../node_modules/mesos-matrix/schema/cluster.json",
-      );
-      mkdirSync(path.join(folder, "ci", ".git"), { recursive: true });
-      assert.match(firstLine(target), /^# For completion/);
-      assert.equal(
-        firstLine(path.join(packageRoot, "c.yaml")),
-        "# yaml-language-server: $schema=schema/cluster.json",
-      );
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const target = scratch.at("ci", "c.yaml");
+    assert.match(firstLine(target), /^# For completion .*`mesos-matrix schema cluster`/);
+    mkdirSync(scratch.at("node_modules"));
+    symlinkSync(packageRoot, scratch.at("node_modules", "mesos-matrix"));
+    assert.equal(
+      firstLine(target),
+      "# yaml-language-server: $schema=../node_modules/mesos-matrix/schema/cluster.json",
+    );
+    mkdirSync(scratch.at("ci", ".git"), { recursive: true });
+    assert.match(firstLine(target), /^# For completion/);
+    assert.equal(
+      firstLine(path.join(packageRoot, "c.yaml")),
+      "# yaml-language-server: $schema=schema/cluster.json",
+    );
   });
 });

@@ -8,9 +8,10 @@ import { generate } from "../../../core/security/generated";
 import { checkCertificates } from "../../../core/security/certificates";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { root, Scratch } from "../../helpers/harness";
+import { root } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";
+import { useScratch } from "../scratch";
 
 describe("a cluster's generated keys and passwords", function () {
   this.timeout(120_000);
@@ -81,15 +82,13 @@ describe("a new certificate", () => {
 
 describe("the check of the user's own certificates", function () {
   this.timeout(120_000);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   before(async () => {
-    scratch = new Scratch();
     await ownCertificate(scratch.path, "authority");
     await ownCertificate(scratch.path, "node", "authority");
     await ownCertificate(scratch.path, "other");
     scratch.file("empty.pem", "");
   });
-  after(() => scratch[Symbol.dispose]());
 
   function check(change: Readonly<Record<string, string>>): string[] {
     const files = { KEY_FILE: "/tls/node.key", CERT_FILE: "/tls/node.pem", CA_FILE: "/tls/authority.pem" };

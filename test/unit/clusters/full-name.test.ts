@@ -8,8 +8,8 @@ import { locateStack } from "../../../core/pulumi/locate-stack";
 import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";
 import { pulumiCommandLine, stackFolder } from "../../../core/pulumi/stack-folder";
 import { storedFile } from "../../fixtures/stored/stacks";
-import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
+import { useEnv, useStateFolder } from "../scratch";
 
 describe("a stack's full name", () => {
   const service = "http://127.0.0.1:1";
@@ -17,22 +17,9 @@ describe("a stack's full name", () => {
   const inOrganization = (owner: string): string => `${owner}/mesos-matrix/${name}`;
   const stored = (release: string, file: string): Record<string, unknown> =>
     JSON.parse(readFileSync(storedFile(release, file), "utf8")) as Record<string, unknown>;
-  let scratch: Scratch;
-  let environment: Disposable;
-
-  beforeEach(() => {
-    scratch = new Scratch();
-    environment = withEnv({
-      XDG_STATE_HOME: scratch.path,
-      MESOS_MATRIX_PULUMI_ROOT: scratch.path,
-      PULUMI_CREDENTIALS_PATH: "/login",
-    });
-  });
-  afterEach(() => {
-    useBackend(name, undefined);
-    environment[Symbol.dispose]();
-    scratch[Symbol.dispose]();
-  });
+  const scratch = useStateFolder();
+  useEnv(() => ({ MESOS_MATRIX_PULUMI_ROOT: scratch.path, PULUMI_CREDENTIALS_PATH: "/login" }));
+  afterEach(() => useBackend(name, undefined));
 
   function write(file: string, text: string): string {
     mkdirSync(path.dirname(file), { recursive: true });
@@ -48,7 +35,7 @@ describe("a stack's full name", () => {
       (owner) => `*export*" ${owner}/"*) cat '${scratch.file(owner, JSON.stringify(states[owner]))}' ;;`,
     );
     write(
-      path.join(scratch.path, "bin/pulumi"),
+      scratch.at("bin/pulumi"),
       `#!/bin/sh
       case "$*" in
         "stack ls"*) echo '${JSON.stringify(list)}' ;;
@@ -95,7 +82,7 @@ describe("a stack's full name", () => {
     });
 
     it("is not looked for in a folder, which has no organizations", async () => {
-      mkdirSync(path.join(scratch.path, ".pulumi"));
+      mkdirSync(scratch.at(".pulumi"));
       assert.deepEqual(await locateStack("jane/infra/dev", { url: `file://${scratch.path}` }), {
         kind: "absent",
       });

@@ -15,8 +15,8 @@ import { prepareStackFolder, stackFolder } from "../../../core/pulumi/stack-fold
 import { clearLocks, StackLockedError } from "../../../core/pulumi/stack-lock";
 import { claimStack, listStacks, readStack } from "../../../core/pulumi/stack-state";
 import { ownProcess } from "../../../core/system/process-name";
-import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
+import { useEnv, useStateFolder } from "../scratch";
 
 describe("the facts about a stack", () => {
   const name = "facts";
@@ -25,22 +25,12 @@ describe("the facts about a stack", () => {
   const holder = { username: "jane", hostname: os.hostname(), pid: process.pid, timestamp };
   /** A process that had our pid before us. */
   const ended = ownProcess().replace(/\.\d+@/, ".1@");
-  let scratch: Scratch;
-  let environment: Disposable;
-
-  beforeEach(() => {
-    scratch = new Scratch();
-    environment = withEnv({
-      XDG_STATE_HOME: scratch.path,
-      MESOS_MATRIX_PULUMI_ROOT: scratch.path,
-      PULUMI_BACKEND_URL: undefined,
-      SSH_AUTH_SOCK: undefined,
-    });
-  });
-  afterEach(() => {
-    environment[Symbol.dispose]();
-    scratch[Symbol.dispose]();
-  });
+  const scratch = useStateFolder();
+  useEnv(() => ({
+    MESOS_MATRIX_PULUMI_ROOT: scratch.path,
+    PULUMI_BACKEND_URL: undefined,
+    SSH_AUTH_SOCK: undefined,
+  }));
 
   function write(file: string, contents: string | Buffer): string {
     mkdirSync(path.dirname(file), { recursive: true });
@@ -48,13 +38,13 @@ describe("the facts about a stack", () => {
     return file;
   }
 
-  const inBackend = (file: string): string => path.join(scratch.path, "mesos-matrix/pulumi/.pulumi", file);
+  const inBackend = (file: string): string => scratch.at("mesos-matrix/pulumi/.pulumi", file);
   const lockFile = (): string =>
     write(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), JSON.stringify(holder));
 
   /** Returns a function that lists the commands that Pulumi was given. */
   function fakePulumi(script: string): () => string[] {
-    const file = write(path.join(scratch.path, "bin/pulumi"), `#!/bin/sh\necho "$1" >>"$0.calls"\n${script}`);
+    const file = write(scratch.at("bin/pulumi"), `#!/bin/sh\necho "$1" >>"$0.calls"\n${script}`);
     return () => readFileSync(`${file}.calls`, "utf8").trim().split("\n");
   }
 

@@ -1,16 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import * as os from "node:os";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/records/holds/hold";
 import { newOwnership } from "../../../core/lifetime/ownership";
@@ -21,6 +12,7 @@ import { ownProcess } from "../../../core/system/process-name";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
 import { needsLinux } from "../../helpers/needs";
+import { useStateFolder } from "../scratch";
 
 const holdModule = JSON.stringify(require.resolve("../../../core/records/holds/hold"));
 const purposes: readonly Purpose[] = ["update", "test", "reset", "fault", "removal", "extension"];
@@ -43,19 +35,14 @@ function writeState(file: string, content: object): string {
 }
 
 describe("holding a cluster", () => {
-  let folder: string;
-  let env: Disposable;
   let children: ChildProcess[];
   beforeEach(() => {
-    folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    env = withEnv({ XDG_STATE_HOME: folder });
     children = [];
   });
   afterEach(() => {
     for (const child of children) child.kill("SIGKILL");
-    env[Symbol.dispose]();
-    rmSync(folder, { recursive: true });
   });
+  const scratch = useStateFolder();
 
   /** Runs a script in a child process that then stays alive. Resolves to `held` or to the message of its error. */
   async function inChild(script: string, shell = 'exec "$@"'): Promise<string> {
@@ -135,10 +122,10 @@ describe("holding a cluster", () => {
   });
 
   it("is granted to exactly one of several processes that ask at once", async () => {
-    const go = path.join(folder, "go");
+    const go = scratch.at("go");
     const script = `const fs = require("node:fs");
       fs.writeFileSync(${JSON.stringify(go)} + process.pid, "");
-      while (fs.readdirSync(${JSON.stringify(folder)}).filter((file) => file.startsWith("go")).length < 4);
+      while (fs.readdirSync(${JSON.stringify(scratch.path)}).filter((file) => file.startsWith("go")).length < 4);
       holdCluster("a", "update")`;
     const answers = await Promise.all([1, 2, 3, 4].map(() => inChild(script)));
     assert.equal(answers.filter((answer) => answer === "held").length, 1);

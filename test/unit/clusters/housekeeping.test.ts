@@ -13,6 +13,7 @@ import { LockedError, lockHolderOf, takeLock } from "../../../core/system/lock-f
 import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../core/system/process-name";
 import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../core/system/temp-folders";
 import { locksFolder } from "../../../core/system/paths";
+import { withEnv } from "../../helpers/with-env";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";
@@ -266,8 +267,7 @@ describe("lock file", () => {
   });
 
   it('is named in the error from "down" if another machine holds the lock', async () => {
-    const { XDG_STATE_HOME: before } = process.env;
-    process.env.XDG_STATE_HOME = folder;
+    using _ = withEnv({ XDG_STATE_HOME: folder });
     const interruption = new CommandInterruption();
     try {
       const file = path.join(locksFolder(), "try.1.test");
@@ -276,8 +276,6 @@ describe("lock file", () => {
       await assert.rejects(downCommand("try", {}, interruption), unseenText);
     } finally {
       interruption.close();
-      if (before === undefined) delete process.env.XDG_STATE_HOME;
-      else process.env.XDG_STATE_HOME = before;
       rmSync(path.join(folder, "mesos-matrix"), { recursive: true });
     }
   });

@@ -1,30 +1,19 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { PreconditionError } from "../../../core/base/errors";
 import { readContents } from "../../../core/system/secrets";
 import type { ClusterSpec, FlagValue } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { contentsOf } from "../../../core/plan/contents";
+import { useScratch } from "../scratch";
+import { withEnv } from "../../helpers/with-env";
 
 const clusterFiles = (spec: ClusterSpec) => readContents(contentsOf(spec)).files;
 const clusterSecrets = (spec: ClusterSpec) => readContents(contentsOf(spec)).secrets;
 
 describe("validation of files passed to Mesos flags", () => {
-  let folder = "";
-  before(() => {
-    folder = mkdtempSync(join(tmpdir(), "mesos-matrix-flags-"));
-  });
-  after(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const scratch = useScratch("suite");
 
-  const file = (name: string, content: string | Uint8Array): string => {
-    writeFileSync(join(folder, name), content);
-    return join(folder, name);
-  };
   const spec = (version: string, flags: Readonly<Record<string, FlagValue>>) =>
     clusterSpec({
       flags,
@@ -34,8 +23,8 @@ describe("validation of files passed to Mesos flags", () => {
 
   it("strips a byte order mark, which Mesos would read as content", () => {
     const cluster = spec("1.11.0", {
-      acls: { file: file("marked.json", '\uFEFF{"permissive": true}') },
-      credential: { secret: { file: file("marked", "\uFEFFagent pw-71\r\n") } },
+      acls: { file: scratch.file("marked.json", '\uFEFF{"permissive": true}') },
+      credential: { secret: { file: scratch.file("marked", "\uFEFFagent pw-71\r\n") } },
     });
     assert.equal(clusterFiles(cluster)["masters.flags.acls"], '{"permissive": true}');
     assert.deepEqual(JSON.parse(clusterSecrets(cluster)["agents[0].flags.credential"] ?? ""), {
@@ -46,7 +35,7 @@ describe("validation of files passed to Mesos flags", () => {
 
   it("rejects ACLs that would lock out the cluster's agents or readiness probes", () => {
     const closed = (acls: object): void => {
-      clusterFiles(spec("1.11.0", { acls: { file: file("closed.json", JSON.stringify(acls)) } }));
+      clusterFiles(spec("1.11.0", { acls: { file: scratch.file("closed.json", JSON.stringify(acls)) } }));
     };
     assert.throws(() => {
       closed({ permissive: false });
@@ -57,11 +46,11 @@ describe("validation of files passed to Mesos flags", () => {
     }, /without get_endpoints/);
     closed({ permissive: false, register_agents: any, get_endpoints: any });
     // Mesos 0.28 has neither the register_agents ACL nor the get_endpoints ACL.
-    clusterFiles(spec("0.28.3", { acls: { file: file("old.json", '{"permissive": false}') } }));
+    clusterFiles(spec("0.28.3", { acls: { file: scratch.file("old.json", '{"permissive": false}') } }));
   });
 
   it("does not quote a file's contents in a JSON error, since they may be secret", () => {
-    const acls = { secret: { file: file("broken", "pw-71 and more") } };
+    const acls = { secret: { file: scratch.file("broken", "pw-71 and more") } };
     assert.throws(
       () => clusterSecrets(spec("1.11.0", { acls })),
       /^PreconditionError: masters\.flags\.acls: the ACLs are not valid JSON \(Unexpected token 'p'\)\n {2}fix the JSON$/,
@@ -70,9 +59,9 @@ describe("validation of files passed to Mesos flags", () => {
 
   it("reads only the files that will be uploaded to the containers", () => {
     const cluster = spec("1.11.0", {
-      acls: { file: file("acls.json", '{"permissive": true}\n') },
-      jwt_secret_key: { file: file("key", "k1\n") },
-      credential: { secret: { file: file("one", "agent pw-71\n") } },
+      acls: { file: scratch.file("acls.json", '{"permissive": true}\n') },
+      jwt_secret_key: { file: scratch.file("key", "k1\n") },
+      credential: { secret: { file: scratch.file("one", "agent pw-71\n") } },
     });
     assert.deepEqual(clusterFiles(cluster), {
       "masters.flags.acls": '{"permissive": true}\n',
@@ -93,25 +82,21 @@ describe("validation of files passed to Mesos flags", () => {
 
   it("converts credentials to the format that each node's Mesos version reads", () => {
     const flags = {
-      credentials: { file: file("many", '{"credentials":[{"principal":"agent","secret":"pw-71"}]}') },
+      credentials: { file: scratch.file("many", '{"credentials":[{"principal":"agent","secret":"pw-71"}]}') },
       credential: { secret: { env: "FLAG_CONTENTS_TEST" } },
     };
-    process.env.FLAG_CONTENTS_TEST = "agent pw-71";
-    try {
-      const mixed = clusterSpec({
-        flags,
-        masters: { ...clusterSpec().masters, version: "1.11.0" },
-        agents: [agentGroup({ version: "0.28.3" }), agentGroup({ version: "1.11.0" })],
-      });
-      assert.deepEqual(clusterSecrets(mixed), {
-        "masters.flags.credentials": '{"credentials":[{"principal":"agent","secret":"pw-71"}]}\n',
-        "agents[0].flags.credential": "agent pw-71\n",
-        "agents[1].flags.credential": '{"principal":"agent","secret":"pw-71"}\n',
-      });
-      assert.equal(clusterSecrets(spec("0.28.3", flags))["masters.flags.credentials"], "agent pw-71\n");
-    } finally {
-      delete process.env.FLAG_CONTENTS_TEST;
-    }
+    using _ = withEnv({ FLAG_CONTENTS_TEST: "agent pw-71" });
+    const mixed = clusterSpec({
+      flags,
+      masters: { ...clusterSpec().masters, version: "1.11.0" },
+      agents: [agentGroup({ version: "0.28.3" }), agentGroup({ version: "1.11.0" })],
+    });
+    assert.deepEqual(clusterSecrets(mixed), {
+      "masters.flags.credentials": '{"credentials":[{"principal":"agent","secret":"pw-71"}]}\n',
+      "agents[0].flags.credential": "agent pw-71\n",
+      "agents[1].flags.credential": '{"principal":"agent","secret":"pw-71"}\n',
+    });
+    assert.equal(clusterSecrets(spec("0.28.3", flags))["masters.flags.credentials"], "agent pw-71\n");
   });
 
   for (const [title, flags, read, message] of [
@@ -160,7 +145,7 @@ describe("validation of files passed to Mesos flags", () => {
   });
 
   it("rejects a binary file", () => {
-    const binary = file("binary", Uint8Array.of(0xff, 0xfe, 0x00));
+    const binary = scratch.file("binary", Uint8Array.of(0xff, 0xfe, 0x00));
     assert.throws(() => clusterFiles(spec("1.11.0", { acls: { file: binary } })), /cannot be read as text/);
   });
 });

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import {
   defaultCluster,
@@ -14,32 +13,24 @@ import {
 } from "../../../core/config/files/load";
 import { ConfigError } from "../../../core/validation/problem";
 import { clusterFile, KEY, refusals, stackFile } from "./problems";
+import { useScratch } from "../scratch";
 
 const MESOS = 'mesos: "1.11.0"';
 
 describe("config file loading", () => {
-  let folder = "";
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "mesos-matrix-config-"));
-  });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  const scratch = useScratch();
 
-  const written = (name: string, content: string | Uint8Array): string => {
-    const file = join(folder, name);
-    writeFileSync(file, content);
-    return file;
-  };
   const refusal = (file: string): string => {
     const problems = refusals(() => loadMatrixFile(file));
     assert.equal(problems.length, 1);
     assert.deepEqual(problems[0]?.place, { file, line: 0, column: 0 });
-    return new ConfigError(problems).message.replace(folder, "DIR");
+    return new ConfigError(problems).message.replace(scratch.path, "DIR");
   };
 
   it("names the key whose file is missing, and says where a file of resources is read", () => {
     const problemIn = (...lines: string[]): string =>
       new ConfigError(
-        refusals(() => loadClusterFile(written("c.yaml", clusterFile([MESOS, ...lines].join("\n"))))),
+        refusals(() => loadClusterFile(scratch.file("c.yaml", clusterFile([MESOS, ...lines].join("\n"))))),
       ).message;
     assert.match(
       problemIn('agents: [{ resources: "file:///no/offer" }]'),
@@ -52,21 +43,23 @@ describe("config file loading", () => {
   });
 
   it("points a stack without config at the stacks next to it that have a cluster", () => {
-    written("Pulumi.dev.yaml", stackFile(MESOS));
-    written("Pulumi.empty.yaml", "config: {}");
-    const [problem] = refusals(() => parseAny("encryptionsalt: a", join(folder, "Pulumi.new.yaml")));
+    scratch.file("Pulumi.dev.yaml", stackFile(MESOS));
+    scratch.file("Pulumi.empty.yaml", "config: {}");
+    const [problem] = refusals(() => parseAny("encryptionsalt: a", scratch.at("Pulumi.new.yaml")));
     assert.match(problem?.cure ?? "", /^copy the cluster from Pulumi\.dev\.yaml, or add config: /);
   });
 
   it("holds only a stack's file and its project's to the YAML that Pulumi reads", () => {
-    requireReadableByPulumi(written("cluster.yaml", "name:\u00A0a"));
-    const project = written("Pulumi.yaml", "runtime: nodejs\nname:\u00A0a");
-    const [problem] = refusals(() => requireReadableByPulumi(written("Pulumi.dev.yaml", stackFile(MESOS))));
+    requireReadableByPulumi(scratch.file("cluster.yaml", "name:\u00A0a"));
+    const project = scratch.file("Pulumi.yaml", "runtime: nodejs\nname:\u00A0a");
+    const [problem] = refusals(() =>
+      requireReadableByPulumi(scratch.file("Pulumi.dev.yaml", stackFile(MESOS))),
+    );
     assert.deepEqual(problem?.place, { file: project, line: 2, column: 6 });
   });
 
   it("does not send a misplaced key to a namesake that takes another type of value", () => {
-    const file = written("c.yaml", clusterFile(`${MESOS}\nzookeeper: { env: { A: b } }`));
+    const file = scratch.file("c.yaml", clusterFile(`${MESOS}\nzookeeper: { env: { A: b } }`));
     const [problem] = refusals(() => loadClusterFile(file));
     assert.match(
       problem?.cure ?? "",
@@ -84,7 +77,7 @@ describe("config file loading", () => {
   });
 
   it("names an unnamed cluster after its file", () => {
-    const file = written("My small_one.cluster.yaml", clusterFile(MESOS));
+    const file = scratch.file("My small_one.cluster.yaml", clusterFile(MESOS));
     assert.equal(loadClusterFile(file).name, "my-small-one-cluster");
   });
 
@@ -101,7 +94,7 @@ describe("config file loading", () => {
   });
 
   it("loads a Pulumi stack config", () => {
-    const file = written("Pulumi.Dev.yaml", stackFile(MESOS));
+    const file = scratch.file("Pulumi.Dev.yaml", stackFile(MESOS));
     assert.equal(loadStackConfig({ file, projectKey: KEY, name: "Dev.1" }).name, "dev-1");
   });
 
@@ -117,13 +110,13 @@ describe("config file loading", () => {
   });
 
   it("reports the file, line and column of an error", () => {
-    const file = written("c.yaml", clusterFile(`${MESOS}\nmasters: { count: 2 }`));
+    const file = scratch.file("c.yaml", clusterFile(`${MESOS}\nmasters: { count: 2 }`));
     const [problem] = refusals(() => loadClusterFile(file));
     assert.deepEqual(problem?.place, { file, line: 5, column: 21 });
   });
 
   it("reports correct positions in a file with a byte order mark and Windows line endings", () => {
-    const file = written(
+    const file = scratch.file(
       "w.yaml",
       `\uFEFF${clusterFile(`${MESOS}\nmasters: { count: 2 }`).replaceAll("\n", "\r\n")}`,
     );
@@ -135,50 +128,50 @@ describe("config file loading", () => {
   });
 
   it("rejects a missing file and suggests a similar name", () => {
-    written("matrix.yaml", "");
+    scratch.file("matrix.yaml", "");
     assert.equal(
-      refusal(join(folder, "matrx.yaml")),
-      `DIR/matrx.yaml: there is no such file\n  did you mean ${join(folder, "matrix.yaml")}?`,
+      refusal(scratch.at("matrx.yaml")),
+      `DIR/matrx.yaml: there is no such file\n  did you mean ${scratch.at("matrix.yaml")}?`,
     );
-    assert.match(refusal(join(folder, "other.yaml")), /there is no such file\n {2}check the path/);
-    assert.match(refusal(join(folder, "none", "x.yaml")), /there is no such file\n {2}check the path/);
+    assert.match(refusal(scratch.at("other.yaml")), /there is no such file\n {2}check the path/);
+    assert.match(refusal(scratch.at("none", "x.yaml")), /there is no such file\n {2}check the path/);
   });
 
   it("rejects a directory", () => {
-    mkdirSync(join(folder, "d.yaml"));
+    mkdirSync(scratch.at("d.yaml"));
     assert.equal(
-      refusal(join(folder, "d.yaml")),
+      refusal(scratch.at("d.yaml")),
       "DIR/d.yaml: this is a directory\n  give the path of a file in it",
     );
   });
 
   it("rejects a path that uses a file as a directory", () => {
-    const file = written("a.yaml", "");
+    const file = scratch.file("a.yaml", "");
     assert.match(refusal(join(file, "b.yaml")), /a part of its path is a file/);
   });
 
   it("rejects a symbolic link loop", () => {
-    symlinkSync("loop.yaml", join(folder, "loop.yaml"));
-    assert.match(refusal(join(folder, "loop.yaml")), /symbolic links form a loop/);
+    symlinkSync("loop.yaml", scratch.at("loop.yaml"));
+    assert.match(refusal(scratch.at("loop.yaml")), /symbolic links form a loop/);
   });
 
   it("rejects a named pipe without blocking", () => {
-    execFileSync("mkfifo", [join(folder, "pipe.yaml")]);
-    assert.match(refusal(join(folder, "pipe.yaml")), /not a regular file/);
+    execFileSync("mkfifo", [scratch.at("pipe.yaml")]);
+    assert.match(refusal(scratch.at("pipe.yaml")), /not a regular file/);
   });
 
   it("rejects a 10 MB file before parsing it", () => {
-    const file = written("big.yaml", Buffer.alloc(10_000_000, "{"));
+    const file = scratch.file("big.yaml", Buffer.alloc(10_000_000, "{"));
     assert.match(refusal(file), /larger than 1 MiB \(9\.5 MiB\)/);
   });
 
   it("rejects a file that is not UTF-8", () => {
     assert.match(
-      refusal(written("l.yaml", Buffer.from([0x61, 0xff, 0x62]))),
+      refusal(scratch.file("l.yaml", Buffer.from([0x61, 0xff, 0x62]))),
       /not UTF-8 text\n {2}save it as UTF-8/,
     );
     assert.match(
-      refusal(written("u.yaml", Buffer.from("\uFEFFa: 1", "utf16le"))),
+      refusal(scratch.file("u.yaml", Buffer.from("\uFEFFa: 1", "utf16le"))),
       /UTF-16, and must be UTF-8/,
     );
   });

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
 import { loadClusterOrStack } from "../../../components/program/cluster-in-file";
 import { loadAnyFile, loadStackConfig } from "../../../core/config/files/load";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { assertRefused, KEY, refusals, stackFile } from "./problems";
+import { useScratch } from "../scratch";
 
 const three = '{ mesos: "1.11.0", masters: { count: 3 } }';
 const project = (entry: string, head = "name: shop"): string =>
@@ -13,21 +11,11 @@ const project = (entry: string, head = "name: shop"): string =>
 const salt = "encryptionsalt: v1:abc\n";
 
 describe("a cluster in the config of Pulumi.yaml", () => {
-  let folder = "";
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "mesos-matrix-project-"));
-  });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  const scratch = useScratch();
 
-  const write = (name: string, text: string): string => {
-    const file = join(folder, name);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, text);
-    return file;
-  };
   const load = (projectText: string, stackText = salt, name = "Pulumi.dev.yaml"): ClusterSpec => {
-    write("Pulumi.yaml", projectText);
-    const found = loadAnyFile(write(name, stackText));
+    scratch.file("Pulumi.yaml", projectText);
+    const found = loadAnyFile(scratch.file(name, stackText));
     return found.kind === "Cluster" ? found.cluster : assert.fail("expected a cluster");
   };
 
@@ -36,7 +24,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
       const { name, masters } = load(project(`${KEY}: { value: ${three} }`), stack);
       assert.deepEqual([name, masters.count], ["dev", 3]);
     }
-    const file = join(folder, "Pulumi.dev.yaml");
+    const file = scratch.at("Pulumi.dev.yaml");
     assert.equal(loadStackConfig({ file, projectKey: KEY, name: "dev" }).masters.count, 3);
     assert.equal(loadClusterOrStack(file).masters.count, 3);
   });
@@ -73,7 +61,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
     ] as const)
       assertRefused(load, project(`${KEY}: ${entry}`), { message, remedy });
     const [problem] = refusals(() => load(project(`${KEY}: ${three}`)));
-    assert.equal(problem?.place.file, join(folder, "Pulumi.yaml"));
+    assert.equal(problem?.place.file, scratch.at("Pulumi.yaml"));
     assert.match(problem.cure, /goes below value:/);
   });
 

@@ -4,14 +4,15 @@ import { chmodSync, mkdirSync, readlinkSync, symlinkSync, writeFileSync } from "
 import * as path from "node:path";
 import { linkInstallation } from "../../../core/system/installation";
 import { helperCommand } from "../../../core/system/helper-command";
-import { root, Scratch } from "../../helpers/harness";
+import { root } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
+import { useScratch } from "../scratch";
 
 describe("a stack's stored command for a helper", () => {
-  let scratch: Scratch;
+  const scratch = useScratch();
   const folder = (name: string): string => {
-    mkdirSync(path.join(scratch.path, name), { recursive: true });
-    return path.join(scratch.path, name);
+    mkdirSync(scratch.at(name), { recursive: true });
+    return scratch.at(name);
   };
   /** Creates a package whose helper prints the package's place and its own argument. */
   const install = (name: string): string => {
@@ -25,8 +26,6 @@ describe("a stack's stored command for a helper", () => {
     const { stdout, stderr } = spawnSync(shell, [...stored, "it's $1"], { cwd, env, encoding: "utf8" });
     return `${stdout}${stderr}`.trim();
   };
-  beforeEach(() => (scratch = new Scratch()));
-  afterEach(() => scratch[Symbol.dispose]());
 
   it("finds the nearest package in or above the project's folder", () => {
     install("my repo/node_modules/mesos-matrix");
@@ -46,7 +45,7 @@ describe("a stack's stored command for a helper", () => {
     assert.equal(runIn(folder("project"), { XDG_STATE_HOME: folder("state") }), "earlier it's $1");
     using _state = withEnv({ XDG_STATE_HOME: folder("state") });
     linkInstallation();
-    assert.equal(readlinkSync(path.join(scratch.path, "state/mesos-matrix/installation")), root);
+    assert.equal(readlinkSync(scratch.at("state/mesos-matrix/installation")), root);
   });
 
   it("ignores a package in a folder that all users share, and says what to do", () => {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/observation/evidence/engine-events";
 import { withoutSecretValues } from "../../../automation/observation/evidence/redact-evidence";
@@ -169,8 +168,8 @@ describe("evidence collection", () => {
   });
 
   it("skips a truncated line when reading Docker events", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    const file = path.join(folder, "events");
+    using scratch = new Scratch();
+    const file = scratch.at("events");
     const died = {
       Action: "die",
       timeNano: 1769860815123000000,
@@ -180,7 +179,6 @@ describe("evidence collection", () => {
     assert.deepEqual(readEngineEvents(file), [
       { at: "2026-01-31T12:00:15.123Z", node: "agent-1", action: "die", exitCode: 137, signal: undefined },
     ]);
-    assert.deepEqual(readEngineEvents(path.join(folder, "none")), []);
-    rmSync(folder, { recursive: true });
+    assert.deepEqual(readEngineEvents(scratch.at("none")), []);
   });
 });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { recordExchange } from "../../../automation/observation/recorder/recording";
@@ -8,13 +7,12 @@ import { RecordFile, type SizeLimit } from "../../../automation/observation/exch
 import { type Message, readExchange } from "../../../automation/observation/exchange/message";
 import { planCluster } from "../../../core/plan/cluster";
 import { clusterSpec, planInputs } from "../fixtures";
+import { useScratch } from "../scratch";
 
 describe("the file of a recorded exchange", () => {
+  const scratch = useScratch();
   let file: string;
-  beforeEach(
-    () => (file = path.join(mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-")), "exchange.jsonl")),
-  );
-  afterEach(() => rmSync(path.dirname(file), { recursive: true }));
+  beforeEach(() => (file = scratch.at("exchange.jsonl")));
 
   const at = "2026-01-01T00:00:00.000Z";
   const versions = { masters: "1.11.0", agents: ["1.4.3"] };

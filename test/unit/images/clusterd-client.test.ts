@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
+import { useScratch } from "../scratch";
 
 /**
  * A fake docker client that behaves like version 29.2.1. When it connects to the socket named `old`, it prints the
@@ -18,18 +18,16 @@ esac
 `;
 
 describe("docker client wrapper in the Clusterd image", () => {
-  let prefix: string;
+  const scratch = useScratch("suite");
 
   before(() => {
-    prefix = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-client-"));
-    for (const folder of ["bin", "libexec"]) mkdirSync(path.join(prefix, folder));
-    copyFileSync(path.join(packageRoot, "images/clusterd/docker.sh"), path.join(prefix, "bin/docker"));
-    writeFileSync(path.join(prefix, "libexec/docker-client"), client, { mode: 0o755 });
+    for (const folder of ["bin", "libexec"]) mkdirSync(scratch.at(folder));
+    copyFileSync(path.join(packageRoot, "images/clusterd/docker.sh"), scratch.at("bin/docker"));
+    writeFileSync(scratch.at("libexec/docker-client"), client, { mode: 0o755 });
   });
-  after(() => rmSync(prefix, { recursive: true }));
 
   const run = (args: string[], env = {}): string =>
-    execFileSync("sh", [path.join(prefix, "bin/docker"), ...args], {
+    execFileSync("sh", [scratch.at("bin/docker"), ...args], {
       encoding: "utf8",
       input: "input",
       env: { PATH: process.env.PATH, ...env },

@@ -1,26 +1,24 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { chmodSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { contentHash } from "../../../core/images/content-hash";
+import { useScratch } from "../scratch";
 
 describe("image content hash", () => {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-  after(() => rmSync(folder, { recursive: true }));
+  const scratch = useScratch("suite");
 
   it("is the one that 0.8.0 stored, for empty, small and large files and for links", async () => {
     const files = [0, 1000, 256 * 1024 - 1, 256 * 1024, 700_000].map((size) => {
-      const file = path.join(folder, `${size}.bin`);
+      const file = scratch.at(`${size}.bin`);
       writeFileSync(file, Buffer.alloc(size, "abcdefg"), { mode: 0o644 });
       return { name: `${size}.bin`, file };
     });
-    const link = { name: "link", file: path.join(folder, "link") };
+    const link = { name: "link", file: scratch.at("link") };
     symlinkSync("elsewhere", link.file);
     assert.equal(await contentHash([...files, link], "Dockerfile"), "5eda4b469b7c");
   });
 
   it("changes only when a file's name, content, executable bit or type changes", async () => {
-    const file = path.join(folder, "file");
+    const file = scratch.at("file");
     const hash = (name = "run.sh"): Promise<string> => contentHash([{ name, file }]);
     writeFileSync(file, "exit 0\n", { mode: 0o644 });
     const all = [await hash(), await hash("other.sh")];

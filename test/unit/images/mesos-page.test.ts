@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
+import { Scratch } from "../../helpers/harness";
 
 const folder = path.resolve(packageRoot, "images/mesos/page");
 
@@ -37,20 +37,16 @@ const task = (id: string, changed: number, more: object = {}): object => ({
 
 describe("master web UI", () => {
   it("is served as one self-contained HTML file with its script safely inlined", () => {
-    const prefix = mkdtempSync(path.join(tmpdir(), "mesos-page-"));
-    try {
-      execFileSync(path.join(folder, "install.sh"), [prefix]);
-      const webui = path.join(prefix, "share/mesos/webui");
-      const html = readFileSync(path.join(webui, "index.html"), "utf8");
-      assert.equal(html.match(/<\/?script\b/g)?.length, 2);
-      assert.doesNotMatch(html, /<[^>]+(?:src=|href="(?!data:))/);
-      assert.ok(html.includes(readFileSync(path.join(folder, "page.js"), "utf8")));
-      assert.ok(html.trimEnd().endsWith("</html>"));
-      // Mesos releases before 1.6 serve the page from this path.
-      assert.equal(readFileSync(path.join(webui, "master/static/index.html"), "utf8"), html);
-    } finally {
-      rmSync(prefix, { recursive: true });
-    }
+    using scratch = new Scratch();
+    execFileSync(path.join(folder, "install.sh"), [scratch.path]);
+    const webui = scratch.at("share/mesos/webui");
+    const html = readFileSync(path.join(webui, "index.html"), "utf8");
+    assert.equal(html.match(/<\/?script\b/g)?.length, 2);
+    assert.doesNotMatch(html, /<[^>]+(?:src=|href="(?!data:))/);
+    assert.ok(html.includes(readFileSync(path.join(folder, "page.js"), "utf8")));
+    assert.ok(html.trimEnd().endsWith("</html>"));
+    // Mesos releases before 1.6 serve the page from this path.
+    assert.equal(readFileSync(path.join(webui, "master/static/index.html"), "utf8"), html);
   });
 
   it("never inserts text as HTML", () => {

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import type * as library from "../../../components/index";
@@ -13,6 +11,7 @@ import type { ContainerInput } from "../../../core/config/containers/container-s
 import type { ignoredShape } from "../../../core/config/containers/container-settings";
 import { nameRule } from "../../../core/validation/name";
 import type { OwnMesosImageInput } from "../../../core/config/images/image-schema";
+import { useStateFolder } from "../scratch";
 
 type ClusterConfig = z.input<typeof clusterSchema>;
 type SameKeys<A, B> = [Exclude<A, B> | Exclude<B, A>] extends [never] ? true : never;
@@ -41,17 +40,7 @@ const spec = (settings: library.ClusterArgs): ReturnType<typeof specOf> =>
   specOf({ kind: "Cluster", name: "ci" }, settings);
 
 describe("Cluster settings parsing", () => {
-  const home = process.env.XDG_STATE_HOME;
-  let scratch: string;
-  before(() => {
-    scratch = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-settings-"));
-    process.env.XDG_STATE_HOME = scratch;
-  });
-  after(() => {
-    if (home === undefined) delete process.env.XDG_STATE_HOME;
-    else process.env.XDG_STATE_HOME = home;
-    rmSync(scratch, { recursive: true });
-  });
+  const scratch = useStateFolder("suite");
 
   it("accepts Pulumi outputs and promises at any depth in the settings", async () => {
     const given = await spec({
@@ -105,7 +94,7 @@ describe("Cluster settings parsing", () => {
     });
 
   it("reads app definitions from files", async () => {
-    const file = path.join(scratch, "web.json");
+    const file = scratch.at("web.json");
     writeFileSync(file, '{"id": "/web", "cmd": "sleep 9"}');
     const { apps } = await spec({ mesos: "1.11.0", marathon: "1.8.222", apps: [{ file }] });
     assert.match(JSON.stringify(apps), /sleep 9/);

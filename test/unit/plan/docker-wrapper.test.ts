@@ -1,10 +1,9 @@
 // A fake client stands in for Docker here. The soak suite `docker-29` runs the wrapper on the real engine.
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { writeFileSync } from "node:fs";
 import { wrapperScript } from "../../../core/plan/containers/docker-wrapper";
+import { useScratch } from "../scratch";
 
 /** Prints $REFUSAL for `version` and $ANSWER for `inspect`. Other commands print their settings and arguments. */
 const fakeClient = `#!/bin/sh
@@ -22,18 +21,16 @@ const tooNew =
 const uuid = "0b1e6c3a-52f1-4d0c-9a77-3f6e2d8c41b5";
 
 describe("the wrapper around an agent's Docker client", () => {
-  let folder: string;
+  const scratch = useScratch("suite");
   let client: string;
   let wrapper: string;
 
   before(() => {
-    folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-wrapper-"));
-    client = path.join(folder, "client");
-    wrapper = path.join(folder, "wrapper");
+    client = scratch.at("client");
+    wrapper = scratch.at("wrapper");
     writeFileSync(client, fakeClient, { mode: 0o755 });
     writeFileSync(wrapper, wrapperScript({ client, socket: undefined, oldVersion: false }), { mode: 0o755 });
   });
-  after(() => rmSync(folder, { recursive: true }));
 
   const call = (args: string[], env = {}): SpawnSyncReturns<string> =>
     spawnSync(wrapper, ["-H", "unix:///engine", ...args], {

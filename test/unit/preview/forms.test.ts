@@ -1,8 +1,4 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { CellSpec } from "../../../core/model/spec/spec";
 import type { Change } from "../../../core/model/changes";
 import { annotationLines } from "../../../automation/preview/formats/github-annotations";
@@ -19,6 +15,7 @@ import { textPreview } from "../../../automation/preview/formats/text";
 import { commentLimit } from "../../../automation/report/formats/markdown";
 import { dangers } from "../../../core/mesos/dangers";
 import { matrix, matrixFile } from "../config/problems";
+import { Scratch } from "../../helpers/harness";
 
 const hostile = "`|<img src=x>@everyone [x](http://h)\u001b[2J\u202e#1 **b**";
 
@@ -301,18 +298,14 @@ describe("matrix preview", () => {
   });
 
   it("reports no change if an unnamed matrix is compared with an identical commit or file", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "mesos-matrix-test-"));
+    using scratch = new Scratch();
     const home = process.cwd();
-    process.chdir(folder);
+    process.chdir(scratch.path);
     try {
-      for (const name of ["matrix.yaml", "copy.yaml"]) writeFileSync(name, matrixFile('mesos: "1.11.0"'));
-      const git = (...args: string[]): unknown =>
-        execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@localhost", ...args], {
-          stdio: "pipe",
-        });
-      git("init", "--quiet");
-      git("add", "matrix.yaml");
-      git("commit", "--quiet", "-m", "first");
+      for (const name of ["matrix.yaml", "copy.yaml"]) scratch.file(name, matrixFile('mesos: "1.11.0"'));
+      scratch.git("init", "--quiet");
+      scratch.git("add", "matrix.yaml");
+      scratch.git("commit", "--quiet", "-m", "first");
       for (const against of ["HEAD", "copy.yaml"]) {
         const { signal } = new AbortController();
         const found = await preview({
@@ -328,7 +321,6 @@ describe("matrix preview", () => {
       }
     } finally {
       process.chdir(home);
-      rmSync(folder, { recursive: true });
     }
   });
 });

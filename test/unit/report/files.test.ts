@@ -1,15 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { mkdirSync, readFileSync, readdirSync, truncateSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { beginReports, readRunReport, writeReports } from "../../../automation/runs/results/run-folder";
 import { jsonReport } from "../../../automation/report/formats/json";
@@ -17,31 +7,23 @@ import { reportJsonSchema, runReportSchema, type RunReport } from "../../../auto
 import { ConfigError } from "../../../core/validation/problem";
 import { sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
+import { useScratch } from "../scratch";
 
 describe("report file reading and writing", () => {
-  it("adds a .gitignore only in the default output folder", () => {
-    const home = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    try {
-      beginReports(sampleReport(), path.join(home, ".mesos-matrix", "runs", "0123abcd"));
-      beginReports(sampleReport(), path.join(home, "out", "0123abcd"));
-      assert.equal(readFileSync(path.join(home, ".mesos-matrix", ".gitignore"), "utf8"), "*\n");
-      assert.deepEqual(readdirSync(path.join(home, "out")), ["0123abcd"]);
-    } finally {
-      rmSync(home, { recursive: true });
-    }
-  });
+  const scratch = useScratch();
 
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-report-"))));
-  afterEach(() => {
-    rmSync(folder, { recursive: true, force: true });
+  it("adds a .gitignore only in the default output folder", () => {
+    beginReports(sampleReport(), scratch.at(".mesos-matrix", "runs", "0123abcd"));
+    beginReports(sampleReport(), scratch.at("out", "0123abcd"));
+    assert.equal(readFileSync(scratch.at(".mesos-matrix", ".gitignore"), "utf8"), "*\n");
+    assert.deepEqual(readdirSync(scratch.at("out")), ["0123abcd"]);
   });
 
   const write = (change: (report: Record<string, unknown>) => unknown): void => {
     const report = JSON.parse(jsonReport(sampleReport())) as Record<string, unknown>;
-    writeFileSync(path.join(folder, "report.json"), JSON.stringify(change(report)));
+    scratch.file("report.json", JSON.stringify(change(report)));
   };
-  const refusal = (at = folder): string => {
+  const refusal = (at = scratch.path): string => {
     try {
       readRunReport(at);
     } catch (error) {
@@ -54,28 +36,28 @@ describe("report file reading and writing", () => {
   it("refuses an oversized report with its limit", () => {
     write((report) => report);
     // The file is sparse, so it takes no space.
-    truncateSync(path.join(folder, "report.json"), 256 * 2 ** 20 + 1);
+    truncateSync(scratch.at("report.json"), 256 * 2 ** 20 + 1);
     assert.match(refusal(), /is larger than 256 MiB[^]*split the matrix/);
     assert.doesNotMatch(refusal(), /readable/);
   });
 
   it("regenerates all five report files identically from report.json", () => {
-    writeReports(sampleReport(), folder);
+    writeReports(sampleReport(), scratch.path);
     const names = ["junit.xml", "reply.txt", "report.html", "report.json", "report.md"];
-    assert.deepEqual(readdirSync(folder).sort(), names);
-    const read = (): string[] => names.map((name) => readFileSync(path.join(folder, name), "utf8"));
+    assert.deepEqual(readdirSync(scratch.path).sort(), names);
+    const read = (): string[] => names.map((name) => readFileSync(scratch.at(name), "utf8"));
     const first = read();
-    writeReports(readRunReport(folder), folder);
+    writeReports(readRunReport(scratch.path), scratch.path);
     assert.deepEqual(read(), first);
   });
 
   it("escapes control characters in report.json without losing any text", () => {
     fc.assert(
       fc.property(hostileReports, ({ hostile }) => {
-        writeReports(hostile, folder);
-        const text = readFileSync(path.join(folder, "report.json"), "utf8");
+        writeReports(hostile, scratch.path);
+        const text = readFileSync(scratch.at("report.json"), "utf8");
         assert.doesNotMatch(text.replaceAll("\n", ""), /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u);
-        assert.deepEqual(readRunReport(folder), hostile);
+        assert.deepEqual(readRunReport(scratch.path), hostile);
       }),
       { numRuns: 30 },
     );
@@ -83,16 +65,16 @@ describe("report file reading and writing", () => {
 
   it("reports a missing report.json and suggests the right folder", () => {
     assert.match(refusal(), /report\.json: does not exist\n {2}give the folder of a run/);
-    assert.match(refusal(path.join(folder, "none")), /does not exist/);
-    mkdirSync(path.join(folder, "0a1b2c3d"));
-    writeReports(sampleReport(), path.join(folder, "0a1b2c3d"));
+    assert.match(refusal(scratch.at("none")), /does not exist/);
+    mkdirSync(scratch.at("0a1b2c3d"));
+    writeReports(sampleReport(), scratch.at("0a1b2c3d"));
     assert.match(refusal(), /give the folder of one run, such as ".*0a1b2c3d"/);
-    mkdirSync(path.join(folder, "report.json"));
+    mkdirSync(scratch.at("report.json"));
     assert.match(refusal(), /cannot be read \(EISDIR/);
   });
 
   it("rejects a report.json that is truncated, binary, or from another version", () => {
-    const file = path.join(folder, "report.json");
+    const file = scratch.at("report.json");
     writeFileSync(file, jsonReport(sampleReport()).slice(0, 700));
     assert.match(refusal(), /report\.json: is not valid JSON \(.*\)\n {2}it was cut off or changed/);
     writeFileSync(file, Buffer.from([0x7b, 0xff, 0x7d]));

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import * as path from "node:path";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import fc from "fast-check";
 import { type Exchange, exchangeFile, type Message } from "../../../automation/observation/exchange/message";
@@ -13,6 +11,7 @@ import { sequenceSteps } from "../../../automation/report/formats/page/steps";
 import { comparedRun, exchangeOf, taskNames } from "./exchanges";
 import { cellResult, runReport } from "./fixtures";
 import { hostileText } from "./hostile";
+import { Scratch } from "../../helpers/harness";
 
 /** Returns the page as it is once every fold was opened. */
 function unpacked(page: string): string {
@@ -78,22 +77,12 @@ describe("the exchange in the HTML report", () => {
 
   it("comes from the records in the run's folder", () => {
     const { report, failed } = comparedRun(["web"], "web");
-    const folder = mkdtempSync(path.join(tmpdir(), "mesos-matrix-report-"));
-    try {
-      const lines = [{ kind: "header", format: 1 }, ...failed.messages, { kind: "end" }];
-      mkdirSync(path.join(folder, "new"));
-      writeFileSync(
-        path.join(folder, "new", exchangeFile),
-        lines.map((line) => `${JSON.stringify(line)}\n`).join(""),
-      );
-      writeReports(report, folder);
-      assert.equal(
-        idsIn(readFileSync(path.join(folder, "report.html"), "utf8")).length,
-        failed.messages.length,
-      );
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using scratch = new Scratch();
+    const lines = [{ kind: "header", format: 1 }, ...failed.messages, { kind: "end" }];
+    mkdirSync(scratch.at("new"));
+    writeFileSync(scratch.at("new", exchangeFile), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+    writeReports(report, scratch.path);
+    assert.equal(idsIn(readFileSync(scratch.at("report.html"), "utf8")).length, failed.messages.length);
   });
 
   it("gives a refused call's response a line of its own", () => {

@@ -11,6 +11,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { cellResult } from "./fixtures";
+import { useScratch } from "../scratch";
 
 const noon = Date.UTC(2026, 0, 31, 12);
 
@@ -83,50 +84,46 @@ describe("CellTimeline", () => {
 });
 
 describe("RunRecord", () => {
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-record-"))));
-  afterEach(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
+  const scratch = useScratch();
   const cells = [0, 1].map((index) => cellResult({ index, name: `cell-${index}`, images: [] }));
-  const begin = (out = folder): RunRecord =>
+  const begin = (out = scratch.path): RunRecord =>
     new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length }, manualClock().read);
 
   it("keeps a valid report on disk throughout the run, marking unfinished cells as skipped", () => {
     const record = begin();
-    const verdicts = (): string[] => readRunReport(folder).cells.map(({ verdict }) => verdict);
+    const verdicts = (): string[] => readRunReport(scratch.path).cells.map(({ verdict }) => verdict);
     assert.deepEqual(verdicts(), ["skipped", "skipped"]);
-    assert.equal(readRunReport(folder).exitCode, 130);
+    assert.equal(readRunReport(scratch.path).exitCode, 130);
     record.add(cellResult({ index: 1, name: "cell-1" }));
     assert.deepEqual(verdicts(), ["skipped", "passed"]);
     record.add(cellResult({ index: 0, name: "cell-0" }));
     assert.equal(record.end().exitCode, 0);
-    assert.match(readFileSync(path.join(folder, "report.html"), "utf8"), /2 of 2 cells passed/);
+    assert.match(readFileSync(scratch.at("report.html"), "utf8"), /2 of 2 cells passed/);
   });
 
   it("still writes the reports, including the reason, if no cell could start", () => {
     begin().abandon("not started: image mesosphere/mesos:1.7.1 is not on the Docker engine", 3);
-    const report = readRunReport(folder);
+    const report = readRunReport(scratch.path);
     assert.equal(report.exitCode, 3);
     assert.deepEqual(
       report.cells.map(({ verdict, reason }) => [verdict, reason.slice(0, 18)]),
       Array.from({ length: 2 }, () => ["skipped", "not started: image"]),
     );
-    assert.match(readFileSync(path.join(folder, "junit.xml"), "utf8"), /skipped="2"/);
+    assert.match(readFileSync(scratch.at("junit.xml"), "utf8"), /skipped="2"/);
   });
 
   it("returns the same report that it writes to report.json", () => {
     let now = noon;
     const record = new RunRecord(
-      { run: "r", matrix: "m", out: folder, cells, total: cells.length },
+      { run: "r", matrix: "m", out: scratch.path, cells, total: cells.length },
       () => (now += 7),
     );
     for (const cell of cells) record.add(cell);
-    assert.deepEqual(record.end(), readRunReport(folder));
+    assert.deepEqual(record.end(), readRunReport(scratch.path));
   });
 
   it("fails early and suggests a fix if its folder is not writable", () => {
-    const file = path.join(folder, "file");
+    const file = scratch.at("file");
     writeFileSync(file, "");
     assert.throws(
       () => begin(path.join(file, "run")),
@@ -140,7 +137,7 @@ describe("RunRecord", () => {
 
   it("keeps the verdicts but sets exit code 1 if the reports cannot be written", () => {
     const record = begin();
-    rmSync(folder, { recursive: true });
+    rmSync(scratch.path, { recursive: true });
     for (const cell of cells) record.add(cell);
     const report = record.end();
     assert.deepEqual(

@@ -1,13 +1,13 @@
 // Each test/fixtures/stored/<commit>/run was written by that release, with its folders renamed.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { cpSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { packageRoot } from "../../../core/system/paths";
 import { matrixFile } from "../../helpers/matrix-file";
 import { storedFile } from "../../fixtures/stored/stacks";
+import { useScratch } from "../scratch";
 
 const releases = [
   "51ae3a4",
@@ -28,17 +28,13 @@ for (const release of releases) {
     const [failed, passed] = ["failed", "passed"].map((verdict) =>
       cells.find((cell) => cell.verdict === verdict),
     ) as [CellResult, CellResult];
-    let folder: string;
-    before(() => {
-      folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-released-"));
-      cpSync(storedFile(release, "run"), path.join(folder, "old"), { recursive: true });
-    });
-    after(() => rmSync(folder, { recursive: true }));
+    const scratch = useScratch("suite");
+    before(() => cpSync(storedFile(release, "run"), scratch.at("old"), { recursive: true }));
 
     function cli(...args: string[]): string {
       const main = path.join(packageRoot, "dist/automation/cli/main.js");
       const { stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
-        cwd: folder,
+        cwd: scratch.path,
         encoding: "utf8",
       });
       return stdout + stderr;
@@ -50,7 +46,7 @@ for (const release of releases) {
 
     it("opens in merge, which writes every format", () => {
       assert.match(cli("merge", "old", "--out", "merged"), /^1 of 2 cells passed/m);
-      const files = readdirSync(path.join(folder, "merged"), { recursive: true }).join(" ");
+      const files = readdirSync(scratch.at("merged"), { recursive: true }).join(" ");
       for (const file of ["report.json", "report.html", "report.md", "junit.xml"])
         assert.ok(files.includes(file), files);
     });
@@ -73,7 +69,7 @@ for (const release of releases) {
       const file = JSON.parse(
         matrixFile({ versions, command: ["true"], cluster: { mesos: { image: "simulator" } } }),
       ) as object;
-      writeFileSync(path.join(folder, "m.yaml"), JSON.stringify({ ...file, name: matrix }));
+      scratch.file("m.yaml", JSON.stringify({ ...file, name: matrix }));
       const said = cli("run", "m.yaml", "--rerun", "failed", "--previous", "old", "--dry-run");
       assert.deepEqual(
         [said.includes(failed.displayName), said.includes(passed.displayName)],

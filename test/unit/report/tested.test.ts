@@ -1,8 +1,4 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { projectCommit } from "../../../automation/runs/run-context";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -11,6 +7,7 @@ import type { Build, CellResult } from "../../../automation/report/run-report";
 import { testedLines } from "../../../automation/report/tested";
 import { placedCell, runReport } from "./fixtures";
 import { assertValidJunit } from "./junit-schema";
+import { useScratch } from "../scratch";
 
 const build = (role: Build["role"], change: Partial<Build> = {}): Build => ({
   role,
@@ -84,32 +81,23 @@ describe("what a report says was tested", () => {
 });
 
 describe("projectCommit", () => {
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-project-"))));
-  afterEach(() => rmSync(folder, { recursive: true }));
-  const git = (...args: string[]): string =>
-    execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.org", ...args], {
-      cwd: folder,
-      encoding: "utf8",
-      stdio: "pipe",
-    }).trim();
-  const write = (file: string, text: string): void => writeFileSync(path.join(folder, file), text);
+  const scratch = useScratch();
 
   it("is unknown outside a repository, and before its first commit", async () => {
-    assert.equal(await projectCommit(folder), undefined);
-    git("init");
-    assert.equal(await projectCommit(folder), undefined);
+    assert.equal(await projectCommit(scratch.path), undefined);
+    scratch.git("init");
+    assert.equal(await projectCommit(scratch.path), undefined);
   });
 
   it("is marked only if a tracked file has changed", async () => {
-    git("init");
-    write("main.py", "1");
-    git("add", ".");
-    git("commit", "--no-gpg-sign", "-m", "first");
-    write("untracked.txt", "");
-    const commit = git("rev-parse", "HEAD");
-    assert.deepEqual(await projectCommit(folder), { commit, changed: false });
-    write("main.py", "22");
-    assert.deepEqual(await projectCommit(folder), { commit, changed: true });
+    scratch.git("init");
+    scratch.file("main.py", "1");
+    scratch.git("add", ".");
+    scratch.git("commit", "-m", "first");
+    scratch.file("untracked.txt", "");
+    const commit = scratch.git("rev-parse", "HEAD").trim();
+    assert.deepEqual(await projectCommit(scratch.path), { commit, changed: false });
+    scratch.file("main.py", "22");
+    assert.deepEqual(await projectCommit(scratch.path), { commit, changed: true });
   });
 });

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import * as os from "node:os";
-import * as path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram, type StackOutputs } from "../../../automation/clusters/update/program";
@@ -15,6 +14,7 @@ import type { ClusterPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
+import { useStateFolder } from "../scratch";
 
 const spec = clusterSpec({
   name: "cloud",
@@ -25,10 +25,9 @@ const spec = clusterSpec({
 
 describe("a cluster whose stack also creates its Google Cloud machines", () => {
   let graph: Registered[];
-  let state: string;
   let plan: ClusterPlan;
   let outputs: StackOutputs;
-  const home = process.env.XDG_STATE_HOME;
+  const scratch = useStateFolder("suite");
 
   const of = (type: string): Registered[] => graph.filter((r) => r.type === type);
   const options = (r: Registered | undefined): pulumi.CustomResourceOptions => r?.options ?? {};
@@ -36,19 +35,12 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     Promise.all(list.map((r) => new Promise<string>((done) => void r.urn.apply(done))));
 
   before(async () => {
-    state = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-gcp-"));
-    process.env.XDG_STATE_HOME = state;
     const inputs = { ...planInputs(), subnet: undefined };
     graph = await graphOf(async () => {
       const prepared = preparedCluster(spec, { ...inputs, remote: gcpPorts(spec) });
       plan = prepared.plan;
       outputs = await clusterProgram(prepared);
     });
-  });
-  after(() => {
-    if (home === undefined) delete process.env.XDG_STATE_HOME;
-    else process.env.XDG_STATE_HOME = home;
-    rmSync(state, { recursive: true });
   });
 
   it("places each master in a different zone", () => {
@@ -121,7 +113,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
       const { address, user, hostKey, identity } = host.login;
       assert.deepEqual([address, user], [`198.51.100.${i + 1}`, "mesos"]);
       assert.equal(hostKey, `ssh-ed25519 AAAA-h${i + 1}-host-key`);
-      assert.equal(identity, path.join(state, "mesos-matrix", "keys", "cloud"));
+      assert.equal(identity, scratch.at("mesos-matrix", "keys", "cloud"));
     }
     assert.deepEqual(readiness.hosts, hosts);
     assert.ok(recordedHosts("cloud").every(({ made }) => made));
@@ -136,7 +128,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
   });
 
   it("keeps the unencrypted SSH key in a private file rather than in the Pulumi state", () => {
-    const file = path.join(state, "mesos-matrix", "keys", "cloud");
+    const file = scratch.at("mesos-matrix", "keys", "cloud");
     assert.ok(readFileSync(file, "utf8").startsWith(plantedKey));
     assert.equal(statSync(file).mode & 0o777, 0o600);
     for (const { name, inputs } of graph)
@@ -146,7 +138,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
   it("gives no resource a path of this machine", () => {
     const inputs = JSON.stringify(graph.map((one) => one.inputs));
     assert.deepEqual(
-      [state, packageRoot, `${os.homedir()}/`, process.execPath].filter((own) => inputs.includes(own)),
+      [scratch.path, packageRoot, `${os.homedir()}/`, process.execPath].filter((own) => inputs.includes(own)),
       [],
     );
   });

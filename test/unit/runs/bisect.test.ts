@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { bisect, type BisectOptions } from "../../../automation/runs/bisect/bisect";
 import { maxProbes, nextSearchStep, type VersionStatus } from "../../../automation/runs/bisect/search";
@@ -19,6 +18,7 @@ import type { MatrixSpec } from "../../../core/model/spec/spec";
 import { apacheVersions } from "../../../core/mesos/images/apache";
 import { allVersions, atLeast, findVersion } from "../../../core/mesos/versions";
 import { cellResult, runReport } from "../report/fixtures";
+import { Scratch } from "../../helpers/harness";
 
 const text = `
 apiVersion: mesos-matrix/v1
@@ -423,74 +423,59 @@ describe("bisect", () => {
   });
 
   it('does not count as the previous run for "--rerun failed"', async () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+    using scratch = new Scratch();
     const keep = (report: RunReport, seconds: number): RunReport => {
-      const file = path.join(folder, report.run, "report.json");
-      mkdirSync(path.dirname(file));
-      writeFileSync(file, jsonReport(report));
+      const file = scratch.file(path.join(report.run, "report.json"), jsonReport(report));
       utimesSync(file, seconds, seconds);
       return report;
     };
-    try {
-      keep(runReport([cellResult({ verdict: "failed" })], { run: "whole" }), 1);
-      let runs = 0;
-      const run = ({ name }: MatrixSpec): Promise<RunReport> => {
-        const cell = cellResult({ verdict: runs++ === 0 ? "passed" : "failed" });
-        return Promise.resolve(keep(runReport([cell], { run: `bisect-${runs}`, matrix: name }), 1 + runs));
-      };
-      await search(() => "passed", { run });
-      assert.ok(runs > 2);
-      assert.equal(previousReport({ out: folder, matrix: "nightly", folder: undefined }).run, "whole");
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    keep(runReport([cellResult({ verdict: "failed" })], { run: "whole" }), 1);
+    let runs = 0;
+    const run = ({ name }: MatrixSpec): Promise<RunReport> => {
+      const cell = cellResult({ verdict: runs++ === 0 ? "passed" : "failed" });
+      return Promise.resolve(keep(runReport([cell], { run: `bisect-${runs}`, matrix: name }), 1 + runs));
+    };
+    await search(() => "passed", { run });
+    assert.ok(runs > 2);
+    assert.equal(previousReport({ out: scratch.path, matrix: "nightly", folder: undefined }).run, "whole");
   });
 
   it("finds a project's most recently changed file, ignoring node_modules", async () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    try {
-      for (const [name, seconds] of [
-        ["old.js", 10],
-        ["lib/new.js", 20],
-        ["node_modules/x.js", 30],
-        [".cache/y", 40],
-      ] as const) {
-        const file = path.join(folder, name);
-        mkdirSync(path.dirname(file), { recursive: true });
-        writeFileSync(file, "");
-        utimesSync(file, seconds, seconds);
-      }
-      assert.deepEqual(await newestChange(folder, never), { file: "lib/new.js", at: 20_000 });
-    } finally {
-      rmSync(folder, { recursive: true });
+    using scratch = new Scratch();
+    for (const [name, seconds] of [
+      ["old.js", 10],
+      ["lib/new.js", 20],
+      ["node_modules/x.js", 30],
+      [".cache/y", 40],
+    ] as const) {
+      const file = scratch.file(name, "");
+      utimesSync(file, seconds, seconds);
     }
+    assert.deepEqual(await newestChange(scratch.path, never), { file: "lib/new.js", at: 20_000 });
   });
 
   it("detects changes to git-ignored settings and packages unless a test run made them", async () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+    using scratch = new Scratch();
     const write = (name: string, seconds: number): void => {
-      const file = path.join(folder, name);
-      mkdirSync(path.dirname(file), { recursive: true });
-      writeFileSync(file, "");
+      const file = scratch.file(name, "");
       utimesSync(file, seconds, seconds);
     };
-    try {
-      execFileSync("git", ["init", "--quiet", folder]);
-      writeFileSync(path.join(folder, ".gitignore"), "settings.json\n.venv\nbuild\n*.log\n");
-      utimesSync(path.join(folder, ".gitignore"), 10, 10);
-      write("test.py", 20);
-      write("settings.json", 30);
-      write("build/out.js", 60);
-      write("test.log", 70);
-      assert.deepEqual(await newestChange(folder, never), { file: "settings.json", at: 30_000 });
-      assert.deepEqual(await newestChange(folder, (at) => at === 30_000), { file: "test.py", at: 20_000 });
-      const packages = ".venv/lib/python3.11/site-packages";
-      write(`${packages}/requests.py`, 40);
-      for (const place of [packages, ".venv"]) utimesSync(path.join(folder, place), 50, 50);
-      assert.equal((await newestChange(folder, never))?.at, 50_000);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    execFileSync("git", ["init", "--quiet", scratch.path]);
+    scratch.file(".gitignore", "settings.json\n.venv\nbuild\n*.log\n");
+    utimesSync(scratch.at(".gitignore"), 10, 10);
+    write("test.py", 20);
+    write("settings.json", 30);
+    write("build/out.js", 60);
+    write("test.log", 70);
+    assert.deepEqual(await newestChange(scratch.path, never), { file: "settings.json", at: 30_000 });
+    assert.deepEqual(await newestChange(scratch.path, (at) => at === 30_000), {
+      file: "test.py",
+      at: 20_000,
+    });
+    const packages = ".venv/lib/python3.11/site-packages";
+    write(`${packages}/requests.py`, 40);
+    for (const place of [packages, ".venv"]) utimesSync(scratch.at(place), 50, 50);
+    assert.equal((await newestChange(scratch.path, never))?.at, 50_000);
   });
 
   it("points out when the versions given as good and bad both fail, but for different reasons", async () => {
@@ -518,7 +503,7 @@ describe("bisect", () => {
   });
 
   it("finds each cell's latest verdict across all earlier runs when --rerun is given", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+    using scratch = new Scratch();
     const keep = (
       run: string,
       verdicts: Readonly<Record<string, "passed" | "failed">>,
@@ -527,44 +512,34 @@ describe("bisect", () => {
       const cells = Object.entries(verdicts).map(([displayName, verdict], index) =>
         cellResult({ displayName, verdict, index, name: displayName }),
       );
-      const file = path.join(folder, run, "report.json");
-      mkdirSync(path.dirname(file));
-      writeFileSync(file, jsonReport(runReport(cells, { run, matrix })));
+      const file = scratch.file(path.join(run, "report.json"), jsonReport(runReport(cells, { run, matrix })));
       utimesSync(file, Number(run), Number(run));
     };
-    try {
-      keep("1", { a: "failed", b: "failed" });
-      keep("2", { a: "passed" });
-      for (let n = 3; n < 60; n++) keep(String(n), { a: "failed" }, "another");
-      const { run, cells } = previousReport({ out: folder, matrix: "nightly", folder: undefined });
-      assert.equal(run, "2");
-      assert.deepEqual(Object.fromEntries(cells.map((cell) => [cell.displayName, cell.verdict])), {
-        a: "passed",
-        b: "failed",
-      });
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    keep("1", { a: "failed", b: "failed" });
+    keep("2", { a: "passed" });
+    for (let n = 3; n < 60; n++) keep(String(n), { a: "failed" }, "another");
+    const { run, cells } = previousReport({ out: scratch.path, matrix: "nightly", folder: undefined });
+    assert.equal(run, "2");
+    assert.deepEqual(Object.fromEntries(cells.map((cell) => [cell.displayName, cell.verdict])), {
+      a: "passed",
+      b: "failed",
+    });
   });
 
   it("warns about damaged results from earlier runs and skips them", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    try {
-      for (const [name, content] of [
-        ["good", jsonReport(runReport([cellResult()]))],
-        ["cut", jsonReport(runReport([cellResult()])).slice(0, 200)],
-        ["empty", ""],
-      ] as const) {
-        mkdirSync(path.join(folder, name));
-        writeFileSync(path.join(folder, name, "report.json"), content);
-      }
-      const printed: string[] = [];
-      assert.equal(earlierReports(folder, (line) => printed.push(line)).length, 1);
-      assert.equal(printed.length, 2);
-      for (const line of printed) assert.match(line, /^the results in \S+(?:cut|empty) are not used: /);
-    } finally {
-      rmSync(folder, { recursive: true });
+    using scratch = new Scratch();
+    for (const [name, content] of [
+      ["good", jsonReport(runReport([cellResult()]))],
+      ["cut", jsonReport(runReport([cellResult()])).slice(0, 200)],
+      ["empty", ""],
+    ] as const) {
+      mkdirSync(scratch.at(name));
+      writeFileSync(scratch.at(name, "report.json"), content);
     }
+    const printed: string[] = [];
+    assert.equal(earlierReports(scratch.path, (line) => printed.push(line)).length, 1);
+    assert.equal(printed.length, 2);
+    for (const line of printed) assert.match(line, /^the results in \S+(?:cut|empty) are not used: /);
   });
 });
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
+import { readFileSync, symlinkSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { taskFile } from "../../../automation/observation/evidence/evidence";
 import { redactEvidence } from "../../../automation/observation/evidence/redact-evidence";
@@ -12,9 +11,9 @@ import { redactFolder, redactRun } from "../../../automation/runs/results/redact
 import { OutputFile } from "../../../core/system/child-process";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../core/redaction/filter";
-import { Scratch } from "../../helpers/harness";
 import { evidence } from "../evidence/fixtures";
 import { clusterSpec } from "../fixtures";
+import { useScratch } from "../scratch";
 
 const value = 'hush "é" <hush>';
 
@@ -25,15 +24,8 @@ function knowing(hidden: string): SecretFilter {
 }
 
 describe("a value that is learned after it was written", () => {
-  let scratch: Scratch;
-  beforeEach(() => (scratch = new Scratch()));
-  afterEach(() => scratch[Symbol.dispose]());
-  const at = (file: string): string => path.join(scratch.path, file);
-  const read = (file: string): string => readFileSync(at(file), "utf8");
-  const write = (file: string, content: string | Buffer): void => {
-    mkdirSync(path.dirname(at(file)), { recursive: true });
-    writeFileSync(at(file), content);
-  };
+  const scratch = useScratch();
+  const read = (file: string): string => readFileSync(scratch.at(file), "utf8");
 
   it("is removed from the record, the state, logs and JUnit files, which all stay readable", () => {
     const message = {
@@ -46,13 +38,16 @@ describe("a value that is learned after it was written", () => {
       type: "UPDATE",
     };
     const lines = [{ kind: "header", format: 1 }, { ...message, body: { message: value } }, { kind: "end" }];
-    write("exchange.jsonl", lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    write("state/master-1.json", JSON.stringify({ message: value }));
-    write("attempt-1/logs/own.log", `a ${value}\n`);
-    write("attempt-1/a.xml", '<testsuite message="hush &quot;&#233;&quot; &lt;hush>"/>');
+    scratch.file("exchange.jsonl", lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+    scratch.file("state/master-1.json", JSON.stringify({ message: value }));
+    scratch.file("attempt-1/logs/own.log", `a ${value}\n`);
+    scratch.file("attempt-1/a.xml", '<testsuite message="hush &quot;&#233;&quot; &lt;hush>"/>');
     assert.deepEqual(redactFolder(scratch.path, knowing(value), "*.xml"), []);
     const body = { message: "[secret]" };
-    assert.deepEqual(readExchange(at("exchange.jsonl")), { messages: [{ ...message, body }], gaps: [] });
+    assert.deepEqual(readExchange(scratch.at("exchange.jsonl")), {
+      messages: [{ ...message, body }],
+      gaps: [],
+    });
     assert.deepEqual(JSON.parse(read("state/master-1.json")), body);
     assert.equal(read("attempt-1/logs/own.log"), "a [secret]\n");
     assert.match(read("attempt-1/a.xml"), /<testsuite message="\[secret\]">/);
@@ -61,23 +56,23 @@ describe("a value that is learned after it was written", () => {
   it("is removed from a large log that is still being written, and no other byte changes", () => {
     const before = Buffer.alloc(2 ** 21 - 5, "\xff a\n", "latin1");
     const after = Buffer.alloc(2 ** 21, "b");
-    const log = new OutputFile(at("test.log"));
+    const log = new OutputFile(scratch.at("test.log"));
     log.write(Buffer.concat([before, Buffer.from(value), after]));
     redactFolder(scratch.path, knowing(value));
     log.write(Buffer.from("end"));
     log.close();
     assert.ok(
-      readFileSync(at("test.log")).equals(
+      readFileSync(scratch.at("test.log")).equals(
         Buffer.concat([before, Buffer.from("[secret]"), after, Buffer.from("end")]),
       ),
     );
   });
 
   it("stays in the test's other files, and in a file that a link points to", () => {
-    for (const file of ["cell/own.txt", "outside/a.log"]) write(file, value);
-    symlinkSync(at("outside/a.log"), at("cell/test.log"));
-    symlinkSync(at("outside"), at("cell/logs"));
-    redactFolder(at("cell"), knowing(value), "**/*.log");
+    for (const file of ["cell/own.txt", "outside/a.log"]) scratch.file(file, value);
+    symlinkSync(scratch.at("outside/a.log"), scratch.at("cell/test.log"));
+    symlinkSync(scratch.at("outside"), scratch.at("cell/logs"));
+    redactFolder(scratch.at("cell"), knowing(value), "**/*.log");
     assert.deepEqual([read("cell/own.txt"), read("outside/a.log")], [value, value]);
   });
 
@@ -94,12 +89,12 @@ describe("a value that is learned after it was written", () => {
       ...unstarted({ ...about, name }, { verdict: "failed", reason: text, exitCode: 5 }),
       logs: [{ file: "a/a.log", tail: [text] }],
     });
-    write("a/test.log", value);
-    write("build.log", value);
+    scratch.file("a/test.log", value);
+    scratch.file("build.log", value);
     const changed = redactRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
     assert.deepEqual(changed, [cell("a", "[secret]")]);
     assert.deepEqual([read("a/test.log"), read("build.log")], ["[secret]", "[secret]"]);
-    write("a/test.log", value);
+    scratch.file("a/test.log", value);
     redactRun(scratch.path, [cell("a", "")], knowing(value), undefined, true);
     assert.equal(
       read("a/test.log"),
@@ -125,7 +120,7 @@ describe("a value that is learned after it was written", () => {
       },
       share: (learned) => runner.adopt(learned),
     });
-    write("test.log", value);
+    scratch.file("test.log", value);
     const mark = cell.filter.hide(value);
     while (read("test.log") !== mark) await pause(50);
     assert.equal(runner.text(value), "[secret]");

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { symlinkSync } from "node:fs";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import { readJunit } from "../../../automation/runs/junit/junit-read";
 import { redactResult } from "../../../automation/runs/results/redact-results";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/redaction/redact";
+import { useScratch } from "../scratch";
 
 const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text));
 
@@ -59,21 +58,17 @@ describe("readJunit", () => {
 });
 
 describe("collectTests", () => {
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-junit-"))));
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
-  const write = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
+  const scratch = useScratch();
 
   it("names an invalid JUnit file but still merges the valid ones", () => {
-    mkdirSync(path.join(folder, "deep"));
-    write(
+    scratch.file(
       "a.xml",
       `<testsuite name="a"><testcase name="1"/><testcase name="2"><failure/></testcase></testsuite>`,
     );
-    write("deep/b.xml", `<testsuite name="b"><testcase name="3"><skipped/></testcase></testsuite>`);
-    write("c.xml", "Killed\n");
-    symlinkSync("/etc/passwd", path.join(folder, "d.xml"));
-    const { tests, unread, warnings } = collectTests(folder, "**/*.xml");
+    scratch.file("deep/b.xml", `<testsuite name="b"><testcase name="3"><skipped/></testcase></testsuite>`);
+    scratch.file("c.xml", "Killed\n");
+    symlinkSync("/etc/passwd", scratch.at("d.xml"));
+    const { tests, unread, warnings } = collectTests(scratch.path, "**/*.xml");
     assert.deepEqual(
       { ...tests, cases: tests?.cases.map(({ name }) => name) },
       {
@@ -99,8 +94,8 @@ describe("collectTests", () => {
       { length: 3000 },
       (_, i) => `<testcase name="${i}">${i === 2999 ? "<error/>" : ""}</testcase>`,
     );
-    write("a.xml", `<testsuite name="a">${cases.join("")}</testsuite>`);
-    const { tests } = collectTests(folder, "*.xml");
+    scratch.file("a.xml", `<testsuite name="a">${cases.join("")}</testsuite>`);
+    const { tests } = collectTests(scratch.path, "*.xml");
     assert.deepEqual([tests?.total, tests?.errors, tests?.cases.length], [3000, 1, 1000]);
     assert.equal(tests?.cases[0]?.name, "2999");
   });
@@ -109,14 +104,14 @@ describe("collectTests", () => {
     const secret = "hunter2&<5";
     const shown = "hunter2&amp;&lt;5";
     const attribute = (length: number): string => `${"x".repeat(length - 5)}${shown}`;
-    write(
+    scratch.file(
       "a.xml",
       `<testsuite name="${shown}"><testcase name="${attribute(300)}" classname="${shown}">
         <failure message="${attribute(500)}">${"d".repeat(3995)}hunter2<![CDATA[&<5]]></failure>
       </testcase></testsuite>`,
     );
-    write("b.xml", "<hunter2>");
-    const found = collectTests(folder, "*.xml");
+    scratch.file("b.xml", "<hunter2>");
+    const found = collectTests(scratch.path, "*.xml");
     const result = { tests: found.tests, unreadJunit: found.unread } as CellResult;
     const { tests, unreadJunit: unread = [] } = redactResult(result, filterOf([secret, "hunter2"]));
     assert.equal(tests?.failures, 1);
@@ -126,7 +121,7 @@ describe("collectTests", () => {
   });
 
   it("warns if no JUnit file is found", () => {
-    const { tests, warnings } = collectTests(folder, "*.xml");
+    const { tests, warnings } = collectTests(scratch.path, "*.xml");
     assert.equal(tests, undefined);
     assert.match(warnings[0] ?? "", /no file matches \*\.xml below/);
   });

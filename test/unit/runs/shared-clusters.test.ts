@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { setImmediate as settle } from "node:timers/promises";
 import { holdersOf } from "../../../core/records/holds/hold";
 import { allWarm } from "../../../core/records/warm-record";
@@ -12,8 +9,8 @@ import { sharingFamilies } from "../../../automation/runs/scheduling/sharing";
 import { ownProcess } from "../../../core/system/process-name";
 import type { CellSpec } from "../../../core/model/spec/spec";
 import type { ClusterChange } from "../../../core/model/cluster-change";
-import { withEnv } from "../../helpers/with-env";
 import { matrix, matrixFile } from "../config/problems";
+import { useStateFolder } from "../scratch";
 
 function cellsOf(when = "every"): readonly CellSpec[] {
   const axes = 'axes: { mesos: ["1.8.1", "1.11.0"], drill: [message-lost, scheduler-dies, none] }';
@@ -57,14 +54,7 @@ describe("the cells that share clusters", () => {
 describe("a run's shared clusters", () => {
   const [older, newer] = [...new Set(familiesOf(cellsOf()).values())] as [Family, Family];
   const handedBack = { kept: false, warm: true } as const;
-  let cleanUp: DisposableStack;
-  beforeEach(() => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    cleanUp = new DisposableStack();
-    cleanUp.defer(() => rmSync(folder, { recursive: true }));
-    cleanUp.use(withEnv({ XDG_STATE_HOME: folder }));
-  });
-  afterEach(() => cleanUp.dispose());
+  useStateFolder();
 
   /** The log numbers the clusters in the order in which they were planned. */
   function open({ reset = (): string | undefined => "master-1", left = (): string[] => [] } = {}) {

@@ -1,19 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { turnToReset } from "../../../automation/clusters/warm/slots";
-import { withEnv } from "../../helpers/with-env";
+import { useStateFolder } from "../scratch";
 
 describe("turns to reset a warm cluster", () => {
   let cleanUp: DisposableStack;
-  beforeEach(() => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    cleanUp = new DisposableStack();
-    cleanUp.defer(() => rmSync(folder, { recursive: true }));
-    cleanUp.use(withEnv({ XDG_STATE_HOME: folder }));
-  });
+  beforeEach(() => (cleanUp = new DisposableStack()));
   afterEach(() => cleanUp.dispose());
+  useStateFolder();
 
   const forever = { processors: 2, longestWait: Infinity };
   /** A free turn is taken without waiting for any timer. */

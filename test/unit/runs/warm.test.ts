@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { Parser } from "tar";
 import { holdCluster } from "../../../core/records/holds/hold";
 import { warmStatus, writeWarm } from "../../../core/records/warm-record";
@@ -24,9 +21,9 @@ import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { withEnv } from "../../helpers/with-env";
 import { placedCell, runReport } from "../report/fixtures";
 import type { WarmState } from "../../../core/records/record-kinds";
+import { useStateFolder } from "../scratch";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";
@@ -113,19 +110,10 @@ describe("eviction order of reusable clusters", () => {
 });
 
 describe("locking of reusable clusters", () => {
-  let folder: string;
-  let env: Disposable;
-  beforeEach(() => {
-    folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    env = withEnv({ XDG_STATE_HOME: folder });
-  });
-  afterEach(() => {
-    env[Symbol.dispose]();
-    rmSync(folder, { recursive: true });
-  });
+  const scratch = useStateFolder();
 
   const record = (state: WarmState): void => {
-    const place = { engine: "", folder, matrix: "m", cell: "c" };
+    const place = { engine: "", folder: scratch.path, matrix: "m", cell: "c" };
     writeWarm({ schema: 1, name: "a", ...place, memory: 1, state, lastUsed: past, idleUntil: future });
   };
 

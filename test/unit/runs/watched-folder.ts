@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync } from "node:fs";
 import * as path from "node:path";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
@@ -8,17 +7,12 @@ import { matrixFile } from "../../helpers/matrix-file";
 export class WatchedFolder extends Scratch {
   #saves = 0;
 
-  at(name: string): string {
-    return path.join(this.path, name);
-  }
-
   nameOf(file: string): string {
     return path.relative(this.path, file);
   }
 
   write(name: string, text: string): void {
-    mkdirSync(path.dirname(this.at(name)), { recursive: true });
-    writeFileSync(this.at(name), text);
+    this.file(name, text);
   }
 
   /** Gives a file new content as many editors do, by renaming a temporary file. */
@@ -29,11 +23,6 @@ export class WatchedFolder extends Scratch {
 
   matrix(name: string, settings: Partial<Parameters<typeof matrixFile>[0]> = {}): void {
     this.write(name, matrixFile({ command: ["true"], ...settings }));
-  }
-
-  git(...args: string[]): string {
-    const user = ["-c", "user.name=dev", "-c", "user.email=dev@example.org", "-c", "commit.gpgSign=false"];
-    return execFileSync("git", ["-C", this.path, ...user, ...args], { encoding: "utf8" });
   }
 
   /** Commits files even if they are ignored. It creates the repository and the files if they are missing. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
+import { Scratch } from "../../helpers/harness";
 
 describe("loading of the Pulumi SDK", () => {
   const run = (code: string): string =>
@@ -97,21 +97,17 @@ describe("loading of the Pulumi SDK", () => {
   });
 
   it("loads a single copy of the SDK even if npm installed one for each provider", () => {
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-    const provider = path.join(folder, "node_modules", "@pulumi", "docker");
+    using scratch = new Scratch();
+    const provider = scratch.at("node_modules", "@pulumi", "docker");
     const copy = path.join(provider, "node_modules", "@pulumi", "pulumi");
-    try {
-      mkdirSync(copy, { recursive: true });
-      writeFileSync(path.join(copy, "index.js"), 'module.exports = "another copy";');
-      writeFileSync(path.join(provider, "index.js"), 'module.exports = require("@pulumi/pulumi");');
-      const code = `console.log(require(${JSON.stringify(provider)}) === require("@pulumi/pulumi"));`;
-      assert.equal(run(code), "true");
-      assert.equal(
-        execFileSync(process.execPath, ["-p", `require(${JSON.stringify(provider)})`], { encoding: "utf8" }),
-        "another copy\n",
-      );
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    mkdirSync(copy, { recursive: true });
+    writeFileSync(path.join(copy, "index.js"), 'module.exports = "another copy";');
+    writeFileSync(path.join(provider, "index.js"), 'module.exports = require("@pulumi/pulumi");');
+    const code = `console.log(require(${JSON.stringify(provider)}) === require("@pulumi/pulumi"));`;
+    assert.equal(run(code), "true");
+    assert.equal(
+      execFileSync(process.execPath, ["-p", `require(${JSON.stringify(provider)})`], { encoding: "utf8" }),
+      "another copy\n",
+    );
   });
 });

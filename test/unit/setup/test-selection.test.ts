@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
 
@@ -119,11 +118,7 @@ describe("the suites that a change needs", () => {
 
   it("follow from a branch's commits, moves, edits and new files, but not from later commits of its base", () => {
     using scratch = new Scratch();
-    const git = (line: string) =>
-      execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...line.split(" ")], {
-        cwd: scratch.path,
-        stdio: "pipe",
-      });
+    const git = (line: string) => scratch.git(...line.split(" "));
     for (const name of ["edited", "moved", "same", "theirs"]) scratch.file(name, name);
     ["init -b main", "add .", "commit -m one", "branch mine", "rm theirs", "commit -m two"].forEach(git);
     ["checkout mine", "mv moved here", "commit -m three"].forEach(git);

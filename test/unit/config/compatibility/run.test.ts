@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import * as os from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { runMatrixSpec } from "../../../../automation/runs/run";
 import type { RunReport } from "../../../../automation/report/run-report";
 import type { RunEvent } from "../../../../automation/runs/events";
 import { matrix, matrixFile } from "../problems";
+import { useScratch } from "../../scratch";
 
 const refusedFile = matrixFile(
   "mesos: { image: simulator }\nagents: [{ version: 0.28.3 }]",
@@ -13,11 +13,7 @@ const refusedFile = matrixFile(
 );
 
 describe("a matrix run in which every cell fails the compatibility check", () => {
-  let out = "";
-  before(() => (out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-refused-"))));
-  after(() => {
-    rmSync(out, { recursive: true, force: true });
-  });
+  const scratch = useScratch("suite");
 
   const run = async (strict: boolean): Promise<{ report: RunReport; events: RunEvent[] }> => {
     const events: RunEvent[] = [];
@@ -26,7 +22,7 @@ describe("a matrix run in which every cell fails the compatibility check", () =>
     const report = await runMatrixSpec(matrix(refusedFile), {
       concurrency: 2,
       strict,
-      out,
+      out: scratch.path,
       onEvent,
       signal,
       giveUp: signal,

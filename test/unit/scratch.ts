@@ -1,0 +1,42 @@
+// Hooks that give the tests of a `describe` a temporary folder or other environment variables.
+import { Folder, Scratch } from "../helpers/harness";
+import { withEnv } from "../helpers/with-env";
+
+/** Whether each test gets its own, or all tests of the `describe` share one. */
+type Scope = "test" | "suite";
+
+class CurrentFolder extends Folder {
+  current: Scratch | undefined;
+
+  get path(): string {
+    if (this.current === undefined) throw new Error("the folder exists only in hooks and tests");
+    return this.current.path;
+  }
+}
+
+/** Creates an empty folder. It is removed before the closing hooks that are declared after this call. */
+export function useScratch(scope: Scope = "test"): Folder {
+  const folder = new CurrentFolder();
+  useDisposable(scope, () => (folder.current = new Scratch()));
+  return folder;
+}
+
+/** Like `useScratch`, but the folder is also the user's state folder. */
+export function useStateFolder(scope: Scope = "test"): Folder {
+  const folder = useScratch(scope);
+  useEnv(() => ({ XDG_STATE_HOME: folder.path }), scope);
+  return folder;
+}
+
+export function useEnv(variables: () => Parameters<typeof withEnv>[0], scope: Scope = "test"): void {
+  useDisposable(scope, () => withEnv(variables()));
+}
+
+function useDisposable(scope: Scope, create: () => Disposable): void {
+  const [atStart, atEnd] = scope === "test" ? [beforeEach, afterEach] : [before, after];
+  let created: Disposable | undefined;
+  atStart(() => {
+    created = create();
+  });
+  atEnd(() => created?.[Symbol.dispose]());
+}
