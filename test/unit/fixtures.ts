@@ -1,5 +1,9 @@
+import assert from "node:assert/strict";
 import type { ClusterSpec, SshTarget } from "../../core/model/spec/spec";
 import type { PlanInputs, ResolvedImage } from "../../core/model/inputs";
+import type { ClusterPlan, ContainerPlan } from "../../core/model/plan";
+import { planCluster } from "../../core/plan/cluster";
+import { unresolvedInputs } from "../../core/plan/sample-inputs";
 
 /** Builds a small, valid cluster spec. Tests override only the fields that they exercise. */
 export function clusterSpec(change: Partial<ClusterSpec> = {}): ClusterSpec {
@@ -92,4 +96,15 @@ export function planInputs(groups = 1, change: Partial<PlanInputs> = {}): PlanIn
 export function image(name: string): ResolvedImage {
   const found = { asked: name, digest: undefined, platform: "linux/amd64", source: "engine" } as const;
   return { reference: `${name}:1`, id: `sha256:${name}`, ...found, env: {} };
+}
+
+/** Plans a new cluster without looking at images or hosts. */
+export function samplePlan(spec: ClusterSpec): ClusterPlan {
+  return planCluster(spec, unresolvedInputs(spec));
+}
+
+export function containerIn(plan: ClusterPlan, key: string): ContainerPlan {
+  const found = plan.containers.find((container) => container.key === key);
+  assert.ok(found, `no container ${key}`);
+  return found;
 }

@@ -2,8 +2,15 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { parseWithoutFiles } from "../../core/config/files/load";
 import { type Choice, coverPairs, pairsIn } from "../helpers/pairs/cover";
-import { type Configuration, configuration, configurations, features } from "../helpers/pairs/features";
-import { isMatrix, refused, titleOf } from "../helpers/pairs/features";
+import {
+  type Configuration,
+  configuration,
+  configurations,
+  features,
+  isMatrix,
+  refused,
+  titleOf,
+} from "../helpers/pairs/features";
 import { clusterText, matrixText } from "../helpers/pairs/files";
 
 const pairsOf = (choices: readonly Choice[]): string[] => [...new Set(choices.flatMap(pairsIn))].sort();

@@ -3,10 +3,8 @@ import { clusterTable } from "../../../automation/cli/cluster/ls";
 import { withOurCommand } from "../../../automation/cli/help";
 import { alignedRows } from "../../../core/base/text";
 import { exitLines, versionsText } from "../../../automation/cli/cluster/status";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { clientScheme } from "../../../core/model/scheme";
-import { agentGroup, clusterSpec } from "../fixtures";
+import { agentGroup, clusterSpec, samplePlan } from "../fixtures";
 
 describe("status", () => {
   const image = { kind: "apache" } as const;
@@ -16,7 +14,7 @@ describe("status", () => {
     masters: { ...clusterSpec().masters, image },
     agents: [agentGroup({ count: 3, image })],
   });
-  const { nodes } = planCluster(spec, unresolvedInputs(spec)).readiness;
+  const { nodes } = samplePlan(spec).readiness;
 
   it("names every version of a half-upgraded cluster", () => {
     const withOld = (...keys: string[]): string =>

@@ -9,15 +9,13 @@ import { changesBetween } from "../../../core/update/changes/changes";
 import { unconfirmedDangers } from "../../../core/update/changes/dangers";
 import type { Deployed } from "../../../core/model/cluster-change";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { planCluster } from "../../../core/plan/cluster";
 import { editedPlan } from "../../../core/update/edited-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
+import { samplePlan } from "../fixtures";
 
 const of = (rack: string, more = ""): ClusterSpec =>
   cluster(clusterFile(`mesos: "1.11.0"\nagents: [{ attributes: { rack: ${rack} } }]${more}`));
-const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
 
 /**
  * Builds the input for the warning about a dangerous change. The old cluster has an agent in rack "a", and the new
@@ -28,7 +26,7 @@ function changeTo(
   tasksAtRisk: readonly string[] = [],
   from = of("a"),
 ): Parameters<typeof dangerWarning>[0] {
-  const before = planOf(from);
+  const before = samplePlan(from);
   const after = {
     spec,
     ownership: unresolvedInputs(spec).ownership,
@@ -111,7 +109,7 @@ describe("the losses with which `up` goes ahead", () => {
 });
 
 describe("the summary of a change in a Pulumi program", () => {
-  const before = { applied: planOf(of("a")) } as Deployed;
+  const before = { applied: samplePlan(of("a")) } as Deployed;
 
   it("has the rows, unless the warning has them", () => {
     const change = { ...changeTo(of("b", "\nmasters: { flags: { offer_timeout: 9mins } }")), before };

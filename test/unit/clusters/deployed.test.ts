@@ -2,15 +2,14 @@ import assert from "node:assert/strict";
 import { planDigest, reconcile } from "../../../core/inventory/reconcile";
 import type { StackState } from "../../../core/pulumi/state";
 import { labelList } from "../../../components/hosts/docker-host";
-import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
+import { samplePlan } from "../fixtures";
 
 function planOf(version: string, before?: ClusterPlan): ClusterPlan {
   const spec = cluster(clusterFile(`mesos: { version: "${version}", image: apache }`));
-  return withSurvivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
+  return withSurvivingContainers(samplePlan(spec), before);
 }
 
 /**

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { useFakeMachine } from "../fake/machine";
 import { LABEL } from "../../../core/model/labels";
 import type { FakeObject } from "../fake/docker";
+import { samplePlan } from "../fixtures";
 
 const containers = {
   db: { image: "pg", ports: [5432, 9187], environment: { PASSWORD: { secret: { env: "X" } } } },
@@ -15,7 +14,7 @@ const containers = {
 describe("a cluster with the user's containers", () => {
   const machine = useFakeMachine();
   const spec = { ...cluster(clusterFile(JSON.stringify({ mesos: "1.11.0", containers }))), name: "c" };
-  const plan = planCluster(spec, unresolvedInputs(spec));
+  const plan = samplePlan(spec);
   const exited = (exitCode: number): Partial<FakeObject> => ({ state: "exited", exitCode });
 
   /** Records the cluster, and gives the engine only the user's containers. */

@@ -5,12 +5,11 @@ import { billingNotes, clusterNotes } from "../../../core/change/notes";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../core/config/files/load";
 import { reviewCluster } from "../../../core/config/compatibility/review";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { KEY } from "./problems";
 import { parse } from "yaml";
 import { packageRoot } from "../../../core/system/paths";
 import { appTokenNames } from "../../../core/model/spec/container-variables";
+import { samplePlan } from "../fixtures";
 
 describe("the example configuration", () => {
   it("in quickstart.yaml defines small clusters for three Mesos versions", () => {
@@ -107,7 +106,7 @@ describe("the example configuration", () => {
       const review = reviewCluster(spec, { cgroup: "v2" });
       assert.deepEqual(review.refused, []);
       assert.match(clusterNotes(spec, review).join("\n"), /^Marathon \S+ is simulated/m);
-      const { apps, images } = planCluster(spec, unresolvedInputs(spec));
+      const { apps, images } = samplePlan(spec);
       assert.ok(JSON.stringify(apps).includes(`"image":"${images.apps?.reference ?? "none"}"`));
     }
   });

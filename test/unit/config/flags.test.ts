@@ -1,5 +1,4 @@
-import { assertRefused, cluster, clusterFile, KEY, matrix, matrixFile, stack, stackFile } from "./problems";
-import type { Expected } from "./problems";
+import { assertRefused, type Expected, fileKinds } from "./problems";
 
 type Case = readonly [title: string, keys: string, expected: Expected & { readonly path: string }];
 
@@ -506,18 +505,7 @@ const together: readonly Case[] = [
   ],
 ];
 
-const hosts: readonly [
-  name: string,
-  prefix: string,
-  wrap: (keys: string) => string,
-  read: (text: string) => unknown,
-][] = [
-  ["a Cluster file", "cluster", clusterFile, cluster],
-  ["a Matrix file", "cluster", matrixFile, matrix],
-  ["a stack's config", KEY, stackFile, stack],
-];
-
-for (const [name, prefix, wrap, read] of hosts) {
+for (const [name, prefix, wrap, read] of fileKinds) {
   describe(`Mesos flag validation in ${name}`, () => {
     for (const [title, keys, expected] of [...names, ...values, ...together]) {
       it(`rejects ${title}`, () => {

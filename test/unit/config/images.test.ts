@@ -3,8 +3,7 @@ import { imageRequestKeys } from "../../../core/images/resolve";
 import { softwareReference } from "../../../core/images/sources/agent-software";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { assertRefused, cluster, clusterFile, matrix, stack, stackFile } from "./problems";
-import type { Expected } from "./problems";
+import { assertRefused, cluster, clusterFile, type Expected, matrix, stack, stackFile } from "./problems";
 
 const TEST = 'test: { command: ["true"] }';
 const clusterText = (keys: string) => cluster(clusterFile(keys));

@@ -1,16 +1,15 @@
 import assert from "node:assert/strict";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { planCluster } from "../../../core/plan/cluster";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { assertRefused, cluster, matrix } from "./problems";
+import { samplePlan } from "../fixtures";
 
 const file = (keys: string): string => `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { ${keys} }\n`;
 const apache = (version: string): string => `mesos: { version: "${version}", image: apache }`;
 const planOf = (keys: string): ClusterPlan => {
   const spec = cluster(file(keys));
-  return planCluster(spec, unresolvedInputs(spec));
+  return samplePlan(spec);
 };
 
 describe('the "libmesos" key', () => {

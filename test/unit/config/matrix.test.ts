@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { assertRefused, matrix, matrixFile, refusals } from "./problems";
-import type { Expected } from "./problems";
+import { assertRefused, type Expected, matrix, matrixFile, refusals } from "./problems";
 
 const TEST = 'test: { command: ["true"] }';
 const SIMULATED = "mesos: { image: simulator }";

@@ -3,8 +3,7 @@ import { badSuggestions } from "../advice/edits";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { longSentences } from "../sentences";
-import { ConfigError } from "../../../core/validation/problem";
-import type { Problem } from "../../../core/validation/problem";
+import { ConfigError, type Problem } from "../../../core/validation/problem";
 import type { ClusterSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import { parseStackConfig } from "../../../core/config/stack/stack";
 
@@ -56,6 +55,17 @@ export function refusals(read: () => unknown): readonly Problem[] {
   return assert.fail("expected a ConfigError");
 }
 
+/** Returns the message of the ConfigError that `read` throws, or an empty string if it succeeds. */
+export function refusalOf(read: () => unknown): string {
+  try {
+    read();
+  } catch (error) {
+    assert.ok(error instanceof ConfigError, String(error));
+    return error.message;
+  }
+  return "";
+}
+
 /** A config error that a test expects. Its expected position is marked with `«` in the test's YAML text. */
 export interface Expected {
   readonly path?: string;
@@ -101,6 +111,18 @@ export function matrixFile(
 export function stackFile(keys: string): string {
   return `config:\n  ${KEY}:\n${indent(keys, 4)}\n`;
 }
+
+/** The kinds of file that can hold a cluster's settings. `prefix` is the path of those settings in the file. */
+export const fileKinds: readonly [
+  name: string,
+  prefix: string,
+  wrap: (keys: string) => string,
+  read: (text: string) => unknown,
+][] = [
+  ["a Cluster file", "cluster", clusterFile, cluster],
+  ["a Matrix file", "cluster", matrixFile, matrix],
+  ["a stack's config", KEY, stackFile, stack],
+];
 
 function indent(text: string, by: number): string {
   return text

@@ -8,9 +8,8 @@ import { flagNames } from "../../../core/mesos/flags/flags";
 import { planCluster } from "../../../core/plan/cluster";
 import type { PlanInputs } from "../../../core/model/inputs";
 import { clusterNotes, matrixNotes } from "../../../core/change/notes";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { versionMismatch } from "../../../core/readiness/reported-version";
-import { image, planInputs } from "../fixtures";
+import { image, planInputs, samplePlan } from "../fixtures";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
 
 const own = "{ archive: rc.tar }";
@@ -63,7 +62,7 @@ describe("a cluster of a version that the table lacks", () => {
     for (const version of ["1.10.1-rc1", "1.12.0-rc1", "1.11.0-0.99.0"]) {
       const keys = `${services}\nagents: [{ containerizers: "docker,mesos" }]`;
       const spec = specOf(`{ version: ${version}, image: ${own} }`, keys);
-      const roles = planCluster(spec, unresolvedInputs(spec)).containers.map(({ role }) => role);
+      const roles = samplePlan(spec).containers.map(({ role }) => role);
       for (const role of ["agent", "marathon", "mesos-dns", "load-balancer"] as const)
         assert.ok(roles.includes(role), role);
     }

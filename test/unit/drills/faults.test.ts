@@ -1,20 +1,19 @@
 import assert from "node:assert/strict";
 import { drillNames } from "../../../core/model/spec/drill-spec";
 import { factsOfSpec } from "../../../core/drills/obstacles";
-import { planCluster } from "../../../core/plan/cluster";
 import { connectionsOf, frameworkConnections } from "../../../core/drills/connections";
 import { factsOfPlan } from "../../../core/drills/facts";
 import { faultsOf } from "../../../core/drills/faults";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
+import { samplePlan } from "../fixtures";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const overSsh = "target: { kind: ssh, hosts: [192.0.2.10] }";
 
 function planOf(keys: string): ClusterPlan {
   const spec = cluster(clusterFile(`${apache}\n${keys}`));
-  return planCluster(spec, unresolvedInputs(spec));
+  return samplePlan(spec);
 }
 
 function nodeOf({ readiness }: ClusterPlan, key: string): ReadinessNode {

@@ -2,19 +2,7 @@ import assert from "node:assert/strict";
 import { hostCalled } from "../../../automation/clusters/removal/plan-forgetting";
 import { cleanHostCommand } from "../../../core/hosts/host-remedies";
 import type { SshLogin } from "../../../core/model/spec/spec";
-import type { SshHostPlan } from "../../../core/model/plan";
-
-function host(n: number, login: Partial<SshLogin> = {}): SshHostPlan {
-  const usual = {
-    address: `lab${n}`,
-    port: 22,
-    user: "root",
-    identity: "/key",
-    hostKey: undefined,
-    knownHosts: "/known",
-  };
-  return { kind: "ssh", key: `h${n}`, ip: `192.0.2.${n}`, login: { ...usual, ...login } };
-}
+import { host } from "../removal/fixtures";
 
 describe("a host that comes back after the cluster was updated without it", () => {
   const loginFor = (wanted: string, other = host(1)): SshLogin =>

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import flagFile from "../../../core/mesos/data/flags.json";
 import { flagBuildOption } from "../../../core/mesos/flags/flag-history";
-import { flagDefault, flagType } from "../../../core/mesos/flags/flags";
-import type { MesosRole } from "../../../core/mesos/flags/flags";
+import { flagDefault, flagType, type MesosRole } from "../../../core/mesos/flags/flags";
 import { flagValueFault } from "../../../core/mesos/flags/flag-values";
 
 const tags = Object.keys(flagFile.versions);

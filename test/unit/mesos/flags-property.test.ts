@@ -2,8 +2,13 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import flagFile from "../../../core/mesos/data/flags.json";
 import { flagsAt, flagStatus } from "../../../core/mesos/flags/flag-history";
-import { acceptsFlag, canonicalFlag, flagNames, flagType } from "../../../core/mesos/flags/flags";
-import type { MesosRole } from "../../../core/mesos/flags/flags";
+import {
+  acceptsFlag,
+  canonicalFlag,
+  flagNames,
+  flagType,
+  type MesosRole,
+} from "../../../core/mesos/flags/flags";
 
 interface RawRow {
   readonly ranges: readonly (readonly [string, string])[];

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { parseSettings } from "../../../core/config/cluster/settings";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { planCluster } from "../../../core/plan/cluster";
 import { withSecrets } from "../../../core/plan/containers/app-secrets";
 import { contentsOf } from "../../../core/plan/contents";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { AppPlan } from "../../../core/model/plan";
 import { cluster, clusterFile, refusals } from "../config/problems";
+import { samplePlan } from "../fixtures";
 
 const specOf = (app: string, more = ""): ClusterSpec =>
   cluster(
@@ -16,7 +15,7 @@ marathon: "1.8.244"
 apps: [${app}]
 ${more}`),
   );
-const appOf = (spec: ClusterSpec): AppPlan => planCluster(spec, unresolvedInputs(spec)).apps[0]!;
+const appOf = (spec: ClusterSpec): AppPlan => samplePlan(spec).apps[0]!;
 
 const access = ["SCHEME", "CA_FILE", "PRINCIPAL", "SECRET"]
   .map((name) => `${name}: "\${MESOS_MATRIX_${name}}"`)
@@ -76,7 +75,7 @@ describe("a secret in an app's env", () => {
       shown: "settings",
       defaultName: "c",
     });
-    assert.doesNotMatch(JSON.stringify(planCluster(spec, unresolvedInputs(spec))), /value-of/);
+    assert.doesNotMatch(JSON.stringify(samplePlan(spec)), /value-of/);
     const secrets = Object.fromEntries(
       contentsOf(spec).map(({ name, source }) => [
         name,

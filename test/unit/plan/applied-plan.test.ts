@@ -1,17 +1,16 @@
 import assert from "node:assert/strict";
 import { appliedPlan, withReplacements } from "../../../core/inventory/applied-plan";
 import { changesBetween } from "../../../core/update/changes/changes";
-import { planCluster } from "../../../core/plan/cluster";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
 import { recoveredPlan } from "../../../core/update/existing/recovered-plan";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import type { Snapshot, StoredContainer } from "../../../core/model/cluster-change";
+import { samplePlan } from "../fixtures";
 
 function planOf(version: string, agents: string, before?: ClusterPlan): ClusterPlan {
   const spec = cluster(clusterFile(`mesos: { version: "${version}", image: apache }\nagents: [${agents}]`));
-  return withSurvivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
+  return withSurvivingContainers(samplePlan(spec), before);
 }
 
 function stored(container: ContainerPlan, id: string): StoredContainer {

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec, SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
-import { planCluster } from "../../../core/plan/cluster";
 import { canHold, chooseHosts, onlyOnHosts } from "../../../automation/runs/attempt/cell-hosts";
 import { clashText } from "../../../core/placement/port-claims";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { onHosts, withBalancer, writtenRange } from "../hosts/shared-hosts";
+import { samplePlan } from "../fixtures";
 
 const hostsOf = (spec: ClusterSpec): readonly SshHostSpec[] => (spec.target as SshTarget).hosts;
 
@@ -23,7 +22,7 @@ function placed(spec: ClusterSpec, loads: readonly number[], taken: Record<strin
     spec,
     choice.chosen.map(({ host }) => host),
   );
-  const { hosts, containers } = planCluster(narrowed, unresolvedInputs(narrowed));
+  const { hosts, containers } = samplePlan(narrowed);
   const keys = hosts.map(({ key }) => containers.filter(({ host }) => host === key).map((node) => node.key));
   assert.deepEqual(
     keys,

@@ -15,15 +15,13 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { type ChangeScene, type Config, large, largeScenes, small, smallScenes } from "./change-scenes";
 import { services, servicesScenes } from "./change-scenes-services";
-import { agentGroup, clusterSpec } from "../fixtures";
+import { agentGroup, clusterSpec, samplePlan } from "../fixtures";
 
 /** Parses a cluster config object by serialising it as JSON, which is also valid YAML. */
 function specOf(cluster: Config): ClusterSpec {
   const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name: "test", cluster });
   return parseCluster(text, "test.yaml", { defaultName: "test" });
 }
-
-const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
 
 /** Lists the reasons, losses and consequences of all changes as lines of text. */
 function explanationLines({ changes }: PlanChanges): string[] {
@@ -36,7 +34,7 @@ function explanationLines({ changes }: PlanChanges): string[] {
 }
 
 function check(base: Config, { change, says, dangers, containers }: ChangeScene): void {
-  const before = planOf(specOf(base));
+  const before = samplePlan(specOf(base));
   const edited = specOf(change(base));
   const found = changesBetween(before, editedPlan(before, edited, unresolvedInputs(edited)));
   const lines = explanationLines(found);
@@ -77,7 +75,7 @@ describe("changing a cluster with services", () => {
 
 describe("changesBetween", () => {
   it("reports no risks for a first deployment", () => {
-    const after = planOf(specOf(small));
+    const after = samplePlan(specOf(small));
     const { changes, operations } = changesBetween(emptyPlan(after), after);
     assert.ok(operations.every(({ operation }) => operation === "create"));
     assert.deepEqual(
@@ -92,12 +90,12 @@ describe("changesBetween", () => {
 
   it("names the Mesos version of a first deployment", () => {
     const spec = specOf(small);
-    const lines = explanationLines(changesBetween(emptyPlan(planOf(spec)), planOf(spec)));
+    const lines = explanationLines(changesBetween(emptyPlan(samplePlan(spec)), samplePlan(spec)));
     assert.ok(lines.includes(`Mesos ${spec.masters.version} (mesos.version)`), lines.join("\n"));
   });
 
   it("ignores key order, which Pulumi's state does not preserve", () => {
-    const plan = planOf(specOf(small));
+    const plan = samplePlan(specOf(small));
     const back = JSON.parse(JSON.stringify(plan), (_, value: unknown) =>
       typeof value === "object" && value !== null && !Array.isArray(value)
         ? Object.fromEntries(Object.entries(value).reverse())
@@ -113,7 +111,7 @@ describe("changesBetween", () => {
       { name: "h2", address: "192.0.2.2", roles: ["agent"] },
     ];
     const withAgents = (count: number): ClusterPlan =>
-      planOf(
+      samplePlan(
         specOf({
           mesos: { version: "1.11.0" },
           masters: {},
@@ -127,7 +125,7 @@ describe("changesBetween", () => {
 
   it("reports what is lost when a Google Cloud machine is replaced", () => {
     const on = (target: object): ClusterPlan =>
-      planOf(specOf({ ...small, target: { kind: "gcp", region: "europe-west1", ...target } }));
+      samplePlan(specOf({ ...small, target: { kind: "gcp", region: "europe-west1", ...target } }));
     assert.deepEqual(changesBetween(on({}), on({ labels: { team: "a" } })).operations, []);
     const longer = changesBetween(on({}), on({ ttl: "24h" }));
     const dangers = new Set(longer.changes.flatMap((change) => change.dangers));
@@ -158,7 +156,7 @@ describe("changesBetween", () => {
 
   it("removes Docker tasks only if their agent is removed or its identity changes", () => {
     const plan = (rack: string, count = 2): ClusterPlan =>
-      planOf(
+      samplePlan(
         clusterSpec({
           agents: [
             agentGroup({ count, flags: { containerizers: "docker,mesos" } }),
@@ -201,8 +199,8 @@ describe("changesBetween", () => {
       .map((change) => clusterSpec(change));
     fc.assert(
       fc.property(cluster, cluster, fc.boolean(), (one, other, alike) => {
-        const before = planOf(one);
-        const after = planOf(alike ? one : other);
+        const before = samplePlan(one);
+        const after = samplePlan(alike ? one : other);
         const { changes, operations } = changesBetween(before, after);
         assert.equal(changes.length === 0, same(before, after));
         assert.equal(operations.length === 0, same(before, after));
@@ -220,7 +218,7 @@ describe("a change to a published container", () => {
     ...more,
   });
   const linesOf = (from: Config, to: Config, finish = (plan: ClusterPlan) => plan): string[] => {
-    const found = changesBetween(finish(planOf(specOf(from))), finish(planOf(specOf(to))));
+    const found = changesBetween(finish(samplePlan(specOf(from))), finish(samplePlan(specOf(to))));
     assert.ok(found.operations.some(({ operation }) => operation === "replace"));
     return explanationLines(found).filter((line) => /new ports|SIMULATED/.test(line));
   };

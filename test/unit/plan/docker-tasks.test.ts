@@ -8,7 +8,7 @@ import type { PlanInputs } from "../../../core/model/inputs";
 import { retirementPlan } from "../../../core/plan/removal-plans";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
-import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
+import { agentGroup, clusterSpec, containerIn, image, planInputs } from "../fixtures";
 
 /** The plan inputs of a cluster created by a mesos-matrix release that had no Docker API proxy. */
 const before: PlanInputs = {
@@ -27,14 +27,8 @@ function plan(change: Partial<AgentGroupSpec>, given = inputs): ClusterPlan {
   return planCluster(clusterSpec({ agents: [agentGroup({ count: 1, ...change, flags })] }), given);
 }
 
-function container(key: string, { containers }: ClusterPlan): ContainerPlan {
-  const found = containers.find((one) => one.key === key);
-  assert.ok(found !== undefined);
-  return found;
-}
-
 const agent = (change: Partial<AgentGroupSpec>, given = inputs): ContainerPlan =>
-  container("agent-1", plan(change, given));
+  containerIn(plan(change, given), "agent-1");
 
 const flag = (plan: ContainerPlan, name: string): string | undefined =>
   plan.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
@@ -110,7 +104,7 @@ describe("planning agents that run Docker tasks", () => {
     assert.ok(wrapper !== undefined && "content" in wrapper);
     assert.equal(flag(old, "docker"), wrapper.path);
     assert.ok(wrapper.content.includes(`export DOCKER_HOST=unix://${socket}\n`));
-    const proxy = container("agent-1-docker", plan({}));
+    const proxy = containerIn(plan({}), "agent-1-docker");
     const [settings] = proxy.uploads;
     assert.ok(settings !== undefined && "content" in settings);
     assert.deepEqual(JSON.parse(settings.content), {
@@ -125,7 +119,7 @@ describe("planning agents that run Docker tasks", () => {
   });
 
   it("runs the agent in the network namespace of its Docker proxy", () => {
-    const proxy = container("agent-1-docker", plan({}));
+    const proxy = containerIn(plan({}), "agent-1-docker");
     const found = agent({});
     assert.equal(found.networkOf, proxy.key);
     assert.deepEqual([proxy.address, proxy.hostname], [found.address, "agent-1"]);
@@ -158,7 +152,7 @@ describe("planning agents that run Docker tasks", () => {
       old.containers.some(({ role }) => role === "docker-proxy"),
       false,
     );
-    const found = container("agent-1", old);
+    const found = containerIn(old, "agent-1");
     assert.equal(flag(found, "docker_socket"), undefined);
     assert.deepEqual(
       found.hostMounts.map(({ path }) => path),
@@ -169,7 +163,7 @@ describe("planning agents that run Docker tasks", () => {
   it("adds no Docker proxy if the user sets docker_socket", () => {
     const own = { docker_socket: "/var/run/docker.sock" };
     const found = plan({ flags: own });
-    assert.equal(flag(container("agent-1", found), "docker_socket"), own.docker_socket);
+    assert.equal(flag(containerIn(found, "agent-1"), "docker_socket"), own.docker_socket);
     assert.equal(
       found.containers.some(({ role }) => role === "docker-proxy"),
       false,

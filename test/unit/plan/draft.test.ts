@@ -16,6 +16,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { planOf, specOf } from "./edits";
 import { deployedWith, onHosts, requestOf } from "./requests";
+import { containerIn } from "../fixtures";
 
 function draft(
   settings: object,
@@ -27,7 +28,6 @@ function draft(
   return draftPlan(request, inputs, { lost: [], ...obstacles });
 }
 
-const container = (plan: ClusterPlan, key: string) => plan.containers.find((one) => one.key === key)!;
 const operations = (before: ClusterPlan, after: ClusterPlan, kind: string): string[] =>
   changesBetween(before, after).operations.flatMap((one) =>
     one.kind === kind ? `${one.operation} ${one.key}` : [],
@@ -84,7 +84,7 @@ describe("the draft of a plan", () => {
   it("renews what an earlier release created only with --refresh-images", () => {
     const settings = { tls: true, mesosDns: "0.6.0", agents: [{ count: 1, containerizers: "docker,mesos" }] };
     const current = planOf(settings);
-    const withoutDns = container(planOf({ ...settings, mesosDns: undefined }), "master-1");
+    const withoutDns = containerIn(planOf({ ...settings, mesosDns: undefined }), "master-1");
     const containers = current.containers.map((one) => {
       if (one.key === "master-1") return { ...one, uploads: withoutDns.uploads };
       return one.key === "agent-1" ? { ...one, hostCgroups: true } : one;
@@ -118,7 +118,7 @@ describe("the draft for a cluster on hosts", () => {
   });
 
   it("plans a swap like a new cluster if nothing of the old one is left", () => {
-    const members = (plan: ClusterPlan): unknown => container(plan, "zookeeper-1").uploads;
+    const members = (plan: ClusterPlan): unknown => containerIn(plan, "zookeeper-1").uploads;
     assert.deepEqual(members(draft(onHosts(1, 2, 4), { deployed: gone })), members(planOf(onHosts(1, 2, 4))));
   });
 

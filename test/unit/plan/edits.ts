@@ -2,10 +2,10 @@ import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { changesBetween } from "../../../core/update/changes/changes";
 import type { Reason } from "../../../core/model/changes";
-import { planCluster } from "../../../core/plan/cluster";
 import { editedPlan } from "../../../core/update/edited-plan";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
+import { samplePlan } from "../fixtures";
 
 /** A cluster of real Mesos 1.11.0, unless the settings say otherwise. */
 export function specOf(settings: object): ClusterSpec {
@@ -15,8 +15,7 @@ export function specOf(settings: object): ClusterSpec {
 }
 
 export function planOf(settings: object): ClusterPlan {
-  const spec = specOf(settings);
-  return planCluster(spec, unresolvedInputs(spec));
+  return samplePlan(specOf(settings));
 }
 
 export function planAfter(before: ClusterPlan, settings: object): ClusterPlan {

@@ -1,17 +1,15 @@
 import assert from "node:assert/strict";
 import { withHosts } from "../../../core/connection/host-links";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { joinMembers } from "../../../core/readiness/rollout/zookeeper-members";
 import { useFakeMachine } from "../fake/machine";
-import { clusterSpec } from "../fixtures";
+import { clusterSpec, samplePlan } from "../fixtures";
 import { lines } from "../fake/docker";
 
 describe("joinMembers", () => {
   const machine = useFakeMachine();
   it("adds all ZooKeeper servers even if it is interrupted at any step and rerun", async () => {
     const spec = clusterSpec({ zookeeper: { count: 5, version: undefined, image: undefined } });
-    const { readiness } = planCluster(spec, unresolvedInputs(spec));
+    const { readiness } = samplePlan(spec);
     const members = readiness.nodes.flatMap(({ member }) => member ?? []);
     let joined: string[];
     /** The ensemble fails after it has accepted `limit` new members. */

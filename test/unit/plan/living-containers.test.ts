@@ -15,7 +15,7 @@ import {
   runningNodes,
   rolloutSteps,
 } from "../../../core/readiness/rollout/rollout-steps";
-import { agentGroup, clusterSpec } from "../fixtures";
+import { agentGroup, clusterSpec, containerIn, samplePlan } from "../fixtures";
 
 const apache = { kind: "apache" } as const;
 
@@ -24,22 +24,14 @@ function specOf(version: string, change: Partial<ClusterSpec> = {}): ClusterSpec
   return { ...spec, masters: { ...spec.masters, count: 3, version, image: apache } };
 }
 
-const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
-
-function only(plan: ClusterPlan, key: string): ContainerPlan {
-  const found = plan.containers.find((container) => container.key === key);
-  assert.ok(found);
-  return found;
-}
-
 describe("in-place upgrade planning", () => {
-  const old = planOf(specOf("1.4.3"));
-  const next = withSurvivingContainers(planOf(specOf("1.11.0")), old);
+  const old = samplePlan(specOf("1.4.3"));
+  const next = withSurvivingContainers(samplePlan(specOf("1.11.0")), old);
 
   it("records the new release in the plan without recreating any container", () => {
     for (const key of ["master-1", "master-3", "agent-1", "agent-2"]) {
-      assert.deepEqual(asCreated(only(next, key)), only(old, key));
-      assert.match(only(next, key).labels["mesos-matrix.image"] ?? "", /1\.11\.0/);
+      assert.deepEqual(asCreated(containerIn(next, key)), containerIn(old, key));
+      assert.match(containerIn(next, key).labels["mesos-matrix.image"] ?? "", /1\.11\.0/);
     }
     const { operations } = changesBetween(old, next);
     assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
@@ -48,7 +40,7 @@ describe("in-place upgrade planning", () => {
   it("does not recreate the containers of agents that use the Docker containerizer", () => {
     const withDocker = (version: string): ClusterPlan => {
       const flags = { containerizers: "docker,mesos" };
-      return planOf(specOf(version, { agents: [agentGroup({ version, image: apache, flags })] }));
+      return samplePlan(specOf(version, { agents: [agentGroup({ version, image: apache, flags })] }));
     };
     const { operations } = changesBetween(
       withDocker("1.4.3"),
@@ -58,8 +50,8 @@ describe("in-place upgrade planning", () => {
   });
 
   it("says why a downgrade has no danger", () => {
-    const newer = planOf(specOf("1.11.0"));
-    const { changes } = changesBetween(newer, withSurvivingContainers(planOf(specOf("1.8.1")), newer));
+    const newer = samplePlan(specOf("1.11.0"));
+    const { changes } = changesBetween(newer, withSurvivingContainers(samplePlan(specOf("1.8.1")), newer));
     assert.deepEqual(
       changes.flatMap(({ dangers }) => dangers),
       [],
@@ -68,10 +60,10 @@ describe("in-place upgrade planning", () => {
   });
 
   it("finds nothing to change once an upgrade has been applied", () => {
-    const again = withSurvivingContainers(planOf(specOf("1.11.0")), next);
+    const again = withSurvivingContainers(samplePlan(specOf("1.11.0")), next);
     assert.deepEqual(again, next);
     assert.deepEqual(changesBetween(next, again).operations, []);
-    assert.deepEqual(withSurvivingContainers(planOf(specOf("1.4.3")), next), old);
+    assert.deepEqual(withSurvivingContainers(samplePlan(specOf("1.4.3")), next), old);
   });
 
   it("describes a rolling upgrade during which tasks keep running", () => {
@@ -99,30 +91,33 @@ describe("in-place upgrade planning", () => {
 
   it("replaces a container that cannot be upgraded in place", () => {
     const moved = withSurvivingContainers(
-      planOf(
+      samplePlan(
         specOf("1.11.0", {
           agents: [agentGroup({ version: "1.11.0", image: apache, attributes: { rack: "b" } })],
         }),
       ),
       old,
     );
-    assert.equal(only(moved, "agent-1").madeWith, undefined);
-    assert.notEqual(only(moved, "master-1").madeWith, undefined);
+    assert.equal(containerIn(moved, "agent-1").madeWith, undefined);
+    assert.notEqual(containerIn(moved, "master-1").madeWith, undefined);
     const without = ({ entrypoint, ...container }: ContainerPlan): ContainerPlan => ({
       ...container,
       entrypoint: entrypoint.filter((word) => word !== "mesos-keeper"),
     });
     const released = { ...old, containers: old.containers.map(without) };
-    const plain = planOf(specOf("1.11.0"));
+    const plain = samplePlan(specOf("1.11.0"));
     assert.deepEqual(withSurvivingContainers(plain, released), plain);
   });
 
   it("waits to start new masters until the running masters use the new quorum size", () => {
     const five = specOf("1.4.3");
-    const grown = withSurvivingContainers(planOf({ ...five, masters: { ...five.masters, count: 5 } }), old);
-    assert.deepEqual(asCreated(only(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
-    assert.ok(only(grown, "master-4").argv.includes("--quorum=3"));
-    assert.deepEqual(asCreated(only(grown, "master-1")), only(old, "master-1"));
+    const grown = withSurvivingContainers(
+      samplePlan({ ...five, masters: { ...five.masters, count: 5 } }),
+      old,
+    );
+    assert.deepEqual(asCreated(containerIn(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
+    assert.ok(containerIn(grown, "master-4").argv.includes("--quorum=3"));
+    assert.deepEqual(asCreated(containerIn(grown, "master-1")), containerIn(old, "master-1"));
     const { operations } = changesBetween(old, grown);
     const containers = operations.filter(({ kind }) => kind === "container");
     assert.deepEqual(
@@ -135,10 +130,10 @@ describe("in-place upgrade planning", () => {
 describe("resizing a running ZooKeeper ensemble", () => {
   const sized = (count: number, change: Partial<ClusterSpec["zookeeper"]> = {}): ClusterPlan => {
     const spec = specOf("1.11.0");
-    return planOf({ ...spec, zookeeper: { ...spec.zookeeper, count, ...change } });
+    return samplePlan({ ...spec, zookeeper: { ...spec.zookeeper, count, ...change } });
   };
   const firstMembers = (plan: ClusterPlan, key: string): string[] => {
-    const file = only(plan, key).uploads.find(({ path }) => path === "/conf/zoo.cfg.dynamic");
+    const file = containerIn(plan, key).uploads.find(({ path }) => path === "/conf/zoo.cfg.dynamic");
     assert.ok(file !== undefined && "content" in file);
     return [...file.content.matchAll(/^server\.(\d+)=\S+:(\w+);/gm)].map(
       ([, n, role]) => `${n ?? ""} ${role ?? ""}`,
@@ -148,7 +143,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
   it("starts new servers as observers without replacing the existing servers", () => {
     const one = sized(1);
     const three = withSurvivingContainers(sized(3), one);
-    assert.deepEqual(only(three, "zookeeper-1"), only(one, "zookeeper-1"));
+    assert.deepEqual(containerIn(three, "zookeeper-1"), containerIn(one, "zookeeper-1"));
     assert.deepEqual(firstMembers(three, "zookeeper-3"), ["1 participant", "3 observer"]);
     const { changes, operations } = changesBetween(one, three);
     const replaced = operations.filter(
@@ -161,7 +156,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
     );
     assert.deepEqual(withSurvivingContainers(sized(3), three), three);
     const back = withSurvivingContainers(sized(1), three);
-    assert.deepEqual(only(back, "zookeeper-1"), only(one, "zookeeper-1"));
+    assert.deepEqual(containerIn(back, "zookeeper-1"), containerIn(one, "zookeeper-1"));
   });
 
   it("warns of quorum loss if ZooKeeper is older than 3.5", () => {
@@ -177,10 +172,10 @@ describe("resizing a running ZooKeeper ensemble", () => {
     const spec = specOf("1.11.0");
     const fixed = planCluster(spec, { ...unresolvedInputs(spec), fixedEnsemble: true });
     assert.ok(hasFixedEnsemble(fixed));
-    assert.ok(!hasFixedEnsemble(planOf(spec)));
-    assert.deepEqual(only(fixed, "zookeeper-1").entrypoint, []);
+    assert.ok(!hasFixedEnsemble(samplePlan(spec)));
+    assert.deepEqual(containerIn(fixed, "zookeeper-1").entrypoint, []);
     assert.deepEqual(
-      only(fixed, "zookeeper-1").uploads.map(({ path }) => path),
+      containerIn(fixed, "zookeeper-1").uploads.map(({ path }) => path),
       ["/conf/zoo.cfg"],
     );
   });
@@ -209,7 +204,7 @@ describe("rollout order of an in-place change", () => {
   });
 
   it("expects no log of a master whose registry is still in memory, and nothing of one that waits to join", () => {
-    const nodes = planOf(specOf("1.11.0")).readiness.nodes.filter(({ role }) => role === "master");
+    const nodes = samplePlan(specOf("1.11.0")).readiness.nodes.filter(({ role }) => role === "master");
     const inMemory = { ...running("master-1"), from: ["", "mesos-master", "--registry=in_memory"] };
     assert.deepEqual(
       runningNodes(nodes, [inMemory, waiting("master-3")]).map(({ key, withoutLog }) => [key, withoutLog]),
@@ -364,16 +359,16 @@ describe("rollout order of an in-place change", () => {
 describe("ZooKeeper's four-letter words", () => {
   const spec = specOf("1.11.0");
   const earlier = JSON.parse(
-    JSON.stringify(planOf(spec)).replaceAll(/whitelist=[a-z,]+/g, "whitelist=srvr,ruok,mntr"),
+    JSON.stringify(samplePlan(spec)).replaceAll(/whitelist=[a-z,]+/g, "whitelist=srvr,ruok,mntr"),
   ) as ClusterPlan;
   const wordsOf = (plan: ClusterPlan, key: string): string =>
-    /whitelist=([a-z,]+)/.exec(JSON.stringify(only(plan, key).uploads))?.[1] ?? "";
+    /whitelist=([a-z,]+)/.exec(JSON.stringify(containerIn(plan, key).uploads))?.[1] ?? "";
   const updated = (change: Partial<ClusterSpec>): ClusterPlan =>
     planUpdate(earlier, { ...spec, ...change }, unresolvedInputs({ ...spec, ...change }));
 
   it("are those that only read", () => {
-    assert.match(wordsOf(planOf(spec), "zookeeper-1"), /conf.*isro.*stat/);
-    assert.doesNotMatch(wordsOf(planOf(spec), "zookeeper-1"), /crst|srst|stmk/);
+    assert.match(wordsOf(samplePlan(spec), "zookeeper-1"), /conf.*isro.*stat/);
+    assert.doesNotMatch(wordsOf(samplePlan(spec), "zookeeper-1"), /crst|srst|stmk/);
   });
 
   it("reach a server of an earlier release only when it is replaced anyway", () => {

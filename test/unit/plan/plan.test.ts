@@ -4,14 +4,7 @@ import { MAX_AGENTS, MAX_GROUPS } from "../../../core/validation/field-rules";
 import { acceptsFlag } from "../../../core/mesos/flags/flags";
 import { allVersions } from "../../../core/mesos/versions";
 import { planCluster } from "../../../core/plan/cluster";
-import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
-import { agentGroup, clusterSpec, planInputs } from "../fixtures";
-
-const find = (plan: ClusterPlan, key: string): ContainerPlan => {
-  const found = plan.containers.find((container) => container.key === key);
-  assert.ok(found, `no container ${key}`);
-  return found;
-};
+import { agentGroup, clusterSpec, containerIn, planInputs } from "../fixtures";
 
 describe("planCluster", () => {
   it("plans one container per node, each with its own name, address and labels", () => {
@@ -75,9 +68,9 @@ describe("planCluster", () => {
         planInputs(),
       );
       const zk = "zk://10.192.16.11:2181,10.192.16.12:2181,10.192.16.13:2181/mesos";
-      assert.ok(find(plan, `master-${count}`).argv.includes(`--quorum=${quorum}`));
-      assert.ok(find(plan, "master-1").argv.includes(`--zk=${zk}`));
-      assert.ok(find(plan, "agent-1").argv.includes(`--master=${zk}`));
+      assert.ok(containerIn(plan, `master-${count}`).argv.includes(`--quorum=${quorum}`));
+      assert.ok(containerIn(plan, "master-1").argv.includes(`--zk=${zk}`));
+      assert.ok(containerIn(plan, "agent-1").argv.includes(`--master=${zk}`));
     }
   });
 
@@ -87,7 +80,7 @@ describe("planCluster", () => {
       clusterSpec({ agents: [agentGroup({ count: 3 }), agentGroup()] }),
       planInputs(2),
     );
-    for (const container of before.containers) assert.deepEqual(find(after, container.key), container);
+    for (const container of before.containers) assert.deepEqual(containerIn(after, container.key), container);
     assert.equal(after.containers.length, before.containers.length + 3);
   });
 
@@ -98,7 +91,7 @@ describe("planCluster", () => {
     });
     const before = planCluster(clusterSpec(), planInputs());
     const after = planCluster(other, planInputs());
-    assert.deepEqual(find(after, "zookeeper-1"), find(before, "zookeeper-1"));
+    assert.deepEqual(containerIn(after, "zookeeper-1"), containerIn(before, "zookeeper-1"));
     assert.deepEqual(after.volumes, before.volumes);
   });
 
@@ -117,7 +110,7 @@ describe("planCluster", () => {
   it("refers to a secret by its file path instead of including its value", () => {
     const env = { MESOS_CREDENTIALS: { secret: { value: "planted-5e1f" } }, MESOS_QUIET: "true" };
     const plan = planCluster(clusterSpec({ masters: { ...clusterSpec().masters, env } }), planInputs());
-    const master = find(plan, "master-1");
+    const master = containerIn(plan, "master-1");
     assert.equal(JSON.stringify(plan).includes("planted-5e1f"), false);
     assert.equal(master.env.MESOS_CREDENTIALS, "file:///etc/mesos-matrix/MESOS_CREDENTIALS");
     assert.equal(master.env.MESOS_QUIET, "true");
@@ -138,7 +131,7 @@ describe("planCluster", () => {
       const inputs = planInputs(1, { fixedEnsemble });
       const plan = planCluster(clusterSpec({ zookeeper: { count, version } }), inputs);
       return Object.fromEntries(
-        find(plan, "zookeeper-1").uploads.map((u) => [u.path, "content" in u ? u.content : ""]),
+        containerIn(plan, "zookeeper-1").uploads.map((u) => [u.path, "content" in u ? u.content : ""]),
       );
     };
     assert.deepEqual(Object.keys(files(1, undefined, true)), ["/conf/zoo.cfg"]);
@@ -174,7 +167,7 @@ describe("planCluster", () => {
       { numRuns: 400 },
     );
     const ping = (version: string): string[] =>
-      find(
+      containerIn(
         planCluster(
           clusterSpec({ timings: "fast", masters: { ...clusterSpec().masters, version } }),
           planInputs(),

@@ -10,6 +10,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import { resolverNetwork } from "../../../core/model/subnet";
+import { samplePlan } from "../fixtures";
 
 const dns = 'mesosDns: "0.6.0"';
 const dockerAgents = 'agents: [{ count: 2, containerizers: "docker,mesos" }]';
@@ -17,20 +18,19 @@ const onHosts = "target: { kind: ssh, hosts: [10.0.0.1, 10.0.0.2, 10.0.0.3] }";
 
 const specOf = (keys: readonly string[], mesos = "1.7.3"): ClusterSpec =>
   cluster(clusterFile([`mesos: { version: "${mesos}", image: apache }`, ...keys].join("\n")));
-const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
 const usersOf = ({ containers }: ClusterPlan): string[] =>
   containers.flatMap(({ key, resolver }) => (resolver === undefined ? [] : key));
 
 describe("the resolver of tasks", () => {
   it("is the nameserver of agents and of the user's containers, unless they name their own", () => {
     const containers = "containers: { app: { image: app }, own: { image: app, dns: 10.0.0.53 } }";
-    assert.deepEqual(usersOf(planOf(specOf([dns, containers]))), ["agent-1", "app"]);
-    assert.deepEqual(usersOf(planOf(specOf([dns, dockerAgents]))), ["agent-1-docker", "agent-2-docker"]);
-    assert.deepEqual(usersOf(planOf(specOf([containers]))), []);
+    assert.deepEqual(usersOf(samplePlan(specOf([dns, containers]))), ["agent-1", "app"]);
+    assert.deepEqual(usersOf(samplePlan(specOf([dns, dockerAgents]))), ["agent-1-docker", "agent-2-docker"]);
+    assert.deepEqual(usersOf(samplePlan(specOf([containers]))), []);
   });
 
   it("runs on each host that has an agent, at the gateway of a network of its own", () => {
-    const plan = planOf(specOf([dns, dockerAgents, onHosts]));
+    const plan = samplePlan(specOf([dns, dockerAgents, onHosts]));
     const hostsOf = (role: string): string[] =>
       plan.containers.filter((one) => one.role === role).map(({ host }) => host);
     assert.deepEqual(hostsOf("resolver"), hostsOf("agent"));
@@ -48,7 +48,7 @@ describe("the resolver of tasks", () => {
   });
 
   it("names mesosDns as the reason why adding it replaces the agents, and the danger", () => {
-    const { changes } = changesBetween(planOf(specOf([])), planOf(specOf([dns])));
+    const { changes } = changesBetween(samplePlan(specOf([])), samplePlan(specOf([dns])));
     const agents = changes.find(({ subject }) => subject === "agents[0]");
     assert.deepEqual(
       agents?.reasons.map(({ key }) => key),
@@ -72,12 +72,12 @@ describe("the resolver of tasks", () => {
       );
 
       const renewed = preparedCluster(spec, { ...current, renewAgents: true }, earlier).plan;
-      assert.deepEqual(changesBetween(renewed, planOf(spec)).operations, []);
+      assert.deepEqual(changesBetween(renewed, samplePlan(spec)).operations, []);
       assert.deepEqual(taskNetworkNotes(renewed), []);
     });
 
   it("warns about a Docker proxy that leaves BRIDGE tasks on Docker's default network", () => {
-    const plan = planOf(specOf([dockerAgents]));
+    const plan = samplePlan(specOf([dockerAgents]));
     const withProxy = (more: object): ClusterPlan => ({
       ...plan,
       images: { ...plan.images, dockerProxy: { ...plan.images.dockerProxy!, source: "build", ...more } },
@@ -94,7 +94,7 @@ describe("Mesos-DNS 0.6.0", () => {
     ["1.11.0", true],
   ] as const)
     it(`is ${patched ? "" : "not "}patched for Mesos ${mesos}`, () => {
-      const { entrypoint } = planOf(specOf([dns], mesos)).containers.find(
+      const { entrypoint } = samplePlan(specOf([dns], mesos)).containers.find(
         ({ role }) => role === "mesos-dns",
       )!;
       assert.equal(entrypoint[0] === "/mesos-dns-patched", patched);

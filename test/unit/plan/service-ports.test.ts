@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { openPortsOf } from "../../../core/hosts/open-ports";
 import { changesBetween } from "../../../core/update/changes/changes";
-import { planCluster } from "../../../core/plan/cluster";
 import { firewallRules } from "../../../core/placement/firewall";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import { plainReasons } from "./edits";
+import { samplePlan } from "../fixtures";
 
 const ssh = (firewall: string): string =>
   `{ kind: ssh, hosts: [192.0.2.10, 192.0.2.11], firewall: ${firewall} }`;
@@ -26,7 +25,7 @@ marathon: { version: "1.7.216", image: simulator }
 loadBalancer: { image: ${image} }
 apps: ${JSON.stringify(apps)}`),
   );
-  return planCluster(spec, unresolvedInputs(spec));
+  return samplePlan(spec);
 }
 
 const open = (...given: Parameters<typeof openPortsOf>): string[] =>

@@ -5,7 +5,7 @@ import { mesosDnsKeyType, mesosDnsReleases } from "../../../core/mesos/services/
 import { planCluster } from "../../../core/plan/cluster";
 import type { ResolvedImage } from "../../../core/model/inputs";
 import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/model/plan";
-import { clusterSpec, image, marathon, planInputs } from "../fixtures";
+import { clusterSpec, containerIn, image, marathon, planInputs } from "../fixtures";
 
 const dns = (change: Partial<NonNullable<ClusterSpec["mesosDns"]>> = {}): ClusterSpec["mesosDns"] => ({
   ...{ version: "0.6.0", image: undefined, domain: "mesos", config: {} },
@@ -20,9 +20,7 @@ const balancer = (
 });
 
 function container(spec: Partial<ClusterSpec>, key: string): ContainerPlan {
-  const found = planOf(spec).containers.find((one) => one.key === key);
-  assert.ok(found !== undefined);
-  return found;
+  return containerIn(planOf(spec), key);
 }
 
 function readinessOf(spec: Partial<ClusterSpec>, key: string): ReadinessNode {

@@ -7,6 +7,7 @@ import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterFile } from "../config/problems";
+import { samplePlan } from "../fixtures";
 
 const specOf = (mesos: string, keys: string) =>
   parseCluster(clusterFile(`mesos: ${mesos}\n${keys}`), "c.yaml", { defaultName: "c" });
@@ -16,7 +17,7 @@ const three = "masters: { count: 3 }\nagents: [{ count: 2 }]";
 function plans(image: string, keys = three, laterKeys = keys): [ClusterPlan, ClusterPlan] {
   const old = specOf(release, keys);
   const now = specOf(`{ version: "1.12.0-rc1", image: ${image} }`, laterKeys);
-  const before = planCluster(old, unresolvedInputs(old));
+  const before = samplePlan(old);
   return [before, withSurvivingContainers(planCluster(now, unresolvedInputs(now, old)), before)];
 }
 

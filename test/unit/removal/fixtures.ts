@@ -5,6 +5,7 @@ import type { FoundObjects } from "../../../core/inventory/sighting";
 import type { RemovalFacts } from "../../../automation/clusters/removal/plan-removal";
 import { LABEL } from "../../../core/model/labels";
 import type { SshHostPlan } from "../../../core/model/plan";
+import type { SshLogin } from "../../../core/model/spec/spec";
 import type { StateResource } from "../../../core/pulumi/state";
 import type { ClusterRecord } from "../../../core/records/record-kinds";
 import type { Namesake } from "../../../core/inventory/namesakes";
@@ -12,13 +13,13 @@ import type { Namesake } from "../../../core/inventory/namesakes";
 export const ownId = "0a1b2c3d";
 export const otherId = "ffffffff";
 
-export function host(n: number): SshHostPlan {
+export function host(n: number, login: Partial<SshLogin> = {}): SshHostPlan {
   const keys = { identity: "/key", hostKey: undefined, knownHosts: "/known" };
   return {
     kind: "ssh",
     key: `h${n}`,
     ip: `192.0.2.${n}`,
-    login: { address: `lab${n}`, port: 22, user: "root", ...keys },
+    login: { address: `lab${n}`, port: 22, user: "root", ...keys, ...login },
   };
 }
 

@@ -4,10 +4,10 @@ import fc from "fast-check";
 import { beginReports, readRunReport, writeReports } from "../../../automation/runs/results/run-folder";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
-import { ConfigError } from "../../../core/validation/problem";
 import { sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
 import { useScratch } from "../scratch";
+import { refusalOf } from "../config/problems";
 
 describe("report file reading and writing", () => {
   const scratch = useScratch();
@@ -23,15 +23,7 @@ describe("report file reading and writing", () => {
     const report = JSON.parse(jsonReport(sampleReport())) as Record<string, unknown>;
     scratch.file("report.json", JSON.stringify(change(report)));
   };
-  const refusal = (at = scratch.path): string => {
-    try {
-      readRunReport(at);
-    } catch (error) {
-      assert.ok(error instanceof ConfigError, String(error));
-      return error.message;
-    }
-    return "";
-  };
+  const refusal = (at = scratch.path): string => refusalOf(() => readRunReport(at));
 
   it("refuses an oversized report with its limit", () => {
     write((report) => report);

@@ -4,8 +4,8 @@ import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { mergeReports, type ShardReport } from "../../../automation/runs/results/merge";
 import type { RunReport } from "../../../automation/report/run-report";
-import { ConfigError } from "../../../core/validation/problem";
 import { cellResult, sampleReport } from "./fixtures";
+import { refusalOf } from "../config/problems";
 
 const whole = sampleReport();
 
@@ -20,13 +20,7 @@ function shard(
 }
 
 function refusal(shards: readonly ShardReport[]): string {
-  try {
-    mergeReports(shards, whole.out);
-  } catch (error) {
-    assert.ok(error instanceof ConfigError, String(error));
-    return error.message;
-  }
-  return "";
+  return refusalOf(() => mergeReports(shards, whole.out));
 }
 
 describe("mergeReports", () => {

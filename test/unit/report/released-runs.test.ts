@@ -6,20 +6,11 @@ import * as path from "node:path";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { packageRoot } from "../../../core/system/paths";
 import { matrixFile } from "../../helpers/matrix-file";
-import { storedFile } from "../../fixtures/stored/stacks";
+import { storedFile, storedStacks } from "../../fixtures/stored/stacks";
 import { useScratch } from "../scratch";
 
-const releases = [
-  "51ae3a4",
-  "24683eb",
-  "8f4ca927",
-  "e4756e95",
-  "12696d20",
-  "459712c7",
-  "ce47dd5c",
-  "2c877740",
-  "817ba83a",
-];
+// e4756e95 stored a run, but no stack.
+const releases = new Set([...storedStacks.map(({ release }) => release), "e4756e95"]);
 
 for (const release of releases) {
   describe(`a run's folder from commit ${release}`, () => {

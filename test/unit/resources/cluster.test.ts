@@ -4,9 +4,8 @@ import { type Cluster, plannedCluster } from "../../../components/cluster";
 import { planCluster } from "../../../core/plan/cluster";
 import { withFixedPorts } from "../../../core/placement/fixed-ports";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { agentGroup, clusterSpec, marathon, planInputs } from "../fixtures";
+import { agentGroup, clusterSpec, marathon, planInputs, samplePlan } from "../fixtures";
 import { graphOf, promiseOf, type Registered } from "../../helpers/resource-graph";
 
 const containerType = "docker:index/container:Container";
@@ -328,7 +327,7 @@ describe("a planned Cluster after a change in place", () => {
   const planOf = (version: string, count: number, before?: ClusterPlan): ClusterPlan => {
     const masters = { ...clusterSpec().masters, version, count, image: { kind: "apache" } } as const;
     const own = clusterSpec({ masters });
-    return withSurvivingContainers(planCluster(own, unresolvedInputs(own)), before);
+    return withSurvivingContainers(samplePlan(own), before);
   };
   const master = async (key: string, planned: ClusterPlan): Promise<Registered> => {
     const graph = await graphOf(() => {

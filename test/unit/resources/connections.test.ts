@@ -4,14 +4,12 @@ import * as path from "node:path";
 import { filesToStore } from "../../../components/hosts/connections";
 import { declareCluster } from "../../../components/cluster";
 import { hostsInState, sshHostType } from "../../../core/ssh/stored-login";
-import { planCluster } from "../../../core/plan/cluster";
 import { portableLogin } from "../../../core/model/logins";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { Scratch } from "../../helpers/harness";
 import { run } from "../../lab/run";
-import { clusterSpec, sshTarget } from "../fixtures";
+import { clusterSpec, samplePlan, sshTarget } from "../fixtures";
 import { graphOf, promiseOf } from "../../helpers/resource-graph";
 import { needsProgram } from "../../helpers/needs";
 
@@ -44,7 +42,7 @@ describe("a program's connections to its hosts", () => {
 
   it("are used for an update's first step only once the hosts can be reached", async () => {
     const spec = clusterSpec({ target: sshTarget() });
-    const plan = planCluster(spec, unresolvedInputs(spec));
+    const plan = samplePlan(spec);
     const nothing = (): Promise<void> => Promise.resolve();
     const steps = { clearHost: nothing, noteContainers: nothing, containersRecorded: nothing };
     const update = {

@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { protectedRemovals } from "../../../core/inventory/resource-history";
 import { plannedCluster } from "../../../components/cluster";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { clusterSpec, sshTarget } from "../fixtures";
+import { clusterSpec, samplePlan, sshTarget } from "../fixtures";
 import { graphOf, type Registered } from "../../helpers/resource-graph";
 
 /** The commands of a cluster on ssh hosts that prepares them, in a component with the given options. */
 async function commands(options: { protect?: boolean; retainOnDelete?: boolean }): Promise<Registered[]> {
   const spec = clusterSpec({ target: { ...sshTarget(), prepare: true, firewall: true } });
-  const plan = planCluster(spec, unresolvedInputs(spec));
+  const plan = samplePlan(spec);
   const shell = { host: "192.0.2.10", port: 22, user: "root", privateKey: undefined, hostKey: undefined };
   const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h", shell }]));
   const graph = await graphOf(() => {
@@ -40,7 +38,7 @@ describe("the commands of a cluster with protect and retainOnDelete", () => {
 
   it("show the next update that the cluster was protected, whatever its program says then", async () => {
     const spec = clusterSpec({ target: sshTarget() });
-    const plan = planCluster(spec, unresolvedInputs(spec));
+    const plan = samplePlan(spec);
     const smaller = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-1") };
     const state = async (protect: boolean) =>
       (await commands({ protect })).map((one) => ({ ...one, outputs: one.inputs }));

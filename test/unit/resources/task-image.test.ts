@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import type { Resource } from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { graphOf, promiseOf } from "../../helpers/resource-graph";
+import { samplePlan } from "../fixtures";
 
 describe("an app with ${MESOS_MATRIX_TASK_IMAGE}", () => {
   it("is deployed after every agent's host has that image", async () => {
@@ -15,7 +14,7 @@ agents: [{ count: 2, containerizers: docker }]
 marathon: { version: "1.7.216", image: simulator }
 apps: [{ id: /web, container: { type: DOCKER, docker: { image: "\${MESOS_MATRIX_TASK_IMAGE}" } } }]`),
     );
-    const plan = planCluster(spec, unresolvedInputs(spec));
+    const plan = samplePlan(spec);
     const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h" }]));
     const graph = await graphOf(() => {
       plannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } });

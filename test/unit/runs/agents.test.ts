@@ -8,16 +8,15 @@ import { replyReport } from "../../../automation/report/formats/reply";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { standingOf } from "../../../automation/report/summary";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { cellResult, runReport } from "../report/fixtures";
 import { factsOf, plain, strict } from "./attempt-facts";
+import { samplePlan } from "../fixtures";
 
 const spec = cluster(
   clusterFile('mesos: "1.11.0"\nagents: [{}, { version: "1.7.3" }]\ncontainers: { render: { image: x } }'),
 );
-const plan = planCluster(spec, unresolvedInputs(spec));
+const plan = samplePlan(spec);
 const [first, second, render] = plan.readiness.nodes.filter(
   ({ role }) => role === "agent" || role === "user",
 );

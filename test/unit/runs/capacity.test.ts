@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { withinEngine } from "../../../core/checks/capacity";
-import type { Capacity } from "../../../core/checks/capacity";
+import { type Capacity, withinEngine } from "../../../core/checks/capacity";
 import { peak, simulate, type Script } from "./simulated-run";
 
 const megabyte = 2 ** 20;

@@ -8,15 +8,14 @@ import type { Gap, Json, Message } from "../../../automation/observation/exchang
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import type { Cell } from "../../../automation/runs/cell/cell";
 import type { CellJob } from "../../../automation/worker/protocol";
-import { planCluster } from "../../../core/plan/cluster";
 import { keyedFilter } from "../../../core/redaction/redact";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 import { plain } from "./attempt-facts";
+import { samplePlan } from "../fixtures";
 
 export function prepared(settings: string) {
   const spec = cluster(clusterFile(`mesos: "1.11.0"\n${settings}`));
-  return { spec, plan: planCluster(spec, unresolvedInputs(spec)), ownership: { run: "r", cell: "c" } };
+  return { spec, plan: samplePlan(spec), ownership: { run: "r", cell: "c" } };
 }
 
 export const bare = prepared("masters: { count: 3 }\nagents: [{ count: 2 }]");

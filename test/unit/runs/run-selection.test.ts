@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { CellSpec } from "../../../core/model/spec/spec";
-import { ConfigError } from "../../../core/validation/problem";
 import { chooseCells, type Selection } from "../../../automation/runs/selection/selection";
 import { parseShard } from "../../../automation/runs/selection/shard";
 import type { Verdict } from "../../../automation/report/run-report";
 import { clusterSpec } from "../fixtures";
 import { placedCell, runReport } from "../report/fixtures";
+import { refusalOf } from "../config/problems";
 
 const mesos = ["1.7.1", "1.8.0-rc3", "1.8.1"];
 const marathon = ["1.6.549", "1.8.222"];
@@ -25,13 +25,7 @@ function names(selection: Selection, all = cells): string[] {
 }
 
 function refusal(selection: Selection): string {
-  try {
-    names(selection);
-  } catch (error) {
-    assert.ok(error instanceof ConfigError, String(error));
-    return error.message;
-  }
-  return "";
+  return refusalOf(() => names(selection));
 }
 
 describe("the --only option", () => {

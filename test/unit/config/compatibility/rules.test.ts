@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import {
-  marathonMesos,
   loadBalancerMarathon,
+  marathonMesos,
   mesosDnsMesos,
+  type PairFinding,
 } from "../../../../core/config/compatibility/pairs";
-import type { PairFinding } from "../../../../core/config/compatibility/pairs";
 import { reviewCluster } from "../../../../core/config/compatibility/review";
 import { type HostFacts, noteLine } from "../../../../core/model/spec/rule";
 import { allRules, clusterRules, findRule, ruleIdRule } from "../../../../core/config/compatibility/rules";
