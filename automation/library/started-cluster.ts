@@ -117,6 +117,16 @@ export interface KillResult {
   readonly leader: string | undefined;
 }
 
+const drillOptions = objectOf<DrillOptions>(
+  { strict: flag },
+  Object.fromEntries(
+    ["when", "after", "for"].map((key) => [
+      key,
+      `move it to the first argument: drill({ name: ..., ${key}: ... })`,
+    ]),
+  ),
+);
+
 const logOptions = objectOf<LogOptions>({
   tail: wholeNumber,
   since: { wanted: "a Date", accepts: (value) => value instanceof Date && !Number.isNaN(value.getTime()) },
@@ -210,7 +220,7 @@ export function startedCluster(
       }),
     drill: (config, options = {}) =>
       whileRunning(async () => {
-        checkArgument("drill", "options", options, objectOf<DrillOptions>({ strict: flag }), "warn");
+        checkArgument("drill", "options", options, drillOptions, "warn");
         const { drillInProgram } = await import("./drill.js");
         const { signal, onProgress } = caller;
         return drillInProgram(await loan.plan(), config, {

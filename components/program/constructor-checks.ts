@@ -23,7 +23,8 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   const version = typeof args === "string" && /^\d+\.\d/.test(args) ? args : "1.11.0";
   const settings = kind === "GcpHosts" ? 'region: "europe-west1"' : `mesos: ${show(version)}`;
   const usage = `write new ${kind}(${show(isNamed ? name : "ci")}, { ${settings} })`;
-  if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);
+  const nameRemedy = isMapping(name) ? `put a name before the settings: new ${kind}("ci", ...)` : usage;
+  if (!isNamed) throw problem([], "the first argument must be the resource's name", nameRemedy);
   if (kind === "Cluster" && typeof args === "function")
     throw problem([], "the second argument is a function", "call it, and pass the settings that it returns");
   if (kind === "Cluster" && typeof args === "string" && /\.ya?ml$/.test(args))

@@ -156,7 +156,8 @@ export function meantProgram(program: string, search: string): string | undefine
   const [, variable] = /^(\w+)=/.exec(program) ?? [];
   if (variable !== undefined) return `move ${variable} to test.env, or put env before it in the command`;
   if (["cd", "source", ".", "export"].includes(program))
-    return 'only a shell has it, so write the command as [sh, -c, "..."]';
+    return 'only a shell has it, so write the command as ["sh", "-c", "..."]';
+  if (/^[\w.-]+\s+\S/.test(program)) return "make each word an item of its own in test.command";
   const onPath = (): string[] => search.split(path.delimiter).flatMap(folderListing);
   const similar = program.includes("/") ? similarPath(program) : nearest(program, onPath());
   if (similar === undefined) return undefined;

@@ -77,6 +77,6 @@ function exposedSecret(path: Path): Fault {
     at: "value",
     message: "this is a Pulumi secret, but the state and docker inspect would show it in clear text",
     remedy:
-      "use secrets only for flags, the env of masters, agents and apps, a container's environment, a registry's password and a host's privateKey",
+      "give it as a plain value, as config.require does; use secrets only for flags, the env of masters, agents and apps, a container's environment, a registry's password and a host's privateKey",
   };
 }

@@ -1,5 +1,5 @@
 // Looks on the disk for the file that the user meant by a wrong path. Impure.
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { advise } from "../../base/advice";
 import { orUndefined } from "../../base/errors";
@@ -10,7 +10,9 @@ import { sharingWords } from "../../validation/other-words";
 /** Tries another spelling or extension, and then the same name in the folders above and below. */
 export function similarPath(file: string, beside = folderListing(dirname(file))): string | undefined {
   const name = basename(file);
-  const similar = nearest(name, beside) ?? beside.find((one) => stemOf(one) === stemOf(name));
+  // The folder `tests` is no misspelling of `test.js`, although it may contain that file.
+  const files = beside.filter((one) => extname(name) === "" || !isFolder(join(dirname(file), one)));
+  const similar = nearest(name, files) ?? files.find((one) => stemOf(one) === stemOf(name));
   if (similar !== undefined) return join(dirname(file), similar);
   const below = folderListing(".").filter((one) => !one.startsWith(".") && one !== "node_modules");
   return [".", "..", "../..", ...below]
@@ -38,6 +40,10 @@ export function fileInFolderRemedy(folder: string): string {
 /** Lists a folder's YAML files. */
 export function neighbours(folder: string): string[] {
   return folderListing(folder).filter((name) => /\.ya?ml$/.test(name));
+}
+
+function isFolder(path: string): boolean {
+  return orUndefined(() => statSync(path).isDirectory()) === true;
 }
 
 function stemOf(file: string): string {

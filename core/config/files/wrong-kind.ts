@@ -1,6 +1,7 @@
 import { advise } from "../../base/advice";
-import type { Fault, View } from "../../validation/fault";
-import { isMapping, valueAt } from "../../base/json";
+import { type Fault, show, type View } from "../../validation/fault";
+import { isMapping, type Mapping, valueAt } from "../../base/json";
+import { isVersion } from "../../mesos/versions";
 import { printable } from "../../base/text";
 
 /** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
@@ -21,7 +22,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["kind"],
       at: "value",
       message: "this file describes a matrix, and one cluster is needed here",
-      remedy: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster and remove axes: and test:`,
+      remedy: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster${versionEdit(value)} and remove axes: and test:`,
     };
   }
   if (isMapping(value.services) && !("kind" in value) && !("cluster" in value)) {
@@ -41,6 +42,15 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
     };
   }
   return undefined;
+}
+
+/** A matrix usually has its versions on an axis, and a cluster cannot do without one. */
+function versionEdit(matrix: Mapping): string {
+  const mesos = valueAt(matrix, ["cluster", "mesos"]);
+  if (typeof mesos === "string" || valueAt(mesos, ["version"]) !== undefined) return "";
+  const axis = [valueAt(matrix, ["axes", "mesos"])].flat();
+  const version = show(axis.findLast((one) => typeof one === "string" && isVersion(one)) ?? "1.11.0");
+  return `, set cluster.mesos.version to ${version},`;
 }
 
 /** Returns a document's `kind`, ignoring letter case, or undefined if it is neither Cluster nor Matrix. */

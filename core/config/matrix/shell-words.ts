@@ -1,5 +1,6 @@
 import { testValueRule } from "../fields/test-variables";
-import { show, yamlText } from "../../validation/fault";
+import { show } from "../../validation/fault";
+import { literal } from "../../validation/script-hints";
 
 /** Shell operators. Users almost never intend to pass these as literal arguments. */
 const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
@@ -8,7 +9,7 @@ const password = /\$\{MESOS_MATRIX_SECRET\}|\$MESOS_MATRIX_SECRET\b/g;
 
 /**
  * Warns if a command contains shell syntax, because commands are not run by a shell. It is only a warning, since the
- * user may mean the characters literally.
+ * user may mean the characters literally. Its lists are written so that both YAML and JavaScript read them.
  */
 export function shellSyntaxWarnings(key: string, command: readonly string[]): string[] {
   return [...(key === "command" ? passwordWarnings(command) : []), ...syntaxWarnings(key, command)];
@@ -47,7 +48,7 @@ function syntaxWarnings(key: string, command: readonly string[]): string[] {
   const word = command.find((one) => shellOperators.includes(one));
   if (word !== undefined) {
     return [
-      `test.${key}: no shell reads the command, so ${program} gets ${show(word)} as an argument\n  write [sh, -c, ${show(command.join(" "))}]`,
+      `test.${key}: no shell reads the command, so ${program} gets ${show(word)} as an argument\n  write ${literal(["sh", "-c", command.join(" ")])}`,
     ];
   }
   if (!/^[\w.-]+\s+\S/.test(program)) return variables;
@@ -56,9 +57,7 @@ function syntaxWarnings(key: string, command: readonly string[]): string[] {
   const isScript = command.every((word) => /^[\w./][\w./-]* /.test(word));
   const needsShell = (isScript && command.length > 1) || /[|&;<>$"']/.test(program);
   const meant = needsShell
-    ? ["sh", "-c", show(command.join(isScript ? " && " : " "))]
-    : [...parts, ...command.slice(1).map(yamlText)];
-  return [
-    `test.${key}: the program is called ${show(program)}, with the space\n  write [${meant.join(", ")}]`,
-  ];
+    ? ["sh", "-c", command.join(isScript ? " && " : " ")]
+    : [...parts, ...command.slice(1)];
+  return [`test.${key}: the program is called ${show(program)}, with the space\n  write ${literal(meant)}`];
 }

@@ -2,7 +2,7 @@ import { clusterSchema } from "../cluster/cluster-schema";
 import { keysOf } from "../../validation/schema-walk";
 import { type Fault, type Path, show } from "../../validation/fault";
 import { nearest } from "../../base/nearest";
-import { isMapping, valueAt } from "../../base/json";
+import { isMapping, parseJson, valueAt } from "../../base/json";
 import { oneOf, printable, withRemedy } from "../../base/text";
 
 /** The `mesos-matrix:` stack config keys that mesos-matrix writes itself. Users do not set them. */
@@ -24,7 +24,7 @@ export function stackKeys(document: unknown, key: string): StackKeys {
   const present = keys.includes(key);
   // `pulumi config set` puts the project's name before a key that has no namespace.
   const isMeant = (name: string): boolean =>
-    name === short || (name.endsWith(`:${short}`) && valueAt(config, [name, "mesos"]) !== undefined);
+    name === short || (name.endsWith(`:${short}`) && looksLikeCluster(config[name]));
   // The namespace alone would make any key in it look similar.
   const similar = keys.filter(
     (name) =>
@@ -36,6 +36,11 @@ export function stackKeys(document: unknown, key: string): StackKeys {
     cluster: misspelt ?? key,
     faults: misspelt === undefined ? strays : [unread(misspelt, short, key), ...strays],
   };
+}
+
+/** Pulumi passes a mapping to a program as JSON text. */
+function looksLikeCluster(value: unknown): boolean {
+  return valueAt(typeof value === "string" ? parseJson(value) : value, ["mesos"]) !== undefined;
 }
 
 /** Warns of settings that are indented too little. They are no error, because a user's program may read them. */

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
 import { runMatrix } from "../../../automation/library/automation";
 import { chooseCells } from "../../../automation/runs/selection/selection";
-import { similarFileRemedy } from "../../../core/config/files/similar-files";
+import { similarFileRemedy, similarPath } from "../../../core/config/files/similar-files";
+import { parseGivenConfig } from "../../../core/config/stack/program-config";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { Scratch } from "../../helpers/harness";
 import { cluster, clusterFile, KEY, matrix, matrixFile, refusals } from "../config/problems";
@@ -90,7 +92,7 @@ describe("the only remedy for a matrix's mistake keeps the user's value", () => 
 
   it("in a warning", () => {
     const { notes = [] } = read(`${AXES}\ntest: { command: [npm ci, npm test], env: { A: $TOKEN } }`);
-    assert.match(notes.join(), /\[sh, -c, "npm ci && npm test"\].*\{ secret: \{ env: TOKEN \} \}/s);
+    assert.match(notes.join(), /\["sh", "-c", "npm ci && npm test"\].*\{ secret: \{ env: TOKEN \} \}/s);
   });
 });
 
@@ -114,6 +116,27 @@ describe("a wrong path", () => {
     using scratch = new Scratch();
     const file = scratch.file("nightly.yaml", "");
     assert.equal(similarFileRemedy(file.replace(".yaml", "")), `did you mean ${file}?`);
+  });
+
+  it("is not corrected to a folder with a similar name", () => {
+    using scratch = new Scratch();
+    mkdirSync(`${scratch.path}/tests`);
+    assert.equal(similarPath(`${scratch.path}/test.js`), undefined);
+  });
+});
+
+describe("a matrix file in place of a cluster's", () => {
+  it("is told which of its versions to keep", () =>
+    assert.match(
+      remedies(() => cluster(matrixFile("timings: fast", `axes: { mesos: ["1.4.3"] }\n${TEST}`))).join(),
+      /kind: Cluster, set cluster\.mesos\.version to "1\.4\.3", and remove axes/,
+    ));
+});
+
+describe("a cluster in the namespace of the user's project", () => {
+  it("is recognised in the config that Pulumi passes to a program", () => {
+    const given = { key: KEY, values: { "shop:cluster": '{"mesos":"1.8.1"}' }, hasSecrets: false };
+    assert.match(refusals(() => parseGivenConfig(given, "dev"))[0]?.path ?? "", /shop:cluster/);
   });
 });
 

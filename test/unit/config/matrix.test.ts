@@ -25,10 +25,10 @@ test: { command: ["true"] }`;
       matrix(matrixFile(SIMULATED, `axes: { mesos: ["1.11.0"] }\ntest: { command: ${command} }`)).notes ?? [];
     assert.match(
       notes('[npm, ci, "&&", npm, test]')[0] ?? "",
-      /npm gets "&&" as an argument\n {2}write \[sh, -c, "npm ci && npm test"\]/,
+      /npm gets "&&" as an argument\n {2}write \["sh", "-c", "npm ci && npm test"\]/,
     );
-    assert.match(notes('["npm test"]')[0] ?? "", /write \[npm, test\]/);
-    assert.match(notes('["npm ci && npm test"]')[0] ?? "", /write \[sh, -c, "npm ci && npm test"\]/);
+    assert.match(notes('["npm test"]')[0] ?? "", /write \["npm", "test"\]/);
+    assert.match(notes('["npm ci && npm test"]')[0] ?? "", /write \["sh", "-c", "npm ci && npm test"\]/);
     assert.deepEqual(notes('[sh, -c, "npm ci && npm test"]'), []);
     assert.deepEqual(notes('["/opt/my tools/test", a]'), []);
     assert.match(notes('[mvn, "-Dm=${MESOS_MATRIX_MASTR}"]')[0] ?? "", /mean \$\{MESOS_MATRIX_MASTER\}\?/);

@@ -278,7 +278,11 @@ describe("a wrong argument from JavaScript", () => {
   circular.self = circular;
   const mesos = "1.11.0";
   const cases: [typeof Cluster | typeof GcpHosts | typeof MesosCluster, () => unknown[], RegExp][] = [
-    [Cluster, () => [{ mesos }], /^Cluster: the first argument must be the resource's name/],
+    [
+      Cluster,
+      () => [{ mesos }],
+      /^Cluster: the first argument must be the resource's name\s+put a name before/,
+    ],
     [Cluster, () => ["ci"], /^Cluster "ci": the second argument must be an object/],
     [Cluster, () => ["ci", mesos], /^Cluster "ci": the second argument must be an object/],
     [Cluster, () => ["ci", {}], /^Cluster "ci": mesos/],
