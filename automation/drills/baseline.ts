@@ -4,9 +4,9 @@ import { lingerSeconds } from "../../core/drills/linger";
 import { type BaselineFacts, stepsIn } from "./claims/baseline-facts";
 import { launchedIn } from "../observation/exchange/fields";
 import type { Footprint } from "./claims/outcome/footprint";
+import { overdueAt } from "./claims/outcome/launches";
 import { activityOf } from "./claims/outcome/rest";
 import type { Observer } from "./claims/outcome/observer";
-import { overdueAt } from "./claims/outcome/course";
 import type { Message } from "../observation/exchange/message";
 import { poll } from "./poll";
 

@@ -22,7 +22,7 @@ import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { killApp } from "./scheduler-app";
 import { hasPidFile, killScheduler } from "./scheduler-process";
-import type { StepOutcome } from "./step-outcome";
+import type { StepOutcome } from "./claims/outcome/step-outcome";
 import { asPrecondition, withFaults } from "./with-faults";
 import { leaderProxyOf } from "../../core/model/node-settings";
 

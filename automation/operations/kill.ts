@@ -7,7 +7,7 @@ import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
 import { hasFinished } from "../../core/observation/judge-user";
 import { findLeader } from "../../core/observation/ask";
 import { observeContainers } from "../../core/observation/observe";
-import { unknownNode } from "../clusters/access/leader";
+import { unknownNode } from "./leader";
 import { downLines, findDownNodes } from "../../core/checks/stopped-nodes";
 import { logFault } from "../../core/records/fault-log";
 import { cause } from "../drills/actions";

@@ -5,7 +5,7 @@ import { LogPosition } from "../../core/engine/log-position";
 import { fileText } from "../../core/engine/container-log";
 import { SecretFilter } from "../../core/redaction/filter";
 import type { ReadinessNode, ReadinessPlan } from "../../core/model/plan";
-import { leaderOf, unknownNode } from "../clusters/access/leader";
+import { leaderOf, unknownNode } from "./leader";
 import { locatedPlan } from "../../core/inventory/deployed";
 import { findCluster, usable } from "../../core/inventory/find-cluster";
 import { leftoversOf } from "../../core/inventory/engine-labels";

@@ -12,6 +12,9 @@ const mostLost = 50;
 /** A message that was recorded further from its time at the gate is another one. */
 const slackMilliseconds = 5000;
 
+/** Begins the line that names the fault and all that it lost. */
+export const faultLabel = "the fault: ";
+
 /** Describes the messages that a gate held. Their bodies stay out of the report, because they may contain secrets. */
 export function faultMoment(when: MessageMoment, message: Message, lost: readonly Message[]): FaultMoment {
   return {

@@ -20,3 +20,6 @@ export function faultText(fault: NodeFault): string {
 export function undoText({ kind, node }: NodeFault): string {
   return `${node.key} ${phrases[kind][1]}`;
 }
+
+/** Source: apache/mesos docs/executor-http-api.md. */
+export const executorRemedy = "an executor must keep running while its agent is down, and subscribe again";

@@ -1,6 +1,5 @@
-import { mountedClient } from "../plan/containers/docker-tasks";
-import { logToStderr } from "../plan/containers/mesos-dns";
 import type { PlanInputs } from "../model/inputs";
+import { logToStderr } from "../model/node-settings";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../model/plan";
 import { changesInPlace, differences } from "../model/differences";
 import { asCreated, withSurvivingContainers } from "../plan/living-containers";
@@ -9,7 +8,7 @@ import { withPreviousCertificate } from "./certificate-names";
 import { withoutUnmountedVolumes, withPreviousDisks } from "./disks";
 import { withPreviousImageVolumes } from "./image-volumes";
 import { lacksResolver, renewalRemedy } from "./withheld-features";
-import { dockerWrapper } from "../model/node-paths";
+import { dockerWrapper, mountedClient } from "../model/node-paths";
 
 type Renewals = Pick<PlanInputs, "renewAgents" | "renewCertificates">;
 

@@ -12,6 +12,9 @@ export function agentProgram(version: string): string {
 /** The path of the wrapper inside an agent's container. */
 export const dockerWrapper = "/etc/mesos-matrix/docker";
 
+/** The mount path of the host's docker client, for agent images that lack one. */
+export const mountedClient = "/usr/bin/docker";
+
 export const tokenKeyFile = "/etc/mesos-matrix/token-key";
 
 /** The path where Mesos and the docker client look for the Docker socket by default. */

@@ -41,6 +41,12 @@ export function dnsSettings(plan: Nodes): { domain: string; refreshSeconds?: unk
   return config === undefined ? undefined : { domain: "mesos", ...(JSON.parse(config) as object) };
 }
 
+/**
+ * A flag of Mesos-DNS. Without it, glog exits at the first warning if it cannot create a file in /tmp. The published
+ * image has no /tmp.
+ */
+export const logToStderr = "-logtostderr";
+
 /** Reads the groups from the settings of our bridge, or from marathon-lb's arguments. Any other program may serve all. */
 export function balancerGroups({ uploads: [settings], argv }: ContainerPlan): readonly string[] {
   if (settings !== undefined && "content" in settings)

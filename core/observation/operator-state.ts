@@ -94,6 +94,10 @@ export function isLost({ state, statuses }: Pick<OperatorTask, "state" | "status
   );
 }
 
+export function isActive(state: string): boolean {
+  return /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/.test(state);
+}
+
 /** Returns the id of a running task's executor if that is the framework's own program. Takes a master's state. */
 export function customExecutorOf(task: OperatorTask, { get_executors }: OperatorState): string | undefined {
   const { executor_info: info } =

@@ -1,9 +1,9 @@
 // The first step of `planChange`: adjusts the request to the deployed cluster, and checks that it is allowed.
+import { withLeaderDecided } from "../model/spec/leader-address";
 import { zookeeperPathOf } from "../model/spec/zookeeper-path";
 import type { ClusterSpec } from "../model/spec/spec";
 import type { HeldBack } from "./changes/stages";
 import type { Deployed, Snapshot } from "../model/cluster-change";
-import { withLeaderDecided } from "../plan/containers/leader-proxy";
 import { existingCluster } from "./existing/existing";
 import { withDeployedHosts } from "../placement/placed-nodes";
 import { type OwnIds, ownIdsWith, withIdentity } from "../model/identity";

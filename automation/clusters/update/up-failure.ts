@@ -5,7 +5,7 @@ import { engineVersion } from "../../../core/engine/docker-queries";
 import { isPrecondition } from "../../../core/connection/failure";
 import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { NotReady } from "../../../core/readiness/prove";
-import { unreachableMachinesRemedy } from "../machines/ssh-access";
+import { unreachableMachinesRemedy } from "./ssh-access";
 import { onHosts } from "../../../core/inventory/all-engines";
 import { UncaughtError } from "../../../core/pulumi/lost-program";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";

@@ -7,7 +7,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../core/readiness/variables";
-import { updateSshRule } from "../machines/ssh-access";
+import { updateSshRule } from "./ssh-access";
 import { located } from "../../../core/records/host-addresses";
 import { recordedHosts } from "../../../core/records/host-record";
 import { abortOnUncaughtError } from "../../../core/pulumi/lost-program";

@@ -4,8 +4,7 @@ import { numberedStep, stepText } from "../../../core/drills/message-moment";
 import { count } from "../../../core/base/text";
 import type { BaselineFacts, TakenStep } from "../claims/baseline-facts";
 import { durationOf, type Expectation } from "../claims/outcome/claim";
-import { tallyOf } from "../claims/outcome/compare-work";
-import { recurs } from "../claims/outcome/course";
+import { recurs, tallyOf } from "../claims/outcome/launches";
 import { matchWork, type Pair } from "../claims/outcome/work";
 import { aboutSweep } from "../../report/summary";
 

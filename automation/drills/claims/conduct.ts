@@ -1,7 +1,7 @@
 // Pure.
+import { isActive } from "../../../core/observation/operator-state";
 import { type Message, textAt } from "../../observation/exchange/message";
 import { launchedIn, offersIn, operationsIn, statusIn } from "../../observation/exchange/fields";
-import { isActive } from "./history";
 
 /** What a framework did with the offers and updates that Mesos sent it. Times are in epoch milliseconds. */
 export interface Conduct {

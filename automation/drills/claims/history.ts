@@ -1,6 +1,7 @@
 // Pure.
 import {
   customExecutorOf,
+  isActive,
   isLost,
   type OperatorFramework,
   type OperatorState,
@@ -117,10 +118,6 @@ export function withNoResponse(history: History, master: string, at: number): Hi
  */
 export function taskKey({ framework_id, task_id, agent_id }: OperatorTask): string {
   return JSON.stringify([framework_id.value, task_id.value, agent_id?.value]);
-}
-
-export function isActive(state: string): boolean {
-  return /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/.test(state);
 }
 
 /**

@@ -1,8 +1,8 @@
 // Pure.
+import { isActive } from "../../../core/observation/operator-state";
 import { hasArrived } from "../../observation/exchange/delivery";
 import { type Message, textAt } from "../../observation/exchange/message";
 import { statusIn, type TaskStatus } from "../../observation/exchange/fields";
-import { isActive } from "./history";
 
 /** A status update that a framework got on its latest subscription, and has not acknowledged. */
 export interface OpenUpdate extends TaskStatus {

@@ -5,9 +5,8 @@ import { askNode, parseResponse, type NodeRequest, queryTarget, send } from "../
 import { judge } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/observation/observation";
 import { observe, observeContainers } from "../../../core/observation/observe";
-import type { OperatorState, OperatorTask } from "../../../core/observation/operator-state";
+import { isActive, type OperatorState, type OperatorTask } from "../../../core/observation/operator-state";
 import type { Aftermath } from "./facts";
-import { isActive } from "./history";
 
 /** Looks up how to reach a master. The lookup is needed because a container's port may change when it restarts. */
 export async function reachMaster(

@@ -1,7 +1,7 @@
 import { isOwnTask } from "../../../core/drills/earlier";
+import { isActive } from "../../../core/observation/operator-state";
 import type { DrillResult, Lane } from "../../report/run-report";
 import { agentOf, type Facts, ownFrameworks, shown } from "./facts";
-import { isActive } from "./history";
 import { judgeClaims } from "./judge";
 
 /** Limits that keep a report small and its timeline readable. */

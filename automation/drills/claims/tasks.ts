@@ -1,5 +1,6 @@
 import { count } from "../../../core/base/text";
 import { isOwnFramework, isOwnTask } from "../../../core/drills/earlier";
+import { executorRemedy } from "../../../core/drills/wording";
 import { isExecutorFailure, isLost } from "../../../core/observation/operator-state";
 import {
   agentOf,
@@ -16,9 +17,6 @@ import {
 } from "./facts";
 import { type FrameworkHistory, type TaskHistory, taskKey } from "./history";
 import { timedOut } from "./subscription";
-
-/** Source: apache/mesos docs/executor-http-api.md. */
-export const executorRemedy = "an executor must keep running while its agent is down, and subscribe again";
 
 /** Checks that no task was lost, except for losses that are expected from the injected fault. */
 export function tasksClaim(facts: Facts): ClaimResult {

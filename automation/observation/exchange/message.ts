@@ -111,6 +111,9 @@ export interface Exchange {
   readonly ended?: string;
 }
 
+/** Returns the record in a folder of the run, such as that of a cell. */
+export type Records = (folder: string) => Exchange | undefined;
+
 /** Reads a record, or returns undefined if the file does not exist. Damage becomes a gap instead of an error. */
 export function readExchange(file: string): Exchange | undefined {
   let descriptor: number;

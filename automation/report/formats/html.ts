@@ -1,7 +1,7 @@
 import { joinRemedy } from "../../../core/base/text";
 import { createHash } from "node:crypto";
+import type { Records } from "../../observation/exchange/message";
 import { answers, cellSections } from "./page/cell";
-import type { Records } from "./page/exchange";
 import { pageScript } from "./page/script";
 import { hasPackedSteps } from "./page/sequence";
 import { matrixOverview } from "./page/matrix";

@@ -1,4 +1,10 @@
 /**
+ * The default size limit. It is slightly below GitHub's limit of 65,536 characters per comment, to leave room
+ * for text around the report.
+ */
+export const commentLimit = 64_000;
+
+/**
  * Formats a line as a code span, so that CommonMark and GitHub do not interpret its content. Pipes are replaced
  * with a broken bar (`¦`), because a pipe ends a table cell even inside a code span. Escaping the pipe is not
  * reliable, because that fails if it follows a backslash.
@@ -21,6 +27,13 @@ export function codeBlock(lines: readonly string[]): string {
 /** Formats a table row. The cells must not contain pipes or newlines. */
 export function tableRow(cells: readonly string[]): string {
   return `| ${cells.join(" | ")} |\n`;
+}
+
+/** Returns as many texts from the start of the list as fit in `room` characters. */
+export function fit(texts: readonly string[], room: number): string[] {
+  let used = 0;
+  const over = texts.findIndex((text) => (used += text.length) > room);
+  return texts.slice(0, over < 0 ? texts.length : over);
 }
 
 function longestRun(text: string): number {

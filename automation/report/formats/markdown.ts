@@ -1,7 +1,7 @@
 import { claimCounts, claimLines, drillSummary } from "../claims";
 import { joinRemedy } from "../../../core/base/text";
 import { axesOf, gridOf, type Grid } from "./grid";
-import { code, codeBlock, tableRow } from "./markdown-text";
+import { code, codeBlock, commentLimit, fit, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";
 import { causeLines, changeLines, evidenceLines } from "../explanation";
 import {
@@ -19,12 +19,6 @@ import {
 } from "../summary";
 import { testedGroups } from "../tested";
 import { duration, oneLine, readable, readableLine } from "../text";
-
-/**
- * The default size limit. It is slightly below GitHub's limit of 65,536 characters per comment, to leave room
- * for text around the report.
- */
-export const commentLimit = 64_000;
 
 const longestName = 120;
 const longestLine = 300;
@@ -204,11 +198,4 @@ function testsOf(cell: CellResult): string[] {
     "",
     ...(shown.length === 0 ? [] : [codeBlock([...shown, ...(cut > 0 ? [`… and ${cut} more`] : [])])]),
   ];
-}
-
-/** Returns as many texts from the start of the list as fit in `room` characters. */
-export function fit(texts: readonly string[], room: number): string[] {
-  let used = 0;
-  const over = texts.findIndex((text) => (used += text.length) > room);
-  return texts.slice(0, over < 0 ? texts.length : over);
 }

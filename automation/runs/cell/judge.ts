@@ -1,12 +1,11 @@
+import { executorRemedy } from "../../../core/drills/wording";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import { clip, count, plural } from "../../../core/base/text";
 import { drillDoubt, drillProblem } from "../../drills/problem";
-import { faultLabel } from "../../drills/claims/outcome/account";
-import { executorRemedy } from "../../drills/claims/tasks";
 import { otherAgentRule } from "../../../core/config/compatibility/observed";
 import { strayTasksText, taskTotal } from "../../report/agents";
 import { failedClaims } from "../../report/claims";
-import { lostText } from "../../report/fault-moment";
+import { faultLabel, lostText } from "../../report/fault-moment";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { oneLine } from "../../report/text";

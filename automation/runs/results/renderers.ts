@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { htmlReport } from "../../report/formats/html";
+import { commentLimit } from "../../report/formats/markdown-text";
 import { recordsIn } from "./run-folder";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
-import { commentLimit, markdownReport } from "../../report/formats/markdown";
+import { markdownReport } from "../../report/formats/markdown";
 import { replyReport } from "../../report/formats/reply";
 import type { RunReport } from "../../report/report-types.generated";
 import { verdictTable } from "../../report/formats/table";

@@ -13,9 +13,8 @@ import { errorMessage, orUndefined, PreconditionError } from "../../../core/base
 import { ConfigError, type Problem } from "../../../core/validation/problem";
 import { show } from "../../../core/validation/fault";
 import { printable } from "../../../core/base/text";
-import { exchangeFile, readExchange } from "../../observation/exchange/message";
+import { exchangeFile, readExchange, type Records } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";
-import type { Records } from "../../report/formats/page/exchange";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { markdownReport } from "../../report/formats/markdown";

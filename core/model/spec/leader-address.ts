@@ -30,6 +30,11 @@ export function hasLeaderAddress(spec: ClusterSpec): boolean {
   return leaderAddressUse(spec) !== undefined;
 }
 
+/** Decides whether the cluster gets the address, and writes that into the spec for all later steps. */
+export function withLeaderDecided(spec: ClusterSpec): ClusterSpec {
+  return { ...spec, leaderAddress: hasLeaderAddress(spec) };
+}
+
 /** Gives a cell's cluster the address if its test, as the user wrote it, uses the variable. */
 export function withLeaderAddressFor(test: object | undefined, spec: ClusterSpec): ClusterSpec {
   return JSON.stringify(test ?? {}).includes(variable) ? { leaderAddress: true, ...spec } : spec;

@@ -11,6 +11,7 @@ import {
   cniConfigFolder,
   dockerWrapper,
   engineSocket,
+  mountedClient,
   proxyFolder,
   releaseLink,
 } from "../../model/node-paths";
@@ -33,8 +34,6 @@ export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {
 }
 
 const proxySocket = `${proxyFolder}/docker.sock`;
-/** The mount path of the host's docker client, for agent images that lack one. */
-export const mountedClient = "/usr/bin/docker";
 
 /** Docker's default data directory, which Debian's package and most other installations use. */
 const defaultDataRoot = "/var/lib/docker";

@@ -1,4 +1,4 @@
-import { leaderAddressUse, leaderName } from "../../model/spec/leader-address";
+import { leaderName } from "../../model/spec/leader-address";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import { nodeKey } from "../../placement/addresses-and-ports";
@@ -60,9 +60,4 @@ export function knowingLeader(container: ContainerPlan, proxy: ContainerPlan | u
   if (proxy?.network !== "host" || (container.role !== "agent" && container.role !== "user"))
     return container;
   return { ...container, extraHosts: { ...container.extraHosts, [leaderName]: proxy.address } };
-}
-
-/** Decides whether the cluster gets the proxy, and writes that into the spec for all later steps. */
-export function withLeaderDecided(spec: ClusterSpec): ClusterSpec {
-  return { ...spec, leaderAddress: leaderAddressUse(spec) !== undefined };
 }

@@ -13,17 +13,12 @@ import { authorityUpload, withCertificate } from "./security";
 import { authorityFile, certificateFile, keyFile } from "../../model/tls-settings";
 import { credentialOf, generatedUpload } from "../generated";
 import { shortDigest } from "../../base/short-digest";
-import { patchedMesosDnsProgram } from "../../model/node-settings";
+import { logToStderr, patchedMesosDnsProgram } from "../../model/node-settings";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";
 /** The path of the Mesos-DNS binary in the image that images/mesos-dns/Dockerfile builds. */
 const builtProgram = "/mesos-dns";
-/**
- * Without this flag, glog exits at the first warning if it cannot create a file in /tmp. The published image has no
- * /tmp.
- */
-export const logToStderr = "-logtostderr";
 
 /** Plans the Mesos-DNS container. The readiness check asks it to resolve the leading master. */
 export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: ServiceContext): Planned {

@@ -33,8 +33,7 @@ const folders = {
   "core/placement": `addresses-and-ports crowding firewall fixed-ports gcp host-choice host-networks
     host-setups needs placed-nodes pools port-claims ports preparation service-ports
     user-container-addresses`,
-  "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets
-    containers/cgroup-view containers/docker-tasks containers/leader-proxy containers/mesos-dns
+  "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/cgroup-view
     containers/preload containers/presets containers/user-containers containers/user-flags
     containers/zookeeper-members contents generated living-containers removal-plans sample-inputs var-run`,
   "core/kept": `agent-rights app-revisions certificate-names container-settings defaults stored-contents
@@ -86,10 +85,10 @@ const folders = {
     program/preview-notes program/resolve-inputs program/stack-config settings/args settings/inputs
     settings/open-keys stored-plan`,
   "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
-    container-endpoints endpoints leader test-variables`,
+    container-endpoints endpoints test-variables`,
   "automation/clusters/removal": `attached deleted-machines forget-host plan-removal remove-cluster
     without-state`,
-  "automation/clusters/machines": "machines-stack project ssh-access",
+  "automation/clusters/machines": "machines-stack project",
   "automation/clusters/update": "in-stages program prove-again up upgrade-steps",
   "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm reuse shared-clusters
     signature standby-recorders warm-clusters`,
@@ -99,18 +98,17 @@ const folders = {
     recording`,
   "automation/observation/difference": "action actions cases compare match refusals result",
   "automation/report": `agents claims explanation fault-moment formats/html formats/json formats/junit
-    formats/markdown formats/markdown-text formats/markup formats/page/exchange formats/reply formats/table
-    judged-cell run-report summary text warnings`,
+    formats/markdown formats/markdown-text formats/markup formats/reply formats/table judged-cell run-report
+    summary text warnings`,
   "automation/observation/recorder": "agent-census contact image message-definitions recording",
-  "automation/drills/claims": `baseline-facts facts history judge ledger monitor outcome/account
-    outcome/claim outcome/compare outcome/compare-work outcome/course outcome/fault outcome/footprint
-    outcome/launches outcome/observer outcome/rest outcome/work steps tasks visibility witness`,
+  "automation/drills/claims": `baseline-facts judge ledger monitor outcome/claim outcome/compare
+    outcome/footprint outcome/launches outcome/observer outcome/rest outcome/step-outcome outcome/work steps
+    visibility witness`,
   "automation/observation/evidence": `causes/other-master crash-loops crash-output engine-events
     engine-stop evidence exceptions facts files inspect keep own-crashes story task-output test-lines
     values-on-nodes`,
   "automation/drills": `actions baseline baselines/coverage baselines/learn clear deliveries earlier
-    gate/open journal leader-view moment perform poll problem registry running-cluster step-outcome
-    with-faults`,
+    gate/open journal leader-view moment perform poll problem registry running-cluster with-faults`,
   "automation/worker": "delegate-removal pool protocol serve spawn",
   "automation/runs": `bisect/bisect bisect/earlier-results bisect/newest-change bisect/series bisect/text
     cell/judge cell/run events machines/cloud-garbage machines/cloud-pools results/confounders

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { finishBaseline } from "../../../automation/drills/baseline";
-import { failureOf, StepOutcome } from "../../../automation/drills/step-outcome";
+import { failureOf, StepOutcome } from "../../../automation/drills/claims/outcome/step-outcome";
 import type { Facts, ClaimResult } from "../../../automation/drills/claims/facts";
 import {
   type History,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { statusIn } from "../../../automation/observation/exchange/fields";
-import { isActive } from "../../../automation/drills/claims/history";
 import { exchangeFile, readExchange } from "../../../automation/observation/exchange/message";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
+import { isActive } from "../../../core/observation/operator-state";
 import { cli, root, Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 

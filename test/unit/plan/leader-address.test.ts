@@ -1,10 +1,9 @@
-import { hasLeaderAddress } from "../../../core/model/spec/leader-address";
+import { hasLeaderAddress, withLeaderDecided } from "../../../core/model/spec/leader-address";
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { keepingWithoutLeader } from "../../../core/kept/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../core/plan/cluster";
-import { withLeaderDecided } from "../../../core/plan/containers/leader-proxy";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile, matrix, matrixFile } from "../config/problems";
 import { image, planInputs } from "../fixtures";

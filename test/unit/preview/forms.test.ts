@@ -12,7 +12,7 @@ import {
   type PreviewReport,
 } from "../../../automation/preview/report";
 import { textPreview } from "../../../automation/preview/formats/text";
-import { commentLimit } from "../../../automation/report/formats/markdown";
+import { commentLimit } from "../../../automation/report/formats/markdown-text";
 import { dangers } from "../../../core/mesos/dangers";
 import { matrix, matrixFile } from "../config/problems";
 import { Scratch } from "../../helpers/harness";

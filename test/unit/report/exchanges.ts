@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Exchange, Json, Message } from "../../../automation/observation/exchange/message";
-import type { Records } from "../../../automation/report/formats/page/exchange";
+import type { Exchange, Json, Message, Records } from "../../../automation/observation/exchange/message";
 import type { RunReport } from "../../../automation/report/run-report";
 import { cellResult, runReport } from "./fixtures";
 

@@ -4,7 +4,7 @@ import * as os from "node:os";
 import type * as pulumi from "@pulumi/pulumi";
 import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram, type StackOutputs } from "../../../automation/clusters/update/program";
-import { updateSshRule, sshRule } from "../../../automation/clusters/machines/ssh-access";
+import { updateSshRule, sshRule } from "../../../automation/clusters/update/ssh-access";
 import { recordedHosts } from "../../../core/records/host-record";
 import { packageRoot } from "../../../core/system/paths";
 import { located } from "../../../core/records/host-addresses";

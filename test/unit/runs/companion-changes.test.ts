@@ -12,7 +12,7 @@ import { clusterNotReady } from "../../../automation/drills/moment";
 import * as drills from "../../../automation/drills/perform";
 import * as sites from "../../../automation/drills/running-cluster";
 import * as sightings from "../../../automation/drills/moment";
-import * as steps from "../../../automation/drills/step-outcome";
+import * as steps from "../../../automation/drills/claims/outcome/step-outcome";
 import * as observers from "../../../automation/drills/claims/outcome/observer";
 import * as witnesses from "../../../automation/drills/claims/witness";
 import { aboutMessage, drillDuringTest } from "../../../automation/runs/cell/companions/drill";

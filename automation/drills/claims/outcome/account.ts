@@ -1,18 +1,16 @@
 // Explains a difference from the baselines with the recorded messages: what the fault lost, and what was sent next. Pure.
 import { stepText } from "../../../../core/drills/message-moment";
+import { isActive } from "../../../../core/observation/operator-state";
 import { hasArrived } from "../../../observation/exchange/delivery";
 import { type Message, textAt } from "../../../observation/exchange/message";
 import { detailsOf, offersIn, operationsIn, statusIn, tasksIn } from "../../../observation/exchange/fields";
-import { isActive } from "../history";
+import { faultLabel } from "../../../report/fault-moment";
 import type { StepDifference } from "./difference";
 import { afterFault, type StepFault } from "./fault";
 import { hasRun, usedOffer } from "./launches";
 import { quoted } from "./work";
 
 const maxMessages = 6;
-
-/** Begins the line that names the fault and all that it lost. */
-export const faultLabel = "the fault: ";
 
 /** Returns a line for the fault, one for what followed, and advice if the record shows a known mistake. */
 export function accountOf(

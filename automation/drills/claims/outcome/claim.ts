@@ -6,11 +6,11 @@ import { failed, type ClaimResult, notChecked, passed } from "../facts";
 import { detailsOf, tasksIn } from "../../../observation/exchange/fields";
 import { accountOf } from "./account";
 import { combined, compare, type Comparison } from "./compare";
-import { tallyOf } from "./compare-work";
 import type { Checkpoints } from "./course";
 import { type StepDifference, timerMargin } from "./difference";
 import { afterUptime, downtimeOf, type StepFault } from "./fault";
 import type { Footprint } from "./footprint";
+import { tallyOf } from "./launches";
 import { activityOf, quiet } from "./rest";
 import type { Pair } from "./work";
 

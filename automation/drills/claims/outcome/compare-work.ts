@@ -4,23 +4,9 @@ import { outOfSeries, stalled } from "./compare-series";
 import { type Circumstances, type StepDifference, type Part, timerMargin } from "./difference";
 import { afterUptime } from "./fault";
 import type { Footprint } from "./footprint";
-import { hasRun, type Launch } from "./launches";
+import { hasRun, type Launch, type Tally, tallyOf } from "./launches";
 import { quiet } from "./rest";
 import { type Pair, quoted, type Work, workName } from "./work";
-
-type Tally = Readonly<Record<"ran" | "running" | "finished" | "failed" | "killed", number>>;
-
-export function tallyOf(launches: readonly Launch[]): Tally {
-  const of = (wanted: Launch["status"]): number => launches.filter(({ status }) => status === wanted).length;
-  const ran = launches.filter(hasRun).length;
-  return {
-    ran,
-    running: of("running"),
-    finished: of("finished"),
-    failed: of("failed"),
-    killed: of("killed"),
-  };
-}
 
 type Run = Pick<Footprint, "began" | "taken">;
 

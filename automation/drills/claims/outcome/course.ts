@@ -1,7 +1,7 @@
 // Decides from the baselines whether work that keeps being launched is periodic, or a batch that comes to an end. Pure.
 import { timerMargin } from "./difference";
 import type { Footprint } from "./footprint";
-import type { Launch } from "./launches";
+import { overdueAt, recurs } from "./launches";
 import { quiet } from "./rest";
 import { type Course, type Courses, launchKey, matchWork, type Pair, type Work } from "./work";
 
@@ -67,21 +67,4 @@ function courseOf(
   if (ended.every(({ began, taken }) => Math.abs(taken - began - stepLasted) <= timerMargin))
     return isPaced ? "cut short" : "likely batch";
   return isEvenedOut || !isPaced ? "batch" : "likely batch";
-}
-
-/** Whether the work ended and was launched again, and `until` is too soon to show that this had stopped. */
-export function recurs(launches: readonly Launch[], until: number): boolean {
-  const last = launches.at(-1)?.at ?? 0;
-  const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
-  // Two launches are no pattern yet.
-  return launches.length > 2 && isRepeated && until < overdueAt(launches);
-}
-
-/** Returns the time by which another launch would have come if these recurred. */
-export function overdueAt(launches: readonly Pick<Launch, "at">[]): number {
-  const longestPause = launches.reduce(
-    (most, { at }, i) => Math.max(most, at - (launches[i - 1]?.at ?? at)),
-    0,
-  );
-  return (launches.at(-1)?.at ?? 0) + longestPause + 2000;
 }

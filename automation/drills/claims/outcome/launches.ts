@@ -1,9 +1,13 @@
 // Derives the status of each launched task from Mesos' updates and state, never from what the framework believes. Pure.
-import { isLost, type OperatorState, type OperatorTask } from "../../../../core/observation/operator-state";
+import {
+  isActive,
+  isLost,
+  type OperatorState,
+  type OperatorTask,
+} from "../../../../core/observation/operator-state";
 import { groupBy } from "../../../../core/base/collections";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../../../observation/exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../../../observation/exchange/fields";
-import { isActive } from "../history";
 import { deliveredKills, type StepFault } from "./fault";
 import { launchesAfterWait } from "./rest";
 
@@ -246,5 +250,36 @@ function traitsOf(info: Json, hostnames: ReadonlyMap<string, string>): Traits {
     name: joined([textAt(info, "name")]),
     id: joined([textAt(info, "task_id", "value")]),
     settings: joined([...settings.map((one) => textAt(one, "value")), data]),
+  };
+}
+
+/** Whether the work ended and was launched again, and `until` is too soon to show that this had stopped. */
+export function recurs(launches: readonly Launch[], until: number): boolean {
+  const last = launches.at(-1)?.at ?? 0;
+  const isRepeated = launches.some(({ ended = Infinity }) => ended <= last);
+  // Two launches are no pattern yet.
+  return launches.length > 2 && isRepeated && until < overdueAt(launches);
+}
+
+/** Returns the time by which another launch would have come if these recurred. */
+export function overdueAt(launches: readonly Pick<Launch, "at">[]): number {
+  const longestPause = launches.reduce(
+    (most, { at }, i) => Math.max(most, at - (launches[i - 1]?.at ?? at)),
+    0,
+  );
+  return (launches.at(-1)?.at ?? 0) + longestPause + 2000;
+}
+
+export type Tally = Readonly<Record<"ran" | "running" | "finished" | "failed" | "killed", number>>;
+
+export function tallyOf(launches: readonly Launch[]): Tally {
+  const of = (wanted: Launch["status"]): number => launches.filter(({ status }) => status === wanted).length;
+  const ran = launches.filter(hasRun).length;
+  return {
+    ran,
+    running: of("running"),
+    finished: of("finished"),
+    failed: of("failed"),
+    killed: of("killed"),
   };
 }

@@ -1,4 +1,5 @@
 // Decides from the exchange when a framework has done all that it is going to do for now. Pure.
+import { isActive } from "../../../../core/observation/operator-state";
 import { jsonAt, type Message } from "../../../observation/exchange/message";
 import {
   detailsOf,
@@ -7,7 +8,6 @@ import {
   operationsIn,
   statusIn,
 } from "../../../observation/exchange/fields";
-import { isActive } from "../history";
 
 /** A framework counts as idle after this many milliseconds without a change. */
 export const quiet = 3000;

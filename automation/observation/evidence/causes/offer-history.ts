@@ -1,6 +1,6 @@
 // Follows each framework's offers through a record of the exchange.
+import { isActive } from "../../../../core/observation/operator-state";
 import { detailsOf, launchedIn, offersIn, statusIn } from "../../exchange/fields";
-import { isActive } from "../../../drills/claims/history";
 import { hasArrived } from "../../exchange/delivery";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../../exchange/message";
 import { sum } from "../../../../core/base/collections";

@@ -1,5 +1,6 @@
+import type { Records } from "../../../observation/exchange/message";
 import { claimList } from "./drill";
-import { exchangeSections, type ExchangeParts, type Records } from "./exchange";
+import { exchangeSections, type ExchangeParts } from "./exchange";
 import { capitalized, clip, joinRemedy } from "../../../../core/base/text";
 import { address, anchor, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";

@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { sortIntoActions } from "../../../observation/difference/actions";
 import { alignExchanges } from "./rows";
 import { timedCases, type TimedCase } from "../../../observation/difference/cases";
-import type { Exchange } from "../../../observation/exchange/message";
+import type { Exchange, Records } from "../../../observation/exchange/message";
 import { casesOf, findingLabel, testStart, tiedFindings } from "../../explanation";
 import { placeFault } from "../../fault-moment";
 import type { CellResult, DrillResult } from "../../run-report";
@@ -14,9 +14,6 @@ import { address, anchor } from "./matrix";
 import { type Column, withCommas, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
 import { type FaultLine, type FindingMark, sequenceSteps } from "./steps";
 import { markup, type Markup } from "../markup";
-
-/** Returns the record in a folder of the run, such as that of a cell. */
-export type Records = (folder: string) => Exchange | undefined;
 
 const longestName = 60;
 const longestLine = 1000;

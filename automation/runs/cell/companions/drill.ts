@@ -11,7 +11,7 @@ import { clusterNotReady, momentsIn } from "../../../drills/moment";
 import { performDrill } from "../../../drills/perform";
 import { observeBaseline } from "../../../drills/baseline";
 import { withSite } from "../../../drills/running-cluster";
-import { failureOf, StepOutcome } from "../../../drills/step-outcome";
+import { failureOf, StepOutcome } from "../../../drills/claims/outcome/step-outcome";
 import { registryOf } from "../../../../core/images/registry/look-up";
 import { located } from "../../../../core/records/host-addresses";
 import type { CellJob } from "../../../worker/protocol";

@@ -1,8 +1,8 @@
 // Checks the claim `outcome` for a drill at a message: that the framework gets the same work done as in its baselines.
 // The comparison uses two footprints, one taken when the drill is over and one when the test has ended.
-import type { DrillSpec } from "../../core/model/spec/drill-spec";
-import { type ClaimResult, notChecked } from "./claims/facts";
-import type { StepFault } from "./claims/outcome/fault";
+import type { DrillSpec } from "../../../../core/model/spec/drill-spec";
+import { type ClaimResult, notChecked } from "../facts";
+import type { StepFault } from "./fault";
 import {
   durationOf,
   type ExpectedOutcome,
@@ -10,15 +10,17 @@ import {
   outcomeClaim,
   type StepFacts,
   type FailedWhen,
-} from "./claims/outcome/claim";
-import type { Observer } from "./claims/outcome/observer";
-import type { TestOutcome } from "../observation/evidence/facts";
+} from "./claim";
+import type { Observer } from "./observer";
 
 /**
  * Returns when the test failed, or undefined if it passed.
  * @param isCutShort whether the test ended before the drill was over
  */
-export function failureOf(test: TestOutcome | undefined, isCutShort: boolean): FailedWhen | undefined {
+export function failureOf(
+  test: { readonly code: number | undefined; readonly timedOut: boolean } | undefined,
+  isCutShort: boolean,
+): FailedWhen | undefined {
   if (test?.code === 0 && !test.timedOut) return undefined;
   return isCutShort ? "during the drill" : "after the drill";
 }

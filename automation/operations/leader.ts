@@ -1,8 +1,8 @@
-import { meantBy, sharingWords } from "../../../core/validation/other-words";
-import { advise } from "../../../core/base/advice";
-import { withHosts } from "../../../core/connection/host-links";
-import { findLeader } from "../../../core/observation/ask";
-import { visiblePlan } from "../../../core/inventory/deployed";
+import { meantBy, sharingWords } from "../../core/validation/other-words";
+import { advise } from "../../core/base/advice";
+import { withHosts } from "../../core/connection/host-links";
+import { findLeader } from "../../core/observation/ask";
+import { visiblePlan } from "../../core/inventory/deployed";
 
 /** The key of a running cluster's leading master. */
 export async function leaderOf(name: string): Promise<string | undefined> {
