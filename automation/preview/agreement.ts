@@ -105,7 +105,7 @@ function isFollowUp({ kind }: { readonly kind: PulumiOperation["kind"] }): boole
 }
 
 /** Whether an operation ends a container or a volume. */
-function ends({ kind, operation }: Pick<PulumiOperation, "kind" | "operation">): boolean {
+export function ends({ kind, operation }: Pick<PulumiOperation, "kind" | "operation">): boolean {
   return (kind === "container" || kind === "volume") && (operation === "replace" || operation === "delete");
 }
 

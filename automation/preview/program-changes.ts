@@ -5,7 +5,7 @@ import type { Impact } from "../../core/model/losses";
 import type { Change, ResourceOperation } from "../../core/model/changes";
 import { capitalized, count, list } from "../../core/base/text";
 import { ownerOf, resourceName } from "../../core/model/logical-names";
-import type { Agreement } from "./agreement";
+import { type Agreement, ends } from "./agreement";
 import type { PlannedNote } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
@@ -187,12 +187,8 @@ function operationsOf(steps: readonly PulumiStep[]): ResourceOperation[] {
   );
 }
 
-function isLoss({ urn, operation: { kind, operation } }: PulumiStep): boolean {
-  return (
-    isOurs(urn) &&
-    (kind === "container" || kind === "volume") &&
-    (operation === "delete" || operation === "replace")
-  );
+function isLoss({ urn, operation }: PulumiStep): boolean {
+  return isOurs(urn) && ends(operation);
 }
 
 function isOurs(urn: string): boolean {

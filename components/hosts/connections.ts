@@ -23,7 +23,7 @@ export async function connections({
   localEngine,
   hostEngines = {},
 }: PreparedCluster): Promise<Record<string, HostConnection>> {
-  const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
+  const remote = plan.hosts.filter((host) => host.kind === "ssh");
   if (remote.length === 0) {
     // A user's own program has no link in its folder, even if it is a cell's test.
     const isOfRun = readRecord(plan.cluster)?.machine !== undefined;

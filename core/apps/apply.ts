@@ -8,6 +8,7 @@ import { list, plural } from "../base/text";
 import type { AppPlan } from "../model/plan";
 import { waitFor } from "../base/wait";
 import { appDefinitions, appIds, requestBody } from "../model/spec/app-definition";
+import type { AppDrift } from "../update/losses/live-apps";
 import { changedSettings, resetsFor } from "./drift";
 import { Steadiness, type AppState } from "./health";
 import { explanations, lastLineOf, statesOf } from "./observe";
@@ -17,15 +18,6 @@ import { removeStrays } from "./remove";
 import { AppError, pauseMilliseconds, refusalText, request, type AppClient } from "./requests";
 
 type OnProgress = (line: string) => void;
-
-/** How an entry's apps in Marathon differ from its definition. */
-export interface Drift {
-  /** The id of the first such app. */
-  readonly id: string;
-  readonly text: string;
-  /** The settings that differ in it. Empty if it is missing. */
-  readonly changed: readonly string[];
-}
 
 /** The most apps that a progress line describes. */
 const shownApps = 3;
@@ -63,7 +55,7 @@ export function restoreApps(
 }
 
 /** Finds the first app of an entry that was changed or removed in Marathon. */
-export async function appDrift(client: AppClient, app: AppPlan): Promise<Drift | undefined> {
+export async function appDrift(client: AppClient, app: AppPlan): Promise<AppDrift | undefined> {
   for (const { id, definition, shown } of await inMarathon(client, app)) {
     if (shown === undefined) return { id, text: `${id} is gone from Marathon`, changed: [] };
     const changed = changedSettings(shown, definition);

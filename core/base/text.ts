@@ -91,3 +91,8 @@ export function clip(text: string, longest: number): string {
   // Do not split a surrogate pair.
   return `${text.slice(0, longest - 1).replace(/[\ud800-\udbff]$/, "")}…`;
 }
+
+/** Compares the numbers in two texts by value, so that 1.10 comes after 1.9, and agent-10 after agent-9. */
+export function byNumbers(a: string, b: string): number {
+  return a.localeCompare(b, "en", { numeric: true });
+}

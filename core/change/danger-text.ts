@@ -1,4 +1,5 @@
 import { advise } from "../base/advice";
+import { sum } from "../base/collections";
 import { count, printableLines } from "../base/text";
 import { type Row, rowsOf } from "../update/rows/rows";
 import { rowLines } from "../update/rows/text";
@@ -61,7 +62,7 @@ export function changeSummary(change: Risks & Pick<ClusterChange, "before">): st
   const { name, masters, agents } = change.after.spec;
   if (change.before?.applied === undefined) {
     const versions = new Set([masters, ...agents].map(({ version }) => version));
-    const agentCount = agents.reduce((sum, group) => sum + group.count, 0);
+    const agentCount = sum(agents.map((group) => group.count));
     return `${name} is a new cluster: Mesos ${[...versions].join(", ")} with ${count(masters.count, "master")} and ${count(agentCount, "agent")}`;
   }
   const lines = change.dangers.length > 0 ? [] : editLines(rowsOf(change.diff.changes));

@@ -1,4 +1,5 @@
 import { advise } from "../base/advice";
+import { listFirst } from "../base/text";
 import { advisedCluster } from "../inventory/advised-cluster";
 import type { ClusterSpec } from "../model/spec/spec";
 import { networkName } from "../model/logical-names";
@@ -86,9 +87,8 @@ function noFreeSubnetError(wanted: string | undefined, used: readonly UsedRange[
   const found = obstacles(wanted === undefined ? privateRanges : [wanted], used).filter(
     (range, i, all) => !all.slice(0, i).some(({ cidr }) => overlaps(cidr, range.cidr)),
   );
-  const names = found.slice(0, maxNamed).map(({ name }) => name);
-  const more = found.length > maxNamed ? ` and ${found.length - maxNamed} more` : "";
-  const by = found.length === 0 ? "clusters that are starting" : `${names.join(", ")}${more}`;
+  const names = found.map(({ name }) => name);
+  const by = found.length === 0 ? "clusters that are starting" : listFirst(names, maxNamed);
   const where = wanted === undefined ? privateRanges.join(", ") : `target.subnet ${wanted}`;
   const other =
     wanted === undefined ? "name an unused range as target.subnet" : "name a larger or another range";

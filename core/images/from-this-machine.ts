@@ -1,5 +1,4 @@
-import type { WorkOptions } from "../engine/docker";
-import { docker, DockerTimeoutError, NoEngineError } from "../engine/docker";
+import { docker, DockerTimeoutError, NoEngineError, type WorkOptions } from "../engine/docker";
 import {
   type ConnectedMachine,
   forwardedAddress,

@@ -35,9 +35,9 @@ export interface LabelledCluster {
   readonly running: number;
 }
 
-/** Lists all clusters that have objects on an engine (by default the local one), sorted by name. */
-export async function labelledClusters(engine?: string): Promise<LabelledCluster[]> {
-  const byName = groupBy(await listObjects(undefined, engine), ({ labels }) => labels[LABEL.cluster] ?? "");
+/** Lists all clusters that have objects on the engine, sorted by name. */
+export async function labelledClusters(): Promise<LabelledCluster[]> {
+  const byName = groupBy(await listObjects(undefined), ({ labels }) => labels[LABEL.cluster] ?? "");
   return [...byName.keys()].sort().flatMap((name) => clustersAmong(byName.get(name) ?? []));
 }
 

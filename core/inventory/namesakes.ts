@@ -1,7 +1,6 @@
 // What to tell the user about another stack's cluster of the same name. Pure.
 import { advise } from "../base/advice";
-import { printable } from "../base/text";
-import { someOf } from "../pulumi/state-recovery";
+import { listFirst, printable } from "../base/text";
 import type { SshHostPlan } from "../model/plan";
 import type { LabelledCluster } from "./labelled-clusters";
 
@@ -14,7 +13,7 @@ export interface Namesake extends LabelledCluster {
 /** Says where another stack has a cluster of this name, and whose it is. */
 export function namesakeText(name: string, others: readonly Namesake[]): string {
   const keys = [...new Set(others.flatMap(({ host }) => host?.key ?? []))];
-  const where = keys.length === 0 ? "this Docker engine" : someOf(keys);
+  const where = keys.length === 0 ? "this Docker engine" : listFirst(keys, 3);
   const { creator, run = "", created = "" } = others[0] ?? {};
   const by = creator ?? (run === "" ? "an unknown program" : `the run ${run}`);
   const when = created === "" ? "" : ` on ${created.slice(0, 10)}`;

@@ -10,7 +10,7 @@ const tooOld = (version, remedy) =>
 
 /**
  * @param {string} version as in process.versions.node
- * @param {string} remedy the remedy to suggest
+ * @param {string} remedy what the user can do about it
  * @returns {string | undefined} an error message if the version is too old
  */
 function nodeProblem(version, remedy) {

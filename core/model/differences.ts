@@ -1,3 +1,4 @@
+import { isMapping } from "../base/json";
 import { LABEL } from "./labels";
 import type { ContainerPlan, UploadPlan } from "./plan";
 
@@ -143,8 +144,6 @@ function changedKeysOf(container: ContainerPlan): Texts {
 /** Serialises a value with sorted keys. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) =>
-    typeof part === "object" && part !== null && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : part,
+    isMapping(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part,
   );
 }

@@ -1,3 +1,4 @@
+import { numbers } from "../base/collections";
 import { hasLeaderAddress, leaderName } from "../model/spec/leader-address";
 import type { ClusterSpec, LoadBalancerSpec } from "../model/spec/spec";
 import { agentTurn } from "../model/spec/agent-placement";
@@ -97,15 +98,14 @@ export function wantedPorts(spec: ClusterSpec, remote: Omit<RemoteInputs, "ports
       role === "load-balancer" && loadBalancer !== undefined ? fixedPorts(loadBalancer) : undefined;
     return { key, host, role, listen: fixed ?? ports };
   };
-  const each = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1);
   return [
-    ...each(zookeeper.count).map((n) => wanted("zookeeper", nodeKey.zookeeper(n), places.zookeeper(n))),
-    ...each(masters.count).map((n) => wanted("master", nodeKey.master(n), places.master(n))),
+    ...numbers(zookeeper.count).map((n) => wanted("zookeeper", nodeKey.zookeeper(n), places.zookeeper(n))),
+    ...numbers(masters.count).map((n) => wanted("master", nodeKey.master(n), places.master(n))),
     ...agents.flatMap(({ count }, g) =>
-      each(count).map((n) => wanted("agent", nodeKey.agent(g + 1, n), places.agent(g + 1, n))),
+      numbers(count).map((n) => wanted("agent", nodeKey.agent(g + 1, n), places.agent(g + 1, n))),
     ),
     ...(hasLeaderAddress(spec) ? [wanted("leader-proxy", nodeKey.leaderProxy, places.leaderProxy())] : []),
-    ...each(marathon?.count ?? 0).map((n) => wanted("marathon", nodeKey.marathon(n), places.marathon(n))),
+    ...numbers(marathon?.count ?? 0).map((n) => wanted("marathon", nodeKey.marathon(n), places.marathon(n))),
     ...(mesosDns === undefined ? [] : [wanted("mesos-dns", nodeKey.mesosDns, places.mesosDns())]),
     ...(loadBalancer === undefined
       ? []

@@ -1,5 +1,5 @@
 // Pure.
-import { someOf } from "./state-recovery";
+import { listFirst } from "../base/text";
 
 /** A resource that Pulumi must not delete. */
 export interface Guard {
@@ -20,14 +20,14 @@ export function guardText(guards: readonly Guard[], pulumi: (args: string) => st
     ...(protect.length === 0
       ? []
       : [
-          `Pulumi protects ${someOf(protect)}`,
+          `Pulumi protects ${listFirst(protect, 3)}`,
           "to allow their deletion, run:",
           `  ${pulumi("state unprotect --all")}`,
         ]),
     ...(retain.length === 0
       ? []
       : [
-          `retainOnDelete is set for ${someOf(retain)}`,
+          `retainOnDelete is set for ${listFirst(retain, 3)}`,
           "to remove the rest of the cluster, run this; a later `down` would delete them too:",
           `  ${pulumi("destroy")}`,
         ]),

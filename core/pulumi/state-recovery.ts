@@ -1,4 +1,5 @@
 // Pure.
+import { listFirst } from "../base/text";
 import { byOwner, type Labelled, type OwnIds } from "../model/identity";
 import { LABEL } from "../model/labels";
 
@@ -35,7 +36,7 @@ export function restoreObjection({ copy, seen, unseen }: RestoreFacts): string |
   if (unseen.length > 0) return `cannot be compared with ${unseen.join(", ")}`;
   const parts = seen.filter(isPlanned);
   const missing = parts.filter(({ id }) => !copy.ids.includes(id)).map(({ name }) => name);
-  if (missing.length > 0) return `lacks ${someOf([...new Set(missing)].sort())}`;
+  if (missing.length > 0) return `lacks ${listFirst([...new Set(missing)].sort(), 3)}`;
   // Without a plan, the next update could not tell what it endangers.
   return parts.length > 0 && !copy.hasPlan ? "has no plan" : undefined;
 }
@@ -58,8 +59,4 @@ export function orphansAmong<Seen extends SeenObject>(
 /** Helper containers, leases and notes are in no state. */
 function isPlanned({ kind, labels }: SeenObject): boolean {
   return kind === "network" || (kind === "volume" ? LABEL.role : LABEL.node) in labels;
-}
-
-export function someOf(names: readonly string[]): string {
-  return `${names.slice(0, 3).join(", ")}${names.length > 3 ? ` and ${names.length - 3} more` : ""}`;
 }

@@ -5,7 +5,7 @@ import { RelayTunnels } from "../../../core/connection/relay/tunnels";
 import type { SshLink } from "../../../core/ssh/link";
 import { ownAddress } from "../../../core/ssh/own-address";
 import { sshTunnels } from "../../../core/ssh/tunnels";
-import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { located } from "../../../core/records/host-addresses";
 import { type Endpoints, findEndpoints, republished } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
@@ -52,7 +52,7 @@ export async function reachCluster<T>(
     });
     return work({ endpoints, own }).finally(() => (isInUse = false));
   };
-  const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
+  const remote = plan.hosts.filter((host) => host.kind === "ssh");
   if (remote.length > 0) {
     const overLinks = async (links: readonly SshLink[]): Promise<T> => {
       const lost = Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`)));

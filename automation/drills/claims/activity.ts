@@ -1,13 +1,14 @@
 // Decides whether a framework that is connected after a fault can also act. Pure.
 import { count } from "../../../core/base/text";
+import { shownId } from "../../report/text";
 import { type Conduct, declinesOffers, type TrackedOffer, promptMilliseconds } from "./conduct";
-import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed, shown } from "./facts";
+import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed } from "./facts";
 import type { FrameworkHistory } from "./history";
 import { isOverdue } from "./updates";
 
 /** Returns why a connected framework does not count as recovered. Unacknowledged updates have a claim of their own. */
 export function inactivityOf(framework: FrameworkHistory, facts: Facts): ClaimResult | undefined {
-  const name = shown(framework.name);
+  const name = shownId(framework.name);
   if (!isSubscribed(framework)) return undefined;
   if (framework.inactiveSince !== undefined)
     return failed(

@@ -7,7 +7,6 @@ import type { ReadinessNode } from "../../../core/model/plan";
 import type { OperatorTask } from "../../../core/observation/operator-state";
 import { outcomeWord } from "../../report/claims";
 import type { Claim } from "../../report/report-types.generated";
-import { shownId } from "../../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
 import type { Testimony } from "./witness";
 
@@ -110,11 +109,6 @@ export function everyMaster(nodes: readonly ReadinessNode[], has: (version: stri
   return nodes.every(
     ({ role, version }) => role !== "master" || version === undefined || !isVersion(version) || has(version),
   );
-}
-
-/** Escapes the name or id of a framework or task for use in a message. */
-export function shown(name: string): string {
-  return shownId(name);
 }
 
 /** Formats the time since the fault began, such as `2.3 s`. */

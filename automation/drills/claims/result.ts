@@ -1,7 +1,8 @@
 import { isOwnTask } from "../../../core/drills/earlier";
 import { isActive } from "../../../core/observation/operator-state";
 import type { DrillResult, Lane } from "../../report/run-report";
-import { agentOf, type Facts, ownFrameworks, shown } from "./facts";
+import { shownId } from "../../report/text";
+import { agentOf, type Facts, ownFrameworks } from "./facts";
 import { judgeClaims } from "./judge";
 
 /** Limits that keep a report small and its timeline readable. */
@@ -12,7 +13,7 @@ export function drillResult(facts: Facts): DrillResult {
   const { drill, history, after } = facts;
   const leaders = history.leaders.map(({ at, master }) => ({ at, state: master ?? "none" }));
   const frameworks = ownFrameworks(facts).map(({ name, changes, inactiveSince: at }) =>
-    lane("framework", shown(name), at === undefined ? changes : [...changes, { at, state: "inactive" }]),
+    lane("framework", shownId(name), at === undefined ? changes : [...changes, { at, state: "inactive" }]),
   );
   const tasks = [...history.tasks.values()]
     .filter((task) => isOwnTask(task, facts.earlier) && task.changes.some(({ state }) => isActive(state)))
@@ -36,7 +37,7 @@ export function drillResult(facts: Facts): DrillResult {
       ...(leaders.length === 0 ? [] : [lane("leader", "leading master", leaders)]),
       ...frameworks.slice(0, limits.frameworks),
       ...kept.map(({ task }) =>
-        lane("task", `${shown(task.id)} on ${agentOf(task, facts) ?? "an agent"}`, task.changes),
+        lane("task", `${shownId(task.id)} on ${agentOf(task, facts) ?? "an agent"}`, task.changes),
       ),
     ],
     omittedLanes: Math.max(0, frameworks.length - limits.frameworks) + tasks.length - kept.length,

@@ -2,6 +2,7 @@ import { count } from "../../../core/base/text";
 import { recoveryChanges } from "../../../core/mesos/changes/recovery";
 import { isOwnFramework } from "../../../core/drills/earlier";
 import type { OperatorTask } from "../../../core/observation/operator-state";
+import { shownId } from "../../report/text";
 import {
   clusterFailed,
   everyMaster,
@@ -11,7 +12,6 @@ import {
   isSubscribed,
   notChecked,
   passed,
-  shown,
   worstOf,
 } from "./facts";
 import { type TaskHistory, taskKey } from "./history";
@@ -52,7 +52,7 @@ export function awaitsKill(facts: Facts): boolean {
 /** Returns a finding if the task has no owner, or may have none. */
 function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimResult | undefined {
   const { before, history, nodes } = facts;
-  const runs = `task ${shown(running.task_id.value)} still runs on ${agent}`;
+  const runs = `task ${shownId(running.task_id.value)} still runs on ${agent}`;
   const framework = history.frameworks.get(running.framework_id.value);
   if (framework === undefined) return undefined;
   if (framework.changes.at(-1)?.state === "removed")
@@ -78,7 +78,7 @@ function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimRe
   const siblings = [...history.tasks.values()].filter((other) => other.framework === task.framework);
   const twins = siblings.filter(({ name, id }) => name === task.name || id === task.id);
   const beside = ({ id }: TaskHistory): string =>
-    `${runs} after ${loss.state}, next to the later task ${shown(id)}`;
+    `${runs} after ${loss.state}, next to the later task ${shownId(id)}`;
   const replacement = surplusAmong(twins, loss.at);
   if (replacement !== undefined)
     return failed(

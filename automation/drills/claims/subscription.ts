@@ -1,4 +1,5 @@
 import { heartbeats } from "../../../core/mesos/changes/recovery";
+import { shownId } from "../../report/text";
 import { inactivityOf, isOnlyHolding } from "./activity";
 import {
   drilledFrameworks,
@@ -7,7 +8,6 @@ import {
   type ClaimResult,
   notChecked,
   passed,
-  shown,
   sinceFault,
   skipped,
   worstOf,
@@ -24,7 +24,7 @@ export function subscriptionClaim(facts: Facts): ClaimResult {
   const isUnharmed = frameworks.every((one) => changesSince(one, facts.before).length === 0);
   if (facts.drill.name === "scheduler-dies" && first !== undefined && isUnharmed)
     return failed(
-      `${shown(first.name)} stayed subscribed, so what was killed is not its scheduler; correct the drill's container or app, or scheduler.pid`,
+      `${shownId(first.name)} stayed subscribed, so what was killed is not its scheduler; correct the drill's container or app, or scheduler.pid`,
     );
   const findings = frameworks.map((framework) => {
     const found = subscriptionOf(framework, facts);
@@ -58,7 +58,7 @@ export function timedOut({ changes }: FrameworkHistory): boolean {
 
 function subscriptionOf(framework: FrameworkHistory, facts: Facts): ClaimResult {
   const { before, history, drill, drivers, testimony } = facts;
-  const name = shown(framework.name);
+  const name = shownId(framework.name);
   const state = framework.changes.at(-1)?.state;
   const term = history.leaders.at(-1)?.term ?? "";
   const again = changesSince(framework, before).findLast(({ subscription }) =>

@@ -2,6 +2,7 @@ import { count } from "../../../core/base/text";
 import { isOwnFramework, isOwnTask } from "../../../core/drills/earlier";
 import { executorRemedy } from "../../../core/drills/wording";
 import { isExecutorFailure, isLost } from "../../../core/observation/operator-state";
+import { shownId } from "../../report/text";
 import {
   agentOf,
   clusterFailed,
@@ -11,7 +12,6 @@ import {
   isSubscribed,
   notChecked,
   passed,
-  shown,
   skipped,
   worstOf,
 } from "./facts";
@@ -55,8 +55,8 @@ function expectedLossReason(
   if (agent === undefined || !targets.includes(agent)) return undefined;
   if (name === "agent-lost") return `${agent} was lost for good`;
   if (name === "agent-partitioned" && !framework.partitionAware)
-    return `${shown(framework.name)} is not PARTITION_AWARE`;
-  if (!framework.checkpoint) return `${shown(framework.name)} does not checkpoint`;
+    return `${shownId(framework.name)} is not PARTITION_AWARE`;
+  if (!framework.checkpoint) return `${shownId(framework.name)} does not checkpoint`;
   return undefined;
 }
 
@@ -70,10 +70,10 @@ function lossOf(
   framework: FrameworkHistory,
   facts: Facts,
 ): ClaimResult | undefined {
-  const subject = `task ${shown(task.id)}`;
+  const subject = `task ${shownId(task.id)}`;
   const last = task.changes.at(-1);
   if (timedOut(framework) && last?.reason === "REASON_FRAMEWORK_REMOVED") {
-    const killed = `Mesos killed ${subject} when it removed ${shown(framework.name)}`;
+    const killed = `Mesos killed ${subject} when it removed ${shownId(framework.name)}`;
     return isOwnFramework(framework.id, facts.earlier)
       ? failed(`${killed}; set a failover_timeout longer than ${framework.failoverSeconds} s`)
       : clusterFailed(`${killed}; see the log of the leading master`);
@@ -90,7 +90,7 @@ function lossOf(
     )
       return unexpected(what);
     return failed(
-      `${subject} ${what}, because its executor ${shown(task.customExecutor)} did not survive; ${executorRemedy}`,
+      `${subject} ${what}, because its executor ${shownId(task.customExecutor)} did not survive; ${executorRemedy}`,
     );
   };
   // Do not count an unreachable task as lost if it later came back.

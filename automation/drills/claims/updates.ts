@@ -1,6 +1,6 @@
 // Pure.
 import { count } from "../../../core/base/text";
-import { oneLine } from "../../report/text";
+import { oneLine, shownId } from "../../report/text";
 import {
   failed,
   type Facts,
@@ -9,7 +9,6 @@ import {
   notChecked,
   ownFrameworks,
   passed,
-  shown,
   skipped,
   worstOf,
 } from "./facts";
@@ -30,7 +29,7 @@ export function updatesClaim(facts: Facts): ClaimResult {
   if ("missing" in testimony) return byCounters(facts, testimony.missing);
   const overdue = owedUpdates(facts).filter(({ since }) => isOverdue(since, facts));
   const findings = overdue.map(({ owner, update: { state, task, refusal, misdirected } }) => {
-    const what = `${shown(state)} of task ${shown(task)}`;
+    const what = `${shownId(state)} of task ${shownId(task)}`;
     if (owner === undefined) return notChecked(`it is not known which framework got ${what}`);
     const remedy =
       refusal !== undefined
@@ -40,7 +39,7 @@ export function updatesClaim(facts: Facts): ClaimResult {
           : drivers.has(owner.id)
             ? "return from statusUpdate, or call acknowledgeStatusUpdate if acknowledgements are explicit"
             : "send ACKNOWLEDGE for every update that has a uuid";
-    return failed(`Mesos still waits for ${shown(owner.name)} to acknowledge ${what}; ${remedy}`);
+    return failed(`Mesos still waits for ${shownId(owner.name)} to acknowledge ${what}; ${remedy}`);
   });
   const any = subscribed.some(({ id }) => testimony.acknowledged.has(id));
   return worstOf(

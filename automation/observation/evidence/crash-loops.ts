@@ -1,3 +1,4 @@
+import { isActive } from "../../../core/observation/operator-state";
 import { launchedIn, statusIn } from "../exchange/fields";
 import type { Message } from "../exchange/message";
 import { oneLine, shownId } from "../../report/text";
@@ -42,8 +43,7 @@ export class CrashLoops {
     for (const task of launchedIn(message))
       this.#launches.set(`${framework} ${task.id}`, { id, family: `${framework} ${general(task.name)}` });
     const status = statusIn(message);
-    if (status === undefined || /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/.test(status.state))
-      return undefined;
+    if (status === undefined || isActive(status.state)) return undefined;
     const { task, state } = status;
     // Count each launch once, although its last update may be repeated or reconciled.
     const launch = this.#launches.get(`${framework} ${task}`);

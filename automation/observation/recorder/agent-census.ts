@@ -1,5 +1,6 @@
 // Which agents took part in a test, and how many tasks ran on each. Anything can register with a master, so this
 // relies on what the masters say, and not on the plan.
+import { byNumbers } from "../../../core/base/text";
 import type { ClusterPlan } from "../../../core/model/plan";
 import type { CellAgent } from "../../report/run-report";
 import { groupBy, sum } from "../../../core/base/collections";
@@ -91,7 +92,7 @@ export class AgentCensus {
           ...(version === undefined || this.#versions.has(version) ? {} : { otherVersion: true }),
         };
       })
-      .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+      .toSorted((a, b) => byNumbers(a.name, b.name));
   }
 
   #addAgent(id: string, address?: string): void {

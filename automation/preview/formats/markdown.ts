@@ -20,15 +20,15 @@ const tableHead = "| | change | effect |\n|---|---|---|\n";
 /**
  * Renders a preview as Markdown for a pull request comment or a job summary. User input goes in code spans, so
  * that it is not rendered as mentions, links, HTML or emphasis.
- * @param limit the maximum length. Items that do not fit are replaced by a count.
+ * Items that do not fit into a comment are replaced by a count.
  */
-export function markdownPreview(report: PreviewReport, limit = commentLimit): string {
+export function markdownPreview(report: PreviewReport): string {
   const rows = previewRows(report);
   const marked = rows.filter(({ isAlarming }) => isAlarming).length;
   const quotes = (lines: readonly string[], mark = ""): string =>
     fit(
       lines.map((line) => `\n> ${mark}${prose(line)}\n`),
-      limit / 10,
+      commentLimit / 10,
     ).join("");
   const head = [
     `## mesos-matrix: ${marked > 0 ? "⚠️ " : ""}${prose(previewHeadline(report), longestText)}\n`,
@@ -43,7 +43,7 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
     ...(report.matrix === undefined ? [] : matrixItems(report.matrix)),
     ...rows.map(tableLine),
   ];
-  const shown = fit(items, limit - head.length - foot.length - reserve);
+  const shown = fit(items, commentLimit - head.length - foot.length - reserve);
   const block = (some: readonly string[]): string =>
     some.length === 0 ? "" : `\n${rows.length > 0 ? tableHead : ""}${some.join("")}`;
   const open = shown.slice(0, Math.max(openItems, marked));
@@ -56,7 +56,7 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
     left === 0 ? "" : `\n_${left} more are left out here: \`--format json\` has them._\n`,
     foot,
   ].join("");
-  return body + foldedDetails(report, limit - body.length - reserve);
+  return body + foldedDetails(report, commentLimit - body.length - reserve);
 }
 
 function tableLine(row: Row): string {

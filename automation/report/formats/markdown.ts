@@ -1,5 +1,5 @@
 import { claimCounts, claimLines, drillSummary } from "../claims";
-import { joinRemedy } from "../../../core/base/text";
+import { joinRemedy, listFirst } from "../../../core/base/text";
 import { axesOf, gridOf, type Grid } from "./grid";
 import { code, codeBlock, commentLimit, fit, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";
@@ -155,11 +155,8 @@ function detail(cell: CellResult): string {
 }
 
 function tested({ cells, lines }: ReturnType<typeof testedGroups>[number]): string {
-  const names = cells
-    .slice(0, namesOfGroup)
-    .map(({ displayName }) => code(oneLine(displayName, longestName)));
-  const more = cells.length > names.length ? ` and ${cells.length - names.length} more` : "";
-  return `\n${names.join(", ")}${more}\n\n${codeBlock(lines)}`;
+  const names = cells.map(({ displayName }) => code(oneLine(displayName, longestName)));
+  return `\n${listFirst(names, namesOfGroup)}\n\n${codeBlock(lines)}`;
 }
 
 function changes({ displayName, changes: compared }: CellResult): string[] {

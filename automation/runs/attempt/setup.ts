@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { sum } from "../../../core/base/collections";
 import { usesDocker } from "../../../core/model/spec/nodes";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
 import type { ClusterSpec, TestSpec } from "../../../core/model/spec/spec";
@@ -51,7 +52,7 @@ function shownPath(source: string): string {
 }
 
 function shapeOf({ spec, plan }: PreparedCluster): string {
-  const agents = spec.agents.reduce((sum, group) => sum + group.count, 0);
+  const agents = sum(spec.agents.map((group) => group.count));
   const nodes = `${count(spec.masters.count, "master")}, ${count(agents, "agent")} and ${count(spec.zookeeper.count, "ZooKeeper server")}`;
   const features = Object.entries({
     TLS: usesTls(plan),

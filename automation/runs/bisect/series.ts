@@ -1,4 +1,4 @@
-import { ConfigError } from "../../../core/validation/problem";
+import { ConfigError, type Problem } from "../../../core/validation/problem";
 import { amongKnownVersions, versionInName } from "../../../core/model/spec/version-order";
 import { findVersion, isVersion, tagKind, nearestVersions } from "../../../core/mesos/versions";
 import { show } from "../../../core/validation/fault";
@@ -57,7 +57,7 @@ function rankOf(version: string): number {
   return version.endsWith(".0") ? 0 : 1;
 }
 
-function unknown(option: string, version: string, own: readonly string[]): ConfigError["problems"][number] {
+function unknown(option: string, version: string, own: readonly string[]): Problem {
   const message = `${show(version)} is not a known Mesos version`;
   const builds = own.filter((name) => findVersion(name) === undefined);
   const remedies = [
@@ -70,7 +70,7 @@ function unknown(option: string, version: string, own: readonly string[]): Confi
   return problem(option, message, remedies.join("; "));
 }
 
-function sameVersion(version: string): ConfigError["problems"][number] {
+function sameVersion(version: string): Problem {
   return problem(
     "--good",
     `--good and --bad are both ${version}`,
@@ -78,11 +78,11 @@ function sameVersion(version: string): ConfigError["problems"][number] {
   );
 }
 
-function sameCommit(good: string, bad: string): ConfigError["problems"][number] {
+function sameCommit(good: string, bad: string): Problem {
   const message = `--good ${good} and --bad ${bad} are the same commit, so nothing changes between them`;
   return problem("--good", message, "give an older version as --good or a newer one as --bad");
 }
 
-function problem(path: string, message: string, remedy: string): ConfigError["problems"][number] {
+function problem(path: string, message: string, remedy: string): Problem {
   return { place: { file: "command line", line: 0, column: 0 }, path, message, cure: remedy };
 }

@@ -1,9 +1,8 @@
 import { expectedFailure, failureMessage } from "../../../core/connection/failure";
 import type { SecretFilter } from "../../../core/redaction/filter";
 import type { ClusterPlan } from "../../../core/model/plan";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
 import { type IntendedFault, intendedFaults } from "../../../core/records/fault-log";
-import type { UpFailure } from "../../../core/pulumi/up-outcome";
 import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { Recording } from "../../observation/exchange/recording";
 import type { CellJob } from "../../worker/protocol";

@@ -5,7 +5,7 @@ import { availableParallelism } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { advise } from "../../../core/base/advice";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
-import { count, list } from "../../../core/base/text";
+import { byNumbers, count, list } from "../../../core/base/text";
 import { within } from "../../../core/base/wait";
 import { machineCapacity } from "../../../core/checks/capacity";
 import type { GcpTargetSpec, RunOnSpec, TestSpec } from "../../../core/model/spec/spec";
@@ -165,7 +165,7 @@ export class RemoteMachines implements Machines<PreparedMachine> {
     });
     this.#failures.delete(name);
     this.all.push(machine);
-    this.all.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+    this.all.sort((a, b) => byNumbers(a.name, b.name));
     if (this.#isOpen && !signal.aborted) run.note(`${name} joins the run`);
   }
 

@@ -1,5 +1,6 @@
 import { lstatSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
+import { sum } from "../../../core/base/collections";
 import { ConfigError } from "../../../core/validation/problem";
 import { filesBelow } from "../../../core/images/content-hash";
 import type { RunReport } from "../../report/run-report";
@@ -30,7 +31,7 @@ export function oldRuns(out: string, withClusters: readonly string[]): string[] 
 export async function runBytes(folder: string): Promise<number> {
   const files = await filesBelow(folder).catch(() => []);
   const sizes = files.map((file) => lstatSync(path.join(folder, file), { throwIfNoEntry: false })?.size ?? 0);
-  return sizes.reduce((sum, size) => sum + size, 0);
+  return sum(sizes);
 }
 
 /** Deletes the report last, so that the folder is still known as a run if the removal is interrupted. */

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { ConfigError } from "../../../core/validation/problem";
+import { fileError } from "../../../core/validation/problem";
 import { dataFile, readRunReport, runFolders } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
 import { withoutStep } from "../../../core/model/spec/drill-spec";
@@ -40,10 +40,9 @@ export function previousReport(where: {
     }
   }
   if (newest !== undefined) return { ...newest, cells: [...last.values()] };
-  const place = { file: where.out, line: 0, column: 0 };
   const message = `contains no results of an earlier run of the matrix ${where.matrix}`;
   const remedy = "name the folder of one with --previous, or leave --rerun out";
-  throw new ConfigError([{ place, path: "", message, cure: remedy }]);
+  throw fileError(where.out, message, remedy);
 }
 
 /** Reads results from a run's folder or its `report.json`. @throws ConfigError listing every problem */

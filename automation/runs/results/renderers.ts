@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { htmlReport } from "../../report/formats/html";
-import { commentLimit } from "../../report/formats/markdown-text";
 import { recordsIn } from "./run-folder";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
@@ -16,7 +15,7 @@ export const renderers: Readonly<Record<ReportFormat, (report: RunReport, limit?
   table: (report: RunReport) => `${verdictTable(report, { exists: existsSync })}\n`,
   json: jsonReport,
   junit: junitReport,
-  markdown: (report: RunReport, limit = commentLimit) => markdownReport(report, limit),
+  markdown: markdownReport,
   reply: replyReport,
   html: (report: RunReport) => htmlReport(report, recordsIn(report.out)),
 };

@@ -17,6 +17,11 @@ export function registryHost(address: string): string {
   return host === "index.docker.io" ? hub : host;
 }
 
+/** Returns the login under `registry:`, if that is the registry at this host. */
+export function loginFor(host: string, registry: Registry | undefined): Registry["login"] {
+  return registry !== undefined && registryHost(registry.address) === host ? registry.login : undefined;
+}
+
 /**
  * The key under which the client's config stores a login. Source: docker/cli cli/config/configfile/file.go,
  * getAuthConfigKey.

@@ -1,4 +1,5 @@
 import { editDistance } from "../../base/nearest";
+import { byNumbers } from "../../base/text";
 
 const maxSuggestions = 5;
 
@@ -9,11 +10,6 @@ export function nearTags(wanted: string, tags: readonly string[]): string[] {
     .map((tag) => ({ tag, common: commonPrefixLength(wanted, tag), distance: editDistance(wanted, tag) }))
     .sort((a, b) => b.common - a.common || a.distance - b.distance || byNumbers(b.tag, a.tag));
   return ranked.slice(0, maxSuggestions).map(({ tag }) => tag);
-}
-
-/** Compares tags numerically, so that 1.10 comes after 1.9. */
-export function byNumbers(a: string, b: string): number {
-  return a.localeCompare(b, "en", { numeric: true });
 }
 
 function commonPrefixLength(a: string, b: string): number {

@@ -1,7 +1,7 @@
 import { isHosted } from "../../validation/docker-names";
 import { errorMessage, isError } from "../../base/errors";
 import { download, type Download } from "../proxy/download";
-import { basic, hub, registryHost, type Registry } from "./login";
+import { basic, hub, loginFor, registryHost, type Registry } from "./login";
 
 /** A repository's tags, or the reason why they could not be listed. */
 export type TagList = { readonly tags: readonly string[] } | { readonly why: string };
@@ -22,8 +22,7 @@ const hubServer = "registry-1.docker.io";
  */
 export async function listTags(repository: string, registry: Registry | undefined): Promise<TagList> {
   const { host, name } = splitRepository(repository);
-  const login =
-    registry !== undefined && registryHost(registry.address) === host ? registry.login : undefined;
+  const login = loginFor(host, registry);
   let why = "";
   // Allow plain HTTP for a registry on a loopback address, as Docker does.
   for (const scheme of isLoopback(host) ? ["https", "http"] : ["https"]) {

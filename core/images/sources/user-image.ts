@@ -1,10 +1,9 @@
-import { existsSync } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { referencesFor } from "../../model/spec/image-references";
 import type { OwnImage } from "../../model/spec/spec";
 import { unavailable } from "../registry/failures";
 import { found, type FoundImage, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
 import { userBuild } from "./user-build";
-import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import * as path from "node:path";
 import { docker, DockerError, dockerStream, NoEngineError, type WorkOptions } from "../../engine/docker";

@@ -1,3 +1,4 @@
+import { byNumbers } from "../../base/text";
 import { repositoriesFor } from "../../model/spec/image-references";
 import { PreconditionError } from "../../base/errors";
 import type { MesosRole } from "../../mesos/flags/flags";
@@ -8,7 +9,6 @@ import { twinOf } from "../../mesos/versions";
 import { samePlatform, x86 } from "../platform";
 import { unavailable } from "../registry/failures";
 import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../registry/look-up";
-import { byNumbers } from "../registry/similar-tags";
 import { isFailedDownload, type PullFailure } from "../registry/pull";
 import { listTags, splitRepository } from "../registry/tags";
 import { apacheImage } from "./apache/apache";

@@ -34,20 +34,21 @@ export const everyField: readonly FieldRow[] = Object.entries<Readonly<Record<st
  * field that refers to it is listed, but the message's own fields are not.
  */
 export function fieldsAdded(older: string, newer: string): FieldRow[] {
-  const messages = new Set(everyField.filter((row) => has(older, row)).map(({ of }) => of));
-  return everyField.filter((row) => messages.has(row.of) && has(newer, row) && !has(older, row));
+  const messages = new Set(everyField.filter((row) => defines(row, older)).map(({ of }) => of));
+  return everyField.filter((row) => messages.has(row.of) && defines(row, newer) && !defines(row, older));
 }
 
 /** Whether this Mesos version has a field or enum value with the given name. */
 export function knowsField(name: string, version: string): boolean {
-  return everyField.some((row) => row.name === name && has(version, row));
-}
-
-function has(version: string, { ranges }: FieldRow): boolean {
-  return ranges.some((range) => inRange(version, range));
+  return everyField.some((row) => row.name === name && defines(row, version));
 }
 
 function sourceOf(message: string): string {
   const [, api] = /^(scheduler|executor)\./.exec(message) ?? [];
   return `apache/mesos include/mesos/v1/${api === undefined ? "mesos" : `${api}/${api}`}.proto`;
+}
+
+/** Whether a release has the field. */
+export function defines({ ranges }: FieldRow, version: string): boolean {
+  return ranges.some((range) => inRange(version, range));
 }

@@ -1,6 +1,6 @@
 import { everyCall, knowsCall, type CallApi } from "../api/calls";
 import { everyEndpoint, servesEndpoint } from "../api/endpoints";
-import { everyField, type FieldRow } from "../api/fields";
+import { defines, everyField, type FieldRow } from "../api/fields";
 import { metrics } from "../api/metrics";
 import type { Fact } from "../fact";
 import { allVersions, isVersion, rulesOf, inRange } from "../versions";
@@ -186,10 +186,6 @@ function fieldRules(
   const fact = `the v1 API has the ${kind} ${qualified}`;
   const ifRemoved = `the v1 API no longer has the ${kind} ${qualified}`;
   return [{ fact, ifRemoved, source: row.source, name: qualified, holds: (tag) => defines(row, tag) }];
-}
-
-function defines({ ranges }: FieldRow, version: string): boolean {
-  return ranges.some((range) => inRange(version, range));
 }
 
 /** Finds the release from which on Mesos behaves like the newer of the two versions. */

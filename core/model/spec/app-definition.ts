@@ -3,8 +3,8 @@ import type { ClusterSpec, JsonObject } from "./spec";
 import { objects } from "./app-json";
 
 /** The absolute ids of all apps in an app or group definition. */
-export function appIds(definition: JsonObject, parent = "/"): string[] {
-  return appDefinitions(definition, parent).map(([id]) => id);
+export function appIds(definition: JsonObject): string[] {
+  return appDefinitions(definition).map(([id]) => id);
 }
 
 /** All apps in an app or group definition, with their absolute ids. */

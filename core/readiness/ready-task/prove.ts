@@ -9,7 +9,7 @@ import { LABEL } from "../../model/labels";
 import { askNode, queryTarget } from "../../observation/ask";
 import { leaderAmong, type NodeObservation } from "../../observation/observation";
 import { capabilitiesFor, isFull, type ListedAgent, type ReadyTask, roleFor, taskInfo } from "./tasks";
-import { isPidOf } from "../../observation/operator-state";
+import { isActive, isPidOf } from "../../observation/operator-state";
 import { type FrameworkInfo, type Offer, type Scheduler, subscribe, type StatusUpdate } from "./scheduler";
 
 /** A task that did not finish. */
@@ -171,8 +171,6 @@ const readyTaskFramework = "mesos-matrix-ready-task";
 /** The latest status of each launched task, by id. Undefined until the first update. */
 type Statuses = Map<string, StatusUpdate | undefined>;
 
-const unfinished = /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/;
-
 /**
  * Registers a framework with the given role and capabilities, runs the tasks, and then removes the framework.
  * @param statuses updated as the tasks progress, so that the caller has the statuses even if this function throws
@@ -203,7 +201,7 @@ async function runTasks(
 }
 
 function hasEnded(status: StatusUpdate | undefined): boolean {
-  return status !== undefined && !unfinished.test(status.state);
+  return status !== undefined && !isActive(status.state);
 }
 
 async function answer(

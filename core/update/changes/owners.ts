@@ -16,7 +16,6 @@ export interface Owner {
   readonly after: readonly ContainerPlan[];
   readonly created: readonly string[];
   readonly replaced: readonly string[];
-  readonly updated: readonly string[];
   readonly deleted: readonly string[];
   /** Containers that keep running while the Mesos process inside them is upgraded or reconfigured. */
   readonly keptRunning: readonly string[];
@@ -82,7 +81,6 @@ function ownerOf(
     ...containers,
     created: by("create"),
     replaced,
-    updated: by("update"),
     deleted: by("delete"),
     keptRunning: after.containers
       .filter((container) => ownerName(container) === name && changing.has(container.key))

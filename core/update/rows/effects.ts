@@ -1,6 +1,6 @@
 // Says in a few sentences what an edit loses. The details have every loss with its cause.
 import { groupBy } from "../../base/collections";
-import { capitalized, list } from "../../base/text";
+import { byNumbers, capitalized, list } from "../../base/text";
 import { type DangerId, findDanger } from "../../mesos/dangers";
 import { whyOf } from "../losses/nodes";
 import { phrases } from "../losses/text";
@@ -125,7 +125,7 @@ function dataSentences(losses: readonly Loss[], action: string): string[] {
   const conditionOf = ({ certainty, why }: Loss): string =>
     certainty === "if-any" ? ", if there are any" : (conditions.get(why) ?? "");
   const rank = ({ certainty }: Loss): number => ["certain", "if-any", "possible"].indexOf(certainty);
-  const sorted = losses.toSorted((a, b) => rank(a) - rank(b) || byName(a.node ?? "", b.node ?? ""));
+  const sorted = losses.toSorted((a, b) => rank(a) - rank(b) || byNumbers(a.node ?? "", b.node ?? ""));
   return [...groupBy(sorted, (loss) => verbOf(loss) + conditionOf(loss)).values()].map((own, i) => {
     const byHost = groupBy(
       own.filter(({ what }) => !(what in sharedData)),
@@ -155,9 +155,5 @@ function isAmong({ node }: Loss, others: readonly Loss[]): boolean {
 }
 
 function nodesOf(losses: readonly Loss[]): string[] {
-  return [...new Set(losses.flatMap(({ node }) => node ?? []))].sort(byName);
-}
-
-function byName(a: string, b: string): number {
-  return a.localeCompare(b, "en", { numeric: true });
+  return [...new Set(losses.flatMap(({ node }) => node ?? []))].sort(byNumbers);
 }

@@ -1,6 +1,6 @@
 // Decides which tasks of two baselines and a step are the same piece of work. Pure.
 import { groupBy } from "../../../../core/base/collections";
-import { shown } from "../facts";
+import { shownId } from "../../../report/text";
 import type { Footprint } from "./footprint";
 import { hasRun, type Launch } from "./launches";
 
@@ -85,7 +85,7 @@ export function workName({ baselines, step }: Work): string {
 
 /** The quotation marks tell the filter of secrets that these words are not ours. */
 export function quoted(name: string): string {
-  return `"${shown(name)}"`;
+  return `"${shownId(name)}"`;
 }
 
 function bestSplit(

@@ -47,7 +47,7 @@ function reservedForOthers(agent: OfferedAgent, role: string): string[] {
   });
   if (taken === undefined) return [];
   return [
-    `its role is ${shown(role)}, but ${taken.kind === "cpus" ? "the CPUs are" : "the memory is"} reserved for ${list(taken.owners.map(shown))}`,
+    `its role is ${shownId(role)}, but ${taken.kind === "cpus" ? "the CPUs are" : "the memory is"} reserved for ${list(taken.owners.map(shownId))}`,
     "give it that role, or give the agents unreserved resources",
   ];
 }
@@ -56,7 +56,7 @@ function reservedForOthers(agent: OfferedAgent, role: string): string[] {
 export function otherQuotas({ state, metrics }: Master, role: string): string[] {
   const withheld = withheldBy(quotasIn(metrics), state.slaves ?? []);
   if (withheld.length === 0 || withheld.some((quota) => quota.role === role)) return [];
-  const amounts = withheld.map((quota) => `${quota.kind}:${quota.guarantee} for ${shown(quota.role)}`);
+  const amounts = withheld.map((quota) => `${quota.kind}:${quota.guarantee} for ${shownId(quota.role)}`);
   return [
     `Mesos holds resources back for a quota: ${list(amounts)}`,
     "lower the quota, or give the agents more (agents[].resources)",
@@ -77,7 +77,7 @@ export function fullQuota({ metrics }: Master, { tasks }: OfferHistory, role: st
   });
   if (full.length === 0) return [];
   return [
-    `the role ${shown(role)} has reached its quota of ${full.map(({ kind, limit }) => `${kind}:${limit}`).join(";")}`,
+    `the role ${shownId(role)} has reached its quota of ${full.map(({ kind, limit }) => `${kind}:${limit}`).join(";")}`,
     "raise the quota, or end some of the role's tasks",
   ];
 }
@@ -113,8 +113,4 @@ export function ownRefusal(
     "send REVIVE when it has work, or set a shorter refuse_seconds",
     ...ifTooSmall,
   ];
-}
-
-function shown(role: string): string {
-  return shownId(role);
 }

@@ -2,7 +2,7 @@ import type { Records } from "../../../observation/exchange/message";
 import { claimList } from "./drill";
 import { exchangeSections, type ExchangeParts } from "./exchange";
 import { capitalized, clip, joinRemedy } from "../../../../core/base/text";
-import { address, anchor, verdictWord } from "./matrix";
+import { address, anchor, cellTime, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";
 import { markup, type Markup } from "../markup";
 import type { CellResult, RunReport, TestCase } from "../../run-report";
@@ -13,7 +13,6 @@ import {
   caseLine,
   marks,
   needsReason,
-  clusterMark,
   skippedCases,
   standingOf,
   testsLine,
@@ -65,8 +64,7 @@ ${cells.map((cell) => card(cell, report, exchangeOf(cell), needsReason(cell) && 
 
 /** Renders one cell's details as a collapsible card, headed by its verdict and reason. */
 function card(cell: CellResult, report: RunReport, exchange: ExchangeParts, open: boolean): Markup {
-  const time =
-    cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${clusterMark(cell)}</small>`;
+  const time = cellTime(cell);
   const short = [causeLine(cell), cell.reason]
     .filter((text) => text !== "")
     .map((text) => markup`\n<span class="short">${oneLine(joinRemedy(text), longestName)}</span>`);

@@ -54,9 +54,12 @@ ${cells.map((cell) => markup`<li class="v-${standingOf(cell)}"><a href="#${ancho
 }
 
 function verdict(cell: CellResult): Markup {
-  const time =
-    cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${clusterMark(cell)}</small>`;
-  return markup`${verdictWord(cell)}${time}`;
+  return markup`${verdictWord(cell)}${cellTime(cell)}`;
+}
+
+export function cellTime(cell: CellResult): Markup {
+  if (cell.started === null) return markup``;
+  return markup` <small>${duration(cell.seconds)}${clusterMark(cell)}</small>`;
 }
 
 /** A cell's verdict, with its symbol. */

@@ -5,7 +5,7 @@ import { getCACertificates } from "node:tls";
 import { clientConfigFolder } from "../../../engine/engine-choice";
 import { runProgram } from "../../../system/program";
 import { readClientConfig, type RegistryAuth } from "../../../engine/client-config";
-import { basic, loginKey, registryHost, type Registry } from "../login";
+import { basic, loginFor, loginKey, registryHost, type Registry } from "../login";
 
 /** The timeout in seconds for a credential helper. It is long enough for the user to answer a keychain prompt. */
 const helperTimeout = 60;
@@ -21,8 +21,7 @@ export async function authFile(
 ): Promise<string> {
   const auths: Record<string, RegistryAuth | undefined> = {};
   for (const host of hosts) {
-    const own =
-      registry !== undefined && registryHost(registry.address) === host ? registry.login : undefined;
+    const own = loginFor(host, registry);
     auths[host] = own === undefined ? await savedLogin(host, signal) : { auth: basic(own) };
   }
   return JSON.stringify({ auths });

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { isMapping, parseJson } from "../../../base/json";
 import { same } from "../../../base/same";
-import { count, list } from "../../../base/text";
+import { byNumbers, count, list } from "../../../base/text";
 import { compareVersions, isVersion } from "../../../mesos/versions";
 import { certificateFile } from "../../../model/tls-settings";
 import { hostName, type Move } from "../../../model/host-moves";
@@ -19,9 +19,7 @@ import { flagFilePath } from "../../../model/node-paths";
 
 export function versionEdit({ name, role, versions: { before = "?", after = "?" } }: Owner): Edit {
   const isKnown = isVersion(before) && isVersion(after);
-  const order = isKnown
-    ? compareVersions(after, before)
-    : after.localeCompare(before, "en", { numeric: true });
+  const order = isKnown ? compareVersions(after, before) : byNumbers(after, before);
   const product = role === "master" || role === "agent" ? "Mesos" : partName(name);
   return {
     action: `${order < 0 ? "Downgrade" : "Upgrade"} ${product}`,

@@ -1,7 +1,7 @@
 // A group of agents is known by its position. One that is inserted, removed or moved gives its neighbours' agents other
 // settings, although the user has edited none of theirs.
 import { same } from "../../../base/same";
-import { list, plural } from "../../../base/text";
+import { byNumbers, list, plural } from "../../../base/text";
 import { flagOf } from "../../../model/node-settings";
 import type { ContainerPlan } from "../../../model/plan";
 import type { Owner } from "../../changes/owners";
@@ -10,9 +10,7 @@ import { groupSettings } from "./nodes";
 
 /** Attributes the changes of all shifted groups to the one edit that has shifted them. */
 export function withShiftedGroups(changes: readonly Described[], owners: readonly Owner[]): Described[] {
-  const groups = owners
-    .filter(({ role }) => role === "agent")
-    .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  const groups = owners.filter(({ role }) => role === "agent").toSorted((a, b) => byNumbers(a.name, b.name));
   const shift = shiftIn(groups);
   return changes.map((change) => {
     if (shift?.groups.includes(change.subject) !== true) return change;
