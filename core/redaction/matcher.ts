@@ -12,8 +12,9 @@ export interface Occurrence<T> extends Span {
 const window = 8;
 /** Up to this many strings, one native search for each is faster than the index. */
 const few = 12;
-/** A string that was cut short is recognised by this many characters. No report quotes a longer line. */
+/** A string that was cut short is recognised by at least this many characters. */
 const shortestHead = 4;
+/** No report quotes a longer line. */
 const longestHead = 4096;
 const scratch = Buffer.allocUnsafe(16 * 1024);
 const mixed = Int32Array.from({ length: 256 }, (_, code) => {
