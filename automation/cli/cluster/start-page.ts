@@ -5,7 +5,7 @@ import type { ClusterPlan } from "../../../core/model/plan";
 import type { VirtualHost } from "../../clusters/access/browser/sites";
 import { type Endpoints, type NodeEndpoint, urlOf } from "../../clusters/access/endpoints";
 import { hasGeneratedLogins } from "../../../core/security/passwords";
-import { type Markup, markup } from "../../report/formats/markup";
+import { type Markup, markup } from "../../../core/base/markup";
 
 type Link = readonly [label: string, url: string, note: string];
 

@@ -7,7 +7,7 @@ import { hasPackedSteps } from "./page/sequence";
 import { matrixOverview } from "./page/matrix";
 import { changesSection, testedSection } from "./page/tested";
 import { timeline } from "./page/timeline";
-import { markup, type Markup } from "./markup";
+import { markup, type Markup } from "../../../core/base/markup";
 import { marks, headline, overall, remarks, verdictCounts } from "../summary";
 import type { RunReport } from "../run-report";
 import { stylesheet } from "./page/stylesheet";

@@ -1,6 +1,6 @@
 import { claimCases } from "../claims";
 import { joinRemedy } from "../../../core/base/text";
-import { markup, type Markup } from "./markup";
+import { markup, type Markup } from "../../../core/base/markup";
 import type { CellResult, CellTests, RunReport, TestCase } from "../run-report";
 import { explanation } from "../explanation";
 import { headline, remarks, sameCommits, standingOf, type Standing } from "../summary";

@@ -4,7 +4,7 @@ import { exchangeSections, type ExchangeParts } from "./exchange";
 import { capitalized, clip, joinRemedy } from "../../../../core/base/text";
 import { address, anchor, cellTime, verdictWord } from "./matrix";
 import { phaseSummary } from "./timeline";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 import type { CellResult, RunReport, TestCase } from "../../run-report";
 import { failedClaims } from "../../claims";
 import { answerLines, causeLabel, confirmLine, lastReason } from "../../explanation";

@@ -1,7 +1,7 @@
 import { printable } from "../../../../core/base/text";
 import { deepest, type Json, type JsonFields, type Message } from "../../../observation/exchange/message";
 import { withoutIds } from "../../../observation/exchange/mask";
-import { elementText, markup, type Markup } from "../markup";
+import { elementText, markup, type Markup } from "../../../../core/base/markup";
 
 /** One line of a printed body. */
 interface Line {

@@ -12,7 +12,7 @@ import {
 import type { CellDifference, CellResult } from "../../run-report";
 import { oneLine } from "../../text";
 import { capitalized } from "../../../../core/base/text";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 
 const longestLine = 1000;
 

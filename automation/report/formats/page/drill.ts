@@ -5,7 +5,7 @@ import { duration, oneLine, readable } from "../../text";
 import { clip } from "../../../../core/base/text";
 import { anchor } from "./matrix";
 import { place, type TimeRange, timeScale } from "./scale";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 
 const longestName = 120;
 /** Has room for a task's whole id and its agent. */

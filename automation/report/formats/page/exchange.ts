@@ -13,7 +13,7 @@ import { differenceBox } from "./difference";
 import { address, anchor } from "./matrix";
 import { type Column, withCommas, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
 import { type FaultLine, type FindingMark, sequenceSteps } from "./steps";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 
 const longestName = 60;
 const longestLine = 1000;

@@ -1,5 +1,5 @@
 import { gridsOf, type Grid } from "../grid";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 import type { CellResult } from "../../run-report";
 import { marks, clusterMark, standingOf } from "../../summary";
 import { duration, oneLine } from "../../text";

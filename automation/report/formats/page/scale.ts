@@ -1,4 +1,4 @@
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 
 /** The possible tick spacings in seconds. A chart uses the smallest spacing that gives at most five intervals. */
 const steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 28_800];

@@ -1,4 +1,4 @@
-import { Markup } from "../markup";
+import { Markup } from "../../../../core/base/markup";
 
 /**
  * The HTML report's only script, which a page gets if it has packed messages. It unpacks a fold when the user opens

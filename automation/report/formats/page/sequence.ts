@@ -13,7 +13,7 @@ import {
   type Stretch,
   stretchesOf,
 } from "./steps";
-import { markup, Markup } from "../markup";
+import { markup, Markup } from "../../../../core/base/markup";
 
 /** One cell's column of a sequence. */
 export interface Column {

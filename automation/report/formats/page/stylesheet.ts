@@ -1,4 +1,4 @@
-import { Markup } from "../markup";
+import { Markup } from "../../../../core/base/markup";
 
 /** The HTML report's styles. A test checks that the contrast is at least 4.5:1 for text and 3:1 for bars. */
 export const stylesheet = new Markup(`

@@ -4,7 +4,7 @@ import { testedGroups } from "../../tested";
 import { oneLine } from "../../text";
 import { knownChange } from "./difference";
 import { anchor } from "./matrix";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 
 const longestName = 120;
 const longestLine = 1000;

@@ -1,7 +1,7 @@
 import { drillCharts } from "./drill";
 import { anchor } from "./matrix";
 import { place, type TimeRange, timeScale } from "./scale";
-import { markup, type Markup } from "../markup";
+import { markup, type Markup } from "../../../../core/base/markup";
 import type { CellResult, PhaseSpan, RunReport } from "../../run-report";
 import { drillSummary } from "../../claims";
 import { marks, standingOf } from "../../summary";
