@@ -7,6 +7,7 @@ import { type EngineChoice, engineChoice } from "../../core/engine/engine-choice
 import { errorMessage } from "../../core/base/errors";
 import { answersPing, engineInfo, engineVersion } from "../../core/engine/docker-queries";
 import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../core/engine/podman";
+import { pulumiProgram } from "../../core/engine/pulumi-cli";
 import { runProgram } from "../../core/system/program";
 import { cgroupV1Boot } from "../../core/mesos/host-needs";
 import { firstAnswerSeconds } from "../../core/checks/engine-review";
@@ -167,11 +168,6 @@ async function plugins(): Promise<Readonly<Record<string, readonly string[]>>> {
 }
 
 /** Returns the Pulumi CLI under MESOS_MATRIX_PULUMI_ROOT if that variable is set, or else the one on PATH. */
-function pulumiProgram(): string {
-  const root = process.env.MESOS_MATRIX_PULUMI_ROOT;
-  return root === undefined ? "pulumi" : path.join(root, "bin", "pulumi");
-}
-
 async function bootOptions(): Promise<Machine["bootOptions"]> {
   const systemd = Number((await outputOf("systemctl", ["--version"]))?.match(/^systemd (\d+)/)?.[1]);
   if (!(systemd < cgroupV1Boot.goneSince)) return undefined;

@@ -1,5 +1,4 @@
-import { LineCounter, parseDocument } from "yaml";
-import type { YAMLError } from "yaml";
+import { LineCounter, parseDocument, type YAMLError } from "yaml";
 import { type Fault, formatPath, type View, withoutConsequences } from "../../validation/fault";
 import { ConfigError, type Place, type Problem, withCure } from "../../validation/problem";
 import { NodeFinder } from "./yaml-nodes";

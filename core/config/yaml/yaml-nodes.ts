@@ -1,5 +1,4 @@
-import { isAlias, isMap, isScalar, isSeq } from "yaml";
-import type { Node, YAMLMap } from "yaml";
+import { isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from "yaml";
 import type { Fault, Path } from "../../validation/fault";
 
 interface Entry {

@@ -1,5 +1,4 @@
-import { isAlias, isMap, isScalar, isSeq } from "yaml";
-import type { Node } from "yaml";
+import { isAlias, isMap, isScalar, isSeq, type Node } from "yaml";
 import { isMapping } from "../../base/json";
 import { type Fault, type Finding, type Path, show } from "../../validation/fault";
 import { isMergeKey } from "./yaml-nodes";
