@@ -1,15 +1,16 @@
-// test/release/pulumi-cloud.test.ts has Pulumi's own client. Here a script answers for it.
+// test/release/pulumi-cloud.test.ts has Pulumi's own client. Here the fake machine answers for it.
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { readRecord } from "../../../core/records/cluster-record";
 import { useStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
 import { locateStack } from "../../../core/pulumi/locate-stack";
-import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";
+import { localBackend } from "../../../core/pulumi/backend-choice";
 import { pulumiCommandLine, stackFolder } from "../../../core/pulumi/stack-folder";
 import { storedFile } from "../../fixtures/stored/stacks";
 import { withEnv } from "../../helpers/with-env";
-import { useEnv, useStateFolder } from "../scratch";
+import { json } from "../fake/docker";
+import { useFakeMachine } from "../fake/machine";
 
 describe("a stack's full name", () => {
   const service = "http://127.0.0.1:1";
@@ -17,33 +18,17 @@ describe("a stack's full name", () => {
   const inOrganization = (owner: string): string => `${owner}/mesos-matrix/${name}`;
   const stored = (release: string, file: string): Record<string, unknown> =>
     JSON.parse(readFileSync(storedFile(release, file), "utf8")) as Record<string, unknown>;
-  const scratch = useStateFolder();
-  useEnv(() => ({ MESOS_MATRIX_PULUMI_ROOT: scratch.path, PULUMI_CREDENTIALS_PATH: "/login" }));
-  afterEach(() => useBackend(name, undefined));
-
-  function write(file: string, text: string): string {
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, text, { mode: 0o755 });
-    return file;
-  }
+  const machine = useFakeMachine(name);
 
   /** Gives the login a stack in each of these organizations. The default one is `jane`. */
   function show(states: Readonly<Record<string, object>>, selected?: string): void {
     const owners = Object.keys(states);
     const list = owners.map((owner) => ({ name: inOrganization(owner), current: owner === selected }));
-    const exports = owners.map(
-      (owner) => `*export*" ${owner}/"*) cat '${scratch.file(owner, JSON.stringify(states[owner]))}' ;;`,
-    );
-    write(
-      scratch.at("bin/pulumi"),
-      `#!/bin/sh
-      case "$*" in
-        "stack ls"*) echo '${JSON.stringify(list)}' ;;
-        ${exports.join("\n")}
-        ${owners.includes("jane") ? `*--show-name*) echo ${inOrganization("jane")} ;;` : ""}
-        *) echo "error: no stack named 'x' found" >&2; exit 255 ;;
-      esac`,
-    );
+    machine.on(/^pulumi/, { code: 255, stderr: "error: no stack named 'x' found\n" });
+    machine.on(/^pulumi stack ls/, json(list));
+    for (const owner of owners)
+      machine.on(new RegExp(`^pulumi stack export.* ${owner}/`), json(states[owner]));
+    if (owners.includes("jane")) machine.on(/--show-name/, { stdout: `${inOrganization("jane")}\n` });
   }
 
   async function found(cluster = name): Promise<StackOfCluster> {
@@ -82,8 +67,8 @@ describe("a stack's full name", () => {
     });
 
     it("is not looked for in a folder, which has no organizations", async () => {
-      mkdirSync(scratch.at(".pulumi"));
-      assert.deepEqual(await locateStack("jane/infra/dev", { url: `file://${scratch.path}` }), {
+      mkdirSync(machine.path(".pulumi"));
+      assert.deepEqual(await locateStack("jane/infra/dev", { url: `file://${machine.folder}` }), {
         kind: "absent",
       });
     });
@@ -93,7 +78,7 @@ describe("a stack's full name", () => {
     const deployed = (): object => stored("2c877740", "cloud/up-state.json");
     beforeEach(() => {
       const record = { ...stored("2c877740", "cloud/cluster.json"), backend: service };
-      write(path.join(stackFolder(name), "cluster.json"), JSON.stringify(record));
+      machine.write(path.join(stackFolder(name), "cluster.json"), record);
     });
 
     it("is recorded only once a stack shows the cluster, and an empty namesake never stands in for it", async () => {
@@ -111,6 +96,7 @@ describe("a stack's full name", () => {
     });
 
     it("is in the commands that we print, with the folder of the login", async () => {
+      using _login = withEnv({ PULUMI_CREDENTIALS_PATH: "/login" });
       show({ acme: deployed() });
       await found();
       for (const command of ["destroy", "cancel --yes"])
@@ -150,10 +136,10 @@ describe("a stack's full name", () => {
     it(`completes the record of ${release}, and leaves its file as it is`, async () => {
       const { backend, ...rest } = stored(release, recordFile) as { name: string; backend?: string };
       const text = JSON.stringify({ ...rest, backend: backend && "local" });
-      const file = write(path.join(stackFolder(rest.name), "cluster.json"), text);
+      const file = machine.write(path.join(stackFolder(rest.name), "cluster.json"), text);
       const { deployment, checkpoint = { latest: deployment } } = stored(release, stateFile);
       const stacks = path.join(new URL(localBackend()).pathname, ".pulumi/stacks/mesos-matrix");
-      write(path.join(stacks, `${rest.name}.json`), JSON.stringify({ checkpoint }));
+      machine.write(path.join(stacks, `${rest.name}.json`), { checkpoint });
       await found(rest.name);
       const record = readRecord(rest.name);
       assert.deepEqual(

@@ -1,4 +1,4 @@
-// guards.test.ts checks the decisions. This checks that they get the right facts, from real files and a scripted Pulumi.
+// guards.test.ts checks the decisions. This checks that they get the right facts, from real files and a fake Pulumi.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
@@ -16,7 +16,9 @@ import { clearLocks, StackLockedError } from "../../../core/pulumi/stack-lock";
 import { claimStack, listStacks, readStack } from "../../../core/pulumi/stack-state";
 import { ownProcess } from "../../../core/system/process-name";
 import { withEnv } from "../../helpers/with-env";
-import { useEnv, useStateFolder } from "../scratch";
+import { json } from "../fake/docker";
+import { useFakeMachine } from "../fake/machine";
+import type { Reply } from "../fake/programs";
 
 describe("the facts about a stack", () => {
   const name = "facts";
@@ -25,35 +27,19 @@ describe("the facts about a stack", () => {
   const holder = { username: "jane", hostname: os.hostname(), pid: process.pid, timestamp };
   /** A process that had our pid before us. */
   const ended = ownProcess().replace(/\.\d+@/, ".1@");
-  const scratch = useStateFolder();
-  useEnv(() => ({
-    MESOS_MATRIX_PULUMI_ROOT: scratch.path,
-    PULUMI_BACKEND_URL: undefined,
-    SSH_AUTH_SOCK: undefined,
-  }));
+  const machine = useFakeMachine(name);
 
-  function write(file: string, contents: string | Buffer): string {
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, contents, { mode: 0o755 });
-    return file;
-  }
-
-  const inBackend = (file: string): string => scratch.at("mesos-matrix/pulumi/.pulumi", file);
+  const inBackend = (file: string): string => machine.path(`mesos-matrix/pulumi/.pulumi/${file}`);
   const lockFile = (): string =>
-    write(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), JSON.stringify(holder));
+    machine.write(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), holder);
 
-  /** Returns a function that lists the commands that Pulumi was given. */
-  function fakePulumi(script: string): () => string[] {
-    const file = write(scratch.at("bin/pulumi"), `#!/bin/sh\necho "$1" >>"$0.calls"\n${script}`);
-    return () => readFileSync(`${file}.calls`, "utf8").trim().split("\n");
-  }
-
-  const failing = (reason: string): string => `echo "error: ${reason}" >&2; exit 255`;
+  const commands = (): string[] => machine.pulumiCalls.map((call) => call.split(" ")[0]!);
+  const failure = (reason: string): Reply => ({ code: 255, stderr: `error: ${reason}\n` });
 
   /** Notes that we started the lock's holder. */
   function noteHolder(process: string): void {
     const note = { process, hostname: holder.hostname, started: Date.parse(timestamp) };
-    write(path.join(stackFolder(name), `pulumi-${holder.pid}.json`), JSON.stringify(note));
+    machine.write(path.join(stackFolder(name), `pulumi-${holder.pid}.json`), note);
   }
 
   describe("with a lock in a folder", () => {
@@ -79,7 +65,7 @@ describe("the facts about a stack", () => {
     });
 
     it("keep a lock that was cut off, except for a removal on a full disk", async () => {
-      const file = write(lockFile(), "");
+      const file = machine.write(lockFile(), "");
       noteHolder(ended);
       assert.match(JSON.stringify(await clearLocks(name)), /another update .* cancel --yes/);
       await assert.rejects(deleteStackAndRecord(name, fromRecord(name)), /cancel --yes/);
@@ -89,10 +75,10 @@ describe("the facts about a stack", () => {
   });
 
   describe("with a lock that only Pulumi sees", () => {
-    const lockedBy = (count: number): string =>
-      `grep -q cancel "$0.calls" && exit\n${failing(
+    const lockedBy = (count: number): Reply =>
+      failure(
         `the stack is currently locked by ${count} lock(s).\n  a.json: created by jane@${holder.hostname} (pid ${holder.pid}) at ${timestamp}`,
-      )}`;
+      );
 
     it("never call the stack free", async () => {
       using _backend = withEnv({ PULUMI_BACKEND_URL: remote });
@@ -100,36 +86,36 @@ describe("the facts about a stack", () => {
     });
 
     it("have Pulumi cancel the lock only if our own dead process holds it", async () => {
-      const calls = fakePulumi(lockedBy(1));
+      machine.on(/^pulumi/, () => (commands().includes("cancel") ? {} : lockedBy(1)));
       await assert.rejects(claimStack({ name, state: {} }), StackLockedError);
       noteHolder(ended);
       await claimStack({ name, state: {} });
-      assert.deepEqual(calls(), ["refresh", "refresh", "cancel", "refresh"]);
+      assert.deepEqual(commands(), ["refresh", "refresh", "cancel", "refresh"]);
     });
 
     it("keep all locks if Pulumi does not name every holder", async () => {
       noteHolder(ended);
-      for (const script of [
+      for (const refusal of [
         lockedBy(2),
-        failing("[409] Conflict: Another update is currently in progress."),
+        failure("[409] Conflict: Another update is currently in progress."),
       ]) {
-        const calls = fakePulumi(script);
+        machine.on(/^pulumi/, refusal);
         await assert.rejects(claimStack({ name, state: {} }), StackLockedError);
-        assert.ok(!calls().includes("cancel"));
+        assert.ok(!commands().includes("cancel"));
       }
     });
   });
 
   it("call it absent only if Pulumi says so", async () => {
-    fakePulumi(failing(`no stack named '${name}' found`));
+    machine.on(/^pulumi/, failure(`no stack named '${name}' found`));
     assert.equal((await readStack(name, remote)).kind, "absent");
-    fakePulumi(failing("access denied"));
+    machine.on(/^pulumi/, failure("access denied"));
     assert.equal((await readStack(name, remote)).kind, "unknown");
   });
 
   it("include the stacks of another organization", async () => {
     const stacks = ["jane", "acme"].map((owner) => ({ name: `${owner}/mesos-matrix/dev`, current: false }));
-    fakePulumi(`case "$*" in *--fully-qualify-stack-names*) echo '${JSON.stringify(stacks)}' ;; esac`);
+    machine.on(/^pulumi .*--fully-qualify-stack-names/, json(stacks));
     assert.deepEqual(await listStacks("http://127.0.0.1:1"), stacks);
   });
 
@@ -137,12 +123,13 @@ describe("the facts about a stack", () => {
     const state = (day: number): object => ({ manifest: { time: `2026-01-0${day}T12:00:00Z` } });
     const text = (day: number): string => JSON.stringify({ checkpoint: { latest: state(day) } });
     const backup = (ending: string): string => inBackend(`backups/mesos-matrix/${name}/${name}.${ending}`);
-    write(inBackend(`stacks/mesos-matrix/${name}.json`), text(5).slice(0, 20));
-    write(inBackend(`stacks/mesos-matrix/${name}.json.bak`), text(2));
-    write(backup("1.json"), text(1));
-    const file = write(backup("3.json.gz"), gzipSync(text(3)));
-    write(backup("4.json"), text(4).slice(0, 20));
-    fakePulumi(failing("failed to load checkpoint: unexpected end of JSON input"));
+    machine.write(inBackend(`stacks/mesos-matrix/${name}.json`), text(5).slice(0, 20));
+    machine.write(inBackend(`stacks/mesos-matrix/${name}.json.bak`), text(2));
+    machine.write(backup("1.json"), text(1));
+    const file = backup("3.json.gz");
+    writeFileSync(file, gzipSync(text(3)));
+    machine.write(backup("4.json"), text(4).slice(0, 20));
+    machine.on(/^pulumi/, failure("failed to load checkpoint: unexpected end of JSON input"));
     assert.deepEqual(await readStack(name, localBackend()), {
       kind: "found",
       state: state(3),
@@ -151,7 +138,10 @@ describe("the facts about a stack", () => {
   });
 
   it("replace the key that an earlier command left with the state's own", () => {
-    const file = write(path.join(stackFolder(name), `Pulumi.${name}.yaml`), "encryptionsalt: v1:wrong\n");
+    const file = machine.write(
+      path.join(stackFolder(name), `Pulumi.${name}.yaml`),
+      "encryptionsalt: v1:wrong\n",
+    );
     prepareStackFolder(name, { secrets_providers: { state: { salt: "v1:right" } } });
     assert.equal(readFileSync(file, "utf8"), "encryptionsalt: v1:right\n");
     prepareStackFolder(name, { secrets_providers: { state: { url: "awskms://key", encryptedkey: "AQID" } } });
