@@ -35,7 +35,7 @@ class Scene {
   constructor(isRemote: boolean) {
     before(() => {
       this.#scratch = new Scratch();
-      const folder = path.join(this.#scratch.path, "backend");
+      const folder = this.#scratch.at("backend");
       this.#env = { PULUMI_BACKEND_URL: isRemote ? opaqueBackend(folder) : `file://${folder}?metadata=skip` };
     });
     after(async () => {
@@ -46,11 +46,11 @@ class Scene {
   }
 
   get state(): string {
-    return path.join(this.#scratch.path, "backend/.pulumi/stacks/mesos-matrix", `${this.name}.json`);
+    return this.#scratch.at("backend/.pulumi/stacks/mesos-matrix", `${this.name}.json`);
   }
 
   get locks(): string {
-    return path.join(this.#scratch.path, "backend/.pulumi/locks/organization/mesos-matrix", this.name);
+    return this.#scratch.at("backend/.pulumi/locks/organization/mesos-matrix", this.name);
   }
 
   /** Starts the next update. It replaces the master, changes the agents' flags in place, and adds or removes one. */
@@ -124,7 +124,7 @@ class Scene {
     );
     // Each node has a container and a volume, and they share a network.
     assert.equal((await labelled(`mesos-matrix.cluster=${this.name}`)).length, 2 * (2 + this.#agents) + 1);
-    await succeeds(cli(["preview", path.join(this.#scratch.path, "cluster.yaml"), "--detailed-exitcode"]));
+    await succeeds(cli(["preview", this.#scratch.at("cluster.yaml"), "--detailed-exitcode"]));
     return stderr;
   }
 

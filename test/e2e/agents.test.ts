@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { chmodSync } from "node:fs";
 import { docker } from "../../core/engine/docker";
 import {
   AgentCluster,
@@ -80,11 +79,10 @@ describe("the readiness task @long", () => {
   it("has its stderr shown to the user when it fails on a broken agent", async () => {
     await using cluster = new AgentCluster();
     const resources = "cpus:1;mem:256";
-    const broken = cluster.scratch.file(
+    const broken = cluster.scratch.program(
       "executor",
       "#!/bin/sh\necho libmissing.so: not found >&2\nexit 127\n",
     );
-    chmodSync(broken, 0o755);
     const mounts = [{ source: broken, target: "/usr/libexec/mesos/mesos-executor" }];
     const agents = [{ resources }, { resources, mounts }];
     await succeeds(cluster.up({ agents }));

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { chmodSync, existsSync } from "node:fs";
 import { createServer } from "node:net";
-import * as path from "node:path";
-import { cli, Scratch } from "../helpers/harness";
+import { cli, forbidDocker, Scratch } from "../helpers/harness";
 
 const matrix = (change: string): string =>
   `apiVersion: mesos-matrix/v1
@@ -21,12 +19,11 @@ async function refused(
   text: string | undefined,
 ): Promise<{ code: number | null; stderr: string; stdout: string }> {
   using scratch = new Scratch();
-  const called = path.join(scratch.path, "called");
-  chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
-  const file = text === undefined ? path.join(scratch.path, "nowhere.yaml") : scratch.file("m.yaml", text);
-  const env = { MESOS_MATRIX_TEST_PATH: scratch.path, PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+  const docker = forbidDocker(scratch);
+  const file = text === undefined ? scratch.at("nowhere.yaml") : scratch.file("m.yaml", text);
+  const env = { MESOS_MATRIX_TEST_PATH: scratch.path, ...docker.env };
   const ended = await cli(["run", file], { env });
-  assert.equal(existsSync(called), false, "Docker was called");
+  assert.equal(docker.called(), false, "Docker was called");
   return ended;
 }
 
@@ -89,7 +86,7 @@ describe("the mesos-matrix command line", function () {
 describe("a Docker engine that accepts connections but never responds", () => {
   it("causes the up, run and doctor commands to time out quickly", async () => {
     using scratch = new Scratch();
-    const socket = path.join(scratch.path, "docker.sock");
+    const socket = scratch.at("docker.sock");
     await using server = createServer((client) => client.on("error", () => undefined).resume()).listen(
       socket,
     );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { apacheImage } from "../../core/images/sources/apache/apache";
@@ -51,7 +51,7 @@ needsClusters(2).describe(
         axes: { mesos },
         test: { command: ["node", "examples/node-framework/main.js"], ...test },
       };
-      const out = path.join(scratch.path, name);
+      const out = scratch.at(name);
       const ended = await cli(["run", scratch.file(`${name}.yaml`, JSON.stringify(matrix)), "--out", out], {
         seconds: 900,
       });
@@ -95,10 +95,9 @@ needsClusters(2).describe(
     });
 
     it("comes from an archive, a Dockerfile, an install tree or Clusterd's packages @soak", async () => {
-      const archive = path.join(scratch.path, "rc.tar");
+      const archive = scratch.at("rc.tar");
       await docker(["save", "--output", archive, reference], { timeout: 300 });
-      const context = path.join(scratch.path, "context");
-      mkdirSync(context);
+      const context = scratch.at("context");
       scratch.file("context/Dockerfile", `FROM ${reference}\n`);
       await using packages = await PackageRepository.start();
       await packages.key("publisher");

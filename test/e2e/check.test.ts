@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync } from "node:fs";
-import * as path from "node:path";
-import { cli, Scratch, start } from "../helpers/harness";
+import { cli, forbidDocker, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 describe("mesos-matrix without a cluster", function () {
   it("lists a matrix's cells, including incompatible ones, without calling Docker", async () => {
     using scratch = new Scratch();
-    const called = path.join(scratch.path, "called");
-    chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
+    const { env, called } = forbidDocker(scratch);
     const agents = [{ count: 1, version: "0.28.3" }];
     const file = scratch.file(
       "m.yaml",
@@ -18,13 +15,12 @@ describe("mesos-matrix without a cluster", function () {
         cluster: { mesos: { image: "simulator" }, agents },
       }),
     );
-    const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
     const { code, stdout, stderr } = await cli(["check", file], { env });
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^matrix m: 2 cells, 1 of them refused$/m);
     assert.match(stdout, /^ {2}mesos=0\.28\.3$/m);
     assert.match(stdout, /^ {2}mesos=1\.11\.0 {2}refused: .*0\.28\.3/m);
-    assert.equal(existsSync(called), false);
+    assert.equal(called(), false);
   });
 
   it("accepts the example matrix, cluster and stack files", async () => {
@@ -53,9 +49,7 @@ describe("mesos-matrix without a cluster", function () {
 
   it("prints the planned containers without calling Docker", async () => {
     using scratch = new Scratch();
-    const called = path.join(scratch.path, "called");
-    chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
-    const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+    const { env, called } = forbidDocker(scratch);
     const text = await cli(["plan", "examples/cluster.yaml"], { env });
     assert.equal(text.code, 0, text.stderr);
     assert.match(text.stdout, /^master-1 {2}apache of 1\.11\.0 {2}10\.192\.0\.21:5050$/m);
@@ -72,7 +66,7 @@ describe("mesos-matrix without a cluster", function () {
         ["mesos=1.11.0-rc1", 4],
       ],
     );
-    assert.equal(existsSync(called), false);
+    assert.equal(called(), false);
   });
 
   it("exits normally if its output pipe is closed early", async () => {
@@ -97,7 +91,7 @@ describe("mesos-matrix without a cluster", function () {
   it("writes a valid starter file but never overwrites an existing file", async () => {
     using scratch = new Scratch();
     for (const kind of ["cluster", "matrix"]) {
-      const file = path.join(scratch.path, `${kind}.yaml`);
+      const file = scratch.at(`${kind}.yaml`);
       const created = await cli(["init", file, "--kind", kind]);
       assert.deepEqual([created.code, created.stdout], [0, `${file}\n`]);
       const check = await cli(["check", file, "--json"]);
@@ -127,14 +121,11 @@ describe("mesos-matrix without a cluster", function () {
     );
     using scratch = new Scratch();
     const message = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock.";
-    chmodSync(
-      scratch.file(
-        "docker",
-        `#!/bin/sh\n[ "$1" = --version ] || { echo '${message}' >&2; exit 1; }\necho 'Docker version 28.0.1, build 1'\n`,
-      ),
-      0o755,
+    scratch.program(
+      "docker",
+      `#!/bin/sh\n[ "$1" = --version ] || { echo '${message}' >&2; exit 1; }\necho 'Docker version 28.0.1, build 1'\n`,
     );
-    const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+    const env = { PATH: scratch.searchPath() };
     const failing = await cli(["doctor", "--json"], { env });
     assert.equal(failing.code, 3);
     const findings = JSON.parse(failing.stdout) as {

@@ -62,7 +62,7 @@ describe("mesos-matrix resource usage", () => {
   const scratch = new Scratch();
   const log = scratch.file("calls", "");
   const folder = (...names: string[]): string => {
-    const made = path.join(scratch.path, ...names);
+    const made = scratch.at(...names);
     mkdirSync(made, { recursive: true });
     return made;
   };
@@ -110,7 +110,7 @@ describe("mesos-matrix resource usage", () => {
     await prepareRecorder(undefined, quietOptions);
     const bin = folder("bin");
     for (const name of ["docker", "ssh"]) counted(bin, name, run("which", name).trim());
-    const socket = path.join(scratch.path, "engine.sock");
+    const socket = scratch.at("engine.sock");
     await once(engine.listen(socket), "listening");
     env = {
       PATH: `${bin}:${process.env.PATH ?? ""}`,

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import * as path from "node:path";
 import { docker } from "../../core/engine/docker";
 import { TestScheduler } from "../helpers/scheduler";
 import { TestStack } from "../helpers/stack";
@@ -110,7 +109,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
         },
       }),
     );
-    const run = await cli(["run", file, "--out", path.join(scratch.path, "runs")]);
+    const run = await cli(["run", file, "--out", scratch.at("runs")]);
     assert.equal(run.code, 0, `${run.stdout}${run.stderr}`);
   });
 

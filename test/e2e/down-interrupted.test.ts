@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
+import { existsSync } from "node:fs";
 import { localBase } from "../../core/images/debian-base";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
 import { docker } from "../../core/engine/docker";
@@ -20,10 +19,9 @@ describe("an interrupted mesos-matrix down command", () => {
    */
   async function down(script: string): Promise<Ended & { readonly recorded: boolean }> {
     using scratch = new Scratch();
-    const stack = path.join(scratch.path, "mesos-matrix", "stacks", name);
-    mkdirSync(stack, { recursive: true });
-    writeFileSync(
-      path.join(stack, "cluster.json"),
+    const stack = `mesos-matrix/stacks/${name}`;
+    scratch.file(
+      `${stack}/cluster.json`,
       JSON.stringify({ schema: 1, name, target: "local", hasStack: false, ownership: {} }),
     );
     const lines = [
@@ -31,10 +29,10 @@ describe("an interrupted mesos-matrix down command", () => {
       `if [ "$1 $2" = "container rm" ] && mkdir "$0.called" 2>/dev/null; then ${script}; fi`,
       `exec '${run("which", "docker").trim()}' "$@"`,
     ];
-    writeFileSync(path.join(scratch.path, "docker"), lines.join("\n"), { mode: 0o755 });
-    const env = { XDG_STATE_HOME: scratch.path, PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+    scratch.program("docker", lines.join("\n"));
+    const env = { XDG_STATE_HOME: scratch.path, PATH: scratch.searchPath() };
     const ended = await start(["bin/mesos-matrix", "down", name], { env }).ended;
-    return { ...ended, recorded: existsSync(stack) };
+    return { ...ended, recorded: existsSync(scratch.at(stack)) };
   }
 
   beforeEach(() => docker(["create", "--label", label, "--network", "none", localBase, "true"]));

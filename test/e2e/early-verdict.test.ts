@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { stackFolder } from "../../core/pulumi/stack-folder";
 import type { RunReport } from "../../automation/report/run-report";
@@ -15,18 +15,18 @@ async function disturbRemoval(disturb: (cluster: string) => void) {
   using scratch = new Scratch();
   const client = execFileSync("sh", ["-c", "command -v docker"], { encoding: "utf8" }).trim();
   const hold = scratch.file("hold", "");
-  const held = path.join(scratch.path, "held");
+  const held = scratch.at("held");
   const wait = `touch ${held}; while [ -e ${hold} ]; do sleep 0.1; done`;
   const script = `#!/bin/sh\ncase "$*" in *"network rm"*) ${wait};; esac\nexec ${client} "$@"\n`;
-  chmodSync(scratch.file("docker", script), 0o755);
+  scratch.program("docker", script);
   const command = ["sh", "-c", `printf %s "$MESOS_MATRIX_CLUSTER" >${scratch.path}/name; exit 7`];
   const file = scratch.file("m.yaml", matrixFile({ command }));
-  const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+  const env = { PATH: scratch.searchPath() };
   const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"], { env });
 
   await running.sees(/^✗ mesos=1\.11\.0 {2}failed .*\nmesos=1\.11\.0: destroy$/m);
   await eventually("the removal", 120, () => Promise.resolve(existsSync(held) || undefined));
-  disturb(readFileSync(path.join(scratch.path, "name"), "utf8"));
+  disturb(readFileSync(scratch.at("name"), "utf8"));
   rmSync(hold);
 
   const { code, stdout, stderr } = await running.ended;

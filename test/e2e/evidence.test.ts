@@ -27,7 +27,7 @@ needsClusters(3).describe("a failed matrix cell", function () {
   before(async () => {
     const versions = ["1.11.0", "1.4.3", "1.8.1"];
     const file = scratch.file("m.yaml", matrixFile({ versions, command: ["sh", "-c", failing] }));
-    const out = path.join(scratch.path, "out");
+    const out = scratch.at("out");
     const { code, stdout, stderr } = await cli(["run", file, "--out", out, "--keep", "on-failure"]);
     assert.equal(code, 5, stderr);
     table = stdout;

@@ -41,7 +41,7 @@ async function runCell(scratch: Scratch, matrix: string, ...flags: string[]): Pr
   const { code, stdout, stderr } = await cli(args, { env: secrets, seconds: 500 });
   assert.equal(code, 0, stderr + stdout);
   const { run, cells } = JSON.parse(stdout) as RunReport;
-  const file = path.join(scratch.path, run, cells[0]!.name, exchangeFile);
+  const file = scratch.at(run, cells[0]!.name, exchangeFile);
   return { cell: cells[0]!, file, exchange: readExchange(file) };
 }
 
@@ -144,7 +144,7 @@ describe("the record of a cell's exchange", function () {
 
     it("has each request to an agent once, also while the capture narrows its filter", async () => {
       const { address, port } = plan.readiness.nodes.find(({ role }) => role === "agent")!;
-      const file = path.join(scratch.path, "agents.jsonl");
+      const file = scratch.at("agents.jsonl");
       await using recording = recordExchange(plan, { recorder, secrets: [], file, watchesContact: true });
       await recording.begin();
       const paths: string[] = [];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { docker } from "../../core/engine/docker";
@@ -41,11 +41,7 @@ async function runExample(
   name: Example,
   ...args: string[]
 ): Promise<Ended & { output: string }> {
-  using test = new Borrower(
-    project,
-    [...examples[name].command, ...args],
-    path.join(project.scratch.path, name),
-  );
+  using test = new Borrower(project, [...examples[name].command, ...args], project.scratch.at(name));
   const ended = await test.ended;
   return { ...ended, output: ended.stdout + ended.stderr };
 }
@@ -91,13 +87,13 @@ describe("the example fixtures, sharing one warm cluster", function () {
       assert.equal(code, 0, output);
       assert.ok(output.includes(`${cluster} is ready`), output);
       assert.deepEqual(project.clusters(), [cluster]);
-      assert.deepEqual(readdirSync(path.join(project.scratch.path, name, ".mesos-matrix", "evidence")), []);
+      assert.deepEqual(readdirSync(project.scratch.at(name, ".mesos-matrix", "evidence")), []);
     });
   }
 
   it("saves the evidence if a test fails", async () => {
-    const folder = path.join(project.scratch.path, "failing");
-    cpSync(path.join(project.scratch.path, "pytest"), folder, { recursive: true });
+    const folder = project.scratch.at("failing");
+    cpSync(project.scratch.at("pytest"), folder, { recursive: true });
     const file = path.join(folder, "test_task.py");
     writeFileSync(file, readFileSync(file, "utf8").replace("echo hello", "echo no such luck >&2; exit 7"));
     using test = new Borrower(project, ["pytest", "-s"], folder);
@@ -108,8 +104,8 @@ describe("the example fixtures, sharing one warm cluster", function () {
   });
 
   it("resets the cluster after kill -9 of the test, although its child keeps the pipe open @soak", async () => {
-    const folder = path.join(project.scratch.path, "forking");
-    cpSync(path.join(project.scratch.path, "pytest", "conftest.py"), path.join(folder, "conftest.py"));
+    const folder = project.scratch.at("forking");
+    cpSync(project.scratch.at("pytest", "conftest.py"), path.join(folder, "conftest.py"));
     const body =
       "import os, signal\ndef test_hangs(mesos):\n    os.fork()\n    print('forked', flush=True)\n    signal.pause()\n";
     writeFileSync(path.join(folder, "test_hang.py"), body);
@@ -143,7 +139,7 @@ describe("the example fixtures", function () {
   it("use the cell's cluster under mesos-matrix run, and start none @long", async () => {
     await using project = withExamples(new Project());
     // Without this file, a fixture that tried to start a cluster would fail.
-    rmSync(path.join(project.scratch.path, "cluster.yaml"));
+    rmSync(project.scratch.at("cluster.yaml"));
     const steps = names.map((name) => `(cd ${name} && ${examples[name].command.join(" ")})`);
     const saveState = 'curl -sS --noproxy "*" "http://$MESOS_MATRIX_MASTER/state" >state.json';
     const command = ["sh", "-c", [...steps, saveState].join(" && ")];
@@ -156,9 +152,7 @@ describe("the example fixtures", function () {
     project.scratch.file("matrix.yaml", matrixFile(matrix));
     const { code, stdout, stderr } = await project.cli("run", "matrix.yaml", "--verbose");
     assert.equal(code, 0, stdout + stderr);
-    const state = JSON.parse(
-      readFileSync(path.join(project.scratch.path, "state.json"), "utf8"),
-    ) as MasterState;
+    const state = JSON.parse(readFileSync(project.scratch.at("state.json"), "utf8")) as MasterState;
     const seen = [...state.frameworks, ...state.completed_frameworks].map(({ name }) => name);
     assert.deepEqual(seen.sort(), names.toSorted());
   });
@@ -166,7 +160,7 @@ describe("the example fixtures", function () {
   for (const name of names) {
     it(`fail with our message and exit code if the cluster cannot start (${name})`, async () => {
       await using project = withExamples(new Project());
-      const file = path.join(project.scratch.path, "cluster.yaml");
+      const file = project.scratch.at("cluster.yaml");
       writeFileSync(file, readFileSync(file, "utf8").replace("agents:", "agnets:"));
       const { code, stdout, output } = await runExample(project, name);
       assert.equal(code, 1, output);
@@ -188,13 +182,13 @@ describe("the example fixtures, with a script in place of lend", function () {
       `echo "{\\"env\\": {\\"LOAN\\": \\"$(grep -c lent "${log}")\\"}}"`,
       `head -n 1 >>"${log}"`,
     ];
-    chmodSync(project.scratch.file("mesos-matrix", script.join("\n")), 0o755);
+    project.scratch.program("mesos-matrix", script.join("\n"));
     return { project, log: () => readFileSync(log, "utf8").trim().split("\n") };
   }
 
   async function run(project: Project, name: Example, command: readonly string[]): Promise<void> {
     const line = ["sh", "-c", 'PATH="$0:$PATH" exec "$@"', project.scratch.path, ...command];
-    using test = new Borrower(project, line, path.join(project.scratch.path, name));
+    using test = new Borrower(project, line, project.scratch.at(name));
     const { code, stdout, stderr } = await test.ended;
     assert.equal(code, 0, stdout + stderr);
   }

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
-import * as path from "node:path";
 import { readRecord, recordCluster, recordPool } from "../../core/records/cluster-record";
 import { recordedHosts, recordMadeHost } from "../../core/records/host-record";
 import { ownProcess } from "../../core/system/process-name";
@@ -16,8 +15,8 @@ import { cli, Scratch, uniqueName } from "../helpers/harness";
 describe("an unreachable cluster on Google Cloud", () => {
   const scratch = new Scratch();
   const name = uniqueName("away");
-  const state = path.join(scratch.path, "state");
-  const backend = path.join(scratch.path, "pulumi");
+  const state = scratch.at("state");
+  const backend = scratch.at("pulumi");
   const env = {
     XDG_STATE_HOME: state,
     PULUMI_BACKEND_URL: `file://${backend}`,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { cli, labelled, root, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -12,8 +12,8 @@ function engineWithCgroup2(scratch: Scratch): Readonly<Record<string, string>> {
     .find((file) => existsSync(file));
   const answer = '{"CgroupVersion":"2","ServerVersion":"28.2.1","NCPU":2,"MemTotal":8589934592}';
   const script = `#!/bin/sh\n[ "$*" = "info --format {{json .}}" ] && echo '${answer}' && exit 0\nexec ${real ?? ""} "$@"\n`;
-  chmodSync(scratch.file("docker", script), 0o755);
-  return { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+  scratch.program("docker", script);
+  return { PATH: scratch.searchPath() };
 }
 
 describe("a cluster that the local Docker engine cannot run", function () {
@@ -59,7 +59,7 @@ withCluster(spec, () => console.log("it runs")).catch((error) => console.log(err
       }),
     );
     const env = engineWithCgroup2(scratch);
-    const { code, stdout, stderr } = await cli(["run", file, "--out", path.join(scratch.path, "out")], {
+    const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.at("out")], {
       env,
     });
     assert.match(stdout, /mesos=1\.4\.3 +refused/, stderr);

@@ -53,10 +53,10 @@ describe("mesos-matrix housekeeping", function () {
   const scratch = new Scratch();
   // Use a separate state folder, so that other tests' clusters do not interfere. The Docker engine is still
   // shared.
-  const pulumi = path.join(scratch.path, "pulumi");
+  const pulumi = scratch.at("pulumi");
   mkdirSync(pulumi);
   const env = {
-    XDG_STATE_HOME: path.join(scratch.path, "state"),
+    XDG_STATE_HOME: scratch.at("state"),
     PULUMI_BACKEND_URL: `file://${pulumi}`,
     PULUMI_CONFIG_PASSPHRASE: "of this test",
   };
@@ -152,7 +152,7 @@ describe("mesos-matrix housekeeping", function () {
     assert.ok(until > (/lives until (\S+)/.exec(stdout)?.[1] ?? "Z"));
     assert.equal((await listed(env)).find(({ name }) => name === live)?.expires, until);
     // Check that another user of the same engine, who has a different state folder, also sees the new expiry.
-    const elsewhere = { XDG_STATE_HOME: path.join(scratch.path, "another") };
+    const elsewhere = { XDG_STATE_HOME: scratch.at("another") };
     assert.equal((await listed(elsewhere)).find(({ name }) => name === live)?.expires, until);
     assert.equal(await docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${live}`]), ids);
     const none = await cli(["extend", uniqueName("none"), "--ttl", "5h"], { env });
@@ -223,7 +223,7 @@ describe("mesos-matrix housekeeping", function () {
   });
 
   it("stores stacks in the Pulumi backend given by --backend @long", async () => {
-    const backend = path.join(scratch.path, "backend");
+    const backend = scratch.at("backend");
     mkdirSync(backend);
     const flags = ["--backend", `file://${backend}`];
     const name = uniqueName("be");
@@ -246,7 +246,7 @@ describe("the lock on an output folder", function () {
   it("blocks a second run with an error that names the process holding the lock", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", "sleep 600"] }));
-    const out = path.join(scratch.path, "out");
+    const out = scratch.at("out");
     const first = start(["bin/mesos-matrix", "run", file, "--out", out]);
     await first.sees(/: create/);
     const second = await cli(["run", file, "--out", out]);

@@ -63,7 +63,7 @@ describe("an interrupted mesos-matrix run", function () {
   it("cleans up and exits with 130 if Ctrl-C also closes its output pipe @soak", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
-    const out = path.join(scratch.path, "out");
+    const out = scratch.at("out");
     const running = start(["bin/mesos-matrix", "run", file, "--out", out]);
     await running.sees(/: test$/m);
     running.child.stdout?.destroy();
@@ -110,7 +110,7 @@ describe("an interrupted mesos-matrix run", function () {
     "still prints the results if the disk is too full to write the report files @long",
     async () => {
       using scratch = new Scratch();
-      const out = path.join(scratch.path, "small");
+      const out = scratch.at("small");
       mkdirSync(out);
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", out]);
       try {

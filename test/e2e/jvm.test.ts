@@ -85,9 +85,9 @@ describe("a JVM framework @soak", function () {
 
   it('can be tested on two Mesos releases using only the "init" and "run" commands', async () => {
     using project = new Scratch();
-    const sources = path.join(project.path, "src/test/java");
+    const sources = project.at("src/test/java");
     mkdirSync(sources, { recursive: true });
-    cpSync(path.join(example, "pom.xml"), path.join(project.path, "pom.xml"));
+    cpSync(path.join(example, "pom.xml"), project.at("pom.xml"));
     for (const name of ["RunTask.java", "Callbacks.java"])
       cpSync(path.join(checks, name), path.join(sources, name));
     project.file(

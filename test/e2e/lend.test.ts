@@ -74,7 +74,7 @@ describe("a lent cluster", function () {
     assert.equal(exitCode, 4);
     assert.match(error, /LOUD/);
     const folder = /^evidence: (.+)$/m.exec(error)?.[1] ?? "";
-    assert.equal(path.dirname(folder), path.join(project.scratch.path, "why"));
+    assert.equal(path.dirname(folder), project.scratch.at("why"));
     assert.match(readFileSync(path.join(folder, `${name}-master-1.log`), "utf8"), /LOUD/);
     assert.deepEqual([await labelled(`mesos-matrix.cluster=${name}`), project.clusters()], [[], []]);
   });

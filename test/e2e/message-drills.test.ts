@@ -136,7 +136,7 @@ describe("a drill at a message", function () {
     const report = await folder.run(file, "--concurrency", "1");
     assert.deepEqual(failuresIn(report), []);
     const own = allWarm().filter((warm) => warm.folder === realpathSync(folder.scratch.path));
-    const listed = JSON.parse(readFileSync(path.join(folder.scratch.path, "listed.json"), "utf8")) as {
+    const listed = JSON.parse(readFileSync(folder.scratch.at("listed.json"), "utf8")) as {
       name: string;
       warm: { state: string };
     }[];
@@ -178,8 +178,8 @@ describe("a drill at a message", function () {
         });
         assert.equal((await waitFor(look, { timeoutSeconds: 200, pauseMilliseconds: 200 })).ended, "ready");
       };
-      await until(() => existsSync(path.join(scratch.path, "where")));
-      const [name = "", master] = readFileSync(path.join(scratch.path, "where"), "utf8").trim().split(" ");
+      await until(() => existsSync(scratch.at("where")));
+      const [name = "", master] = readFileSync(scratch.at("where"), "utf8").trim().split(" ");
       const listing = [
         "ps",
         "--no-trunc",

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import * as path from "node:path";
 import { parseDocument } from "yaml";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { zookeeperImage } from "../../core/images/sources/zookeeper";
@@ -75,7 +74,7 @@ const resultOn = (version: string): string =>
 needsClusters(2).describe("a framework's Compose file that starts its own Mesos", function () {
   this.timeout(900_000);
   let scratch: Scratch;
-  const textOf = (name: string): string => readFileSync(path.join(scratch.path, name), "utf8");
+  const textOf = (name: string): string => readFileSync(scratch.at(name), "utf8");
 
   beforeEach(async () => {
     scratch = new Scratch();
@@ -120,7 +119,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
   }
 
   it("runs a task on that Mesos under docker compose up", async () => {
-    const file = path.join(scratch.path, "itest", "docker-compose.yml");
+    const file = scratch.at("itest", "docker-compose.yml");
     const compose = [composeProgram(), "--file", file, "--project-name", uniqueName("own")];
     try {
       const up = await finish([...compose, "up", "--detach"], { seconds: 200 });

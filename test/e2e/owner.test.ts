@@ -44,10 +44,7 @@ describe("a test in a cell", () => {
     const [cell] = (JSON.parse(stdout) as RunReport).cells;
     assert.equal(cell?.verdict, "passed", `${stderr}${cell?.testTail.join("\n")}`);
     assert.match(cell.testTail.join(""), /"version":"1\.11\.0"/);
-    assert.match(
-      readFileSync(path.join(project.scratch.path, "refused"), "utf8"),
-      /by process \d+ for a test/,
-    );
+    assert.match(readFileSync(project.scratch.at("refused"), "utf8"), /by process \d+ for a test/);
     assert.deepEqual(
       [await labelled(`mesos-matrix.cluster=${cell.name}`), project.filesOf(cell.name)],
       [[], []],

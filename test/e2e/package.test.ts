@@ -37,7 +37,7 @@ describe("the npm package installed in an empty project", function () {
 
   before(async () => {
     scratch = new Scratch();
-    project = path.join(scratch.path, "project");
+    project = scratch.at("project");
     mkdirSync(project);
     const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
     assert.equal(packed.code, 0, packed.stderr);
@@ -46,7 +46,7 @@ describe("the npm package installed in an empty project", function () {
       path.join(project, "package.json"),
       JSON.stringify({ name: "foreign", private: true, scripts }),
     );
-    const tarball = path.join(scratch.path, packed.stdout.trim());
+    const tarball = scratch.at(packed.stdout.trim());
     // Install the package once for all these tests, although each job in the CI examples installs it
     // separately.
     // Pin the SDK, so that a release of Pulumi cannot fail CI. The suite `install` tries both ends of its range.

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
 import { docker } from "../../core/engine/docker";
@@ -117,14 +116,10 @@ describe("mesos-matrix preview", function () {
   });
 
   it("compares the file with a git revision without using Docker or Pulumi", async () => {
-    const git = (...args: string[]): void => {
-      const identity = ["-c", "user.name=t", "-c", "user.email=t@localhost"];
-      execFileSync("git", ["-C", scratch.path, ...identity, ...args], { stdio: "pipe" });
-    };
     const file = write(agents("a"));
-    git("init", "--quiet");
-    git("add", "cluster.yaml");
-    git("commit", "--quiet", "-m", "first");
+    scratch.git("init", "--quiet");
+    scratch.git("add", "cluster.yaml");
+    scratch.git("commit", "--quiet", "-m", "first");
     write(agents("`|<b>@someone"));
     const nowhere = { env: { DOCKER_HOST: "tcp://127.0.0.1:9", PATH: "/usr/bin:/bin" } };
     const { code, stdout, stderr } = await cli(

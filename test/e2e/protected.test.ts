@@ -17,7 +17,7 @@ describe("a lasting cluster in a team's folder", function () {
   const label = `mesos-matrix.cluster=${name}`;
   let scratch: Scratch;
   let env: Record<string, string>;
-  const inScratch = (...parts: string[]): string => path.join(scratch.path, ...parts);
+  const inScratch = (...parts: string[]): string => scratch.at(...parts);
   const stateFile = (): string => inScratch("team/.pulumi/stacks/mesos-matrix", `${name}.json`);
   const colleague = (): Record<string, string> => ({ XDG_STATE_HOME: inScratch("colleague") });
   const file = (agents: number, version = "1"): string =>

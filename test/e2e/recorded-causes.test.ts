@@ -19,7 +19,7 @@ describe("a framework's mistake in the record of its cell", function () {
 
   it("is named as a crash loop with the tasks' error, while it happens and afterwards", async () => {
     using scratch = new Scratch();
-    const command = [...careless, "crash-loop", path.join(scratch.path, "stop")];
+    const command = [...careless, "crash-loop", scratch.at("stop")];
     const test = { timeout: "4m", env: { JAR: { secret: { env: "JAR" } } } };
     const file = scratch.file("matrix.yaml", matrixFile({ command, cluster, test }));
     const args = ["run", file, "--json", "--out", scratch.path];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { writeReports } from "../../automation/runs/results/run-folder";
 import { sampleReport } from "../unit/report/fixtures";
-import { cli, Scratch } from "../helpers/harness";
+import { cli, forbidDocker, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 describe("mesos-matrix reporting", function () {
@@ -14,7 +14,7 @@ describe("mesos-matrix reporting", function () {
     for (const [format, file] of Object.entries(formats)) {
       const { code, stdout, stderr } = await cli(["report", scratch.path, "--format", format]);
       assert.equal(code, 0, stderr);
-      assert.equal(stdout, readFileSync(path.join(scratch.path, file), "utf8"), format);
+      assert.equal(stdout, readFileSync(scratch.at(file), "utf8"), format);
     }
     const table = await cli(["report", scratch.path]);
     assert.match(table.stdout, /^✗ +mesos=1\.7\.1 marathon=1\.6\.549 +failed/m);
@@ -38,12 +38,12 @@ describe("mesos-matrix reporting", function () {
     using scratch = new Scratch();
     const whole = sampleReport();
     const folders = [0, 1, 2].map((n) => {
-      const folder = path.join(scratch.path, `shard-${n}`);
+      const folder = scratch.at(`shard-${n}`);
       const cells = whole.cells.filter(({ index }) => index % 3 === n);
       writeReports(writeFolder(folder, { ...whole, cells }), folder);
       return folder;
     });
-    const out = path.join(scratch.path, "merged");
+    const out = scratch.at("merged");
     const { code, stdout, stderr } = await cli(["merge", ...folders, "--out", out, "--json"]);
     assert.equal(code, 5, stderr);
     assert.deepEqual(JSON.parse(stdout), { ...whole, out });
@@ -53,7 +53,7 @@ describe("mesos-matrix reporting", function () {
     const again = await cli(["merge", ...folders, "--out", out]);
     assert.equal(again.code, 2);
     assert.match(again.stderr, /merged: is not empty\n {2}name a new folder with --out/);
-    const twice = await cli(["merge", folders[0]!, folders[0]!, "--out", path.join(scratch.path, "other")]);
+    const twice = await cli(["merge", folders[0]!, folders[0]!, "--out", scratch.at("other")]);
     assert.equal(twice.code, 2);
     assert.match(twice.stderr, /has the cell mesos=0\.28\.3 marathon=1\.4\.14, which is in .* too/);
   });
@@ -61,9 +61,7 @@ describe("mesos-matrix reporting", function () {
   it("reports an unwritable output folder before any cluster is created", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["true"] }));
-    const called = path.join(scratch.path, "called");
-    chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
-    const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
+    const { env, called } = forbidDocker(scratch);
     const { code, stdout, stderr } = await cli(["run", file, "--out", file], { env });
     assert.equal(code, 3, stderr);
     assert.equal(stdout, "");
@@ -71,7 +69,7 @@ describe("mesos-matrix reporting", function () {
       stderr,
       /reports cannot be written to .*\nmake it writable, or name another folder with --out/,
     );
-    assert.equal(existsSync(called), false, "Docker was called");
+    assert.equal(called(), false, "Docker was called");
   });
 });
 

@@ -29,7 +29,7 @@ async function vanishes(project: Project, cluster = ""): Promise<void> {
 }
 
 async function testStarts(project: Project): Promise<void> {
-  const file = path.join(project.scratch.path, "started");
+  const file = project.scratch.at("started");
   await until("the start of the test", () => existsSync(file) || undefined, 180);
   rmSync(file);
 }
@@ -59,7 +59,7 @@ function sharedProject(): () => Project {
     project = new Project();
   });
   beforeEach(() => {
-    for (const name of ["go", "started"]) rmSync(path.join(project.scratch.path, name), { force: true });
+    for (const name of ["go", "started"]) rmSync(project.scratch.at(name), { force: true });
   });
   afterEach(async function () {
     if (this.currentTest?.state !== "failed") return;
@@ -164,7 +164,7 @@ describe("a small warm cluster", function () {
   const shared = sharedProject();
   let project: Project;
   let resources = "cpus:1;mem:512";
-  const built = (): string => path.join(project.scratch.path, "built");
+  const built = (): string => project.scratch.at("built");
   const build = (text: string): void => {
     rmSync(built(), { recursive: true, force: true });
     mkdirSync(built());
@@ -309,7 +309,7 @@ describe("a small warm cluster", function () {
   it("is evicted when memory is low", async () => {
     const cluster = await warmCluster(project);
     using _state = withEnv(project.env);
-    const { test, cells } = loadMatrixFile(path.join(project.scratch.path, "matrix.yaml"));
+    const { test, cells } = loadMatrixFile(project.scratch.at("matrix.yaml"));
     const [cell] = cells;
     assert.ok(cell);
     const makeRoom = async (freeMemory: number): Promise<void> => {

@@ -140,8 +140,7 @@ describe("mesos-matrix under adverse conditions", function () {
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
     await running.sees(/: test$/m);
     const [run = ""] = readdirSync(scratch.path).filter((name) => /^[0-9a-f]{8}$/.test(name));
-    const cell =
-      readdirSync(path.join(scratch.path, run)).find((name) => name.startsWith("mesos-1-11-0-")) ?? "";
+    const cell = readdirSync(scratch.at(run)).find((name) => name.startsWith("mesos-1-11-0-")) ?? "";
     const down = await cli(["down", cell]);
     scratch.file("asked", "");
     assert.equal(down.code, 3, down.stderr);

@@ -63,10 +63,9 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
   });
 
   it("copies the project and the mounts, sends only what has changed, and fetches the results @long", async () => {
-    mkdirSync(path.join(project.path, "conf"));
     project.file("conf/motd", "for the agent\n");
     project.file("old", "");
-    writeFileSync(path.join(project.path, "large"), Buffer.alloc(5e6));
+    writeFileSync(project.at("large"), Buffer.alloc(5e6));
     const script = [
       'ls >"$MESOS_MATRIX_OUT/seen"; touch written; mkdir -p reports',
       `echo '<testsuite><testcase name="one"/></testsuite>' >reports/a.xml`,
@@ -92,13 +91,13 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
         await lab.host(1).must("docker", "exec", `${name}-agent-1`, "cat", "/conf/motd"),
         "for the agent\n",
       );
-      assert.ok(!existsSync(path.join(project.path, "written")));
+      assert.ok(!existsSync(project.at("written")));
     } finally {
       await cli(["down", name], { env });
     }
 
     project.file("new", "");
-    rmSync(path.join(project.path, "old"));
+    rmSync(project.at("old"));
     const second = await run(args);
     assert.match(second.stderr, /^lab1: sending 0 MB of /m);
     assert.deepEqual(seen(second.report).split("\n"), ["conf", "large", "matrix.yaml", "new", "reports", ""]);
@@ -184,7 +183,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
   });
 
   it("gives each test on a warm cluster an unwritten copy of a mount @soak", async () => {
-    mkdirSync(path.join(project.path, "out"));
+    mkdirSync(project.at("out"));
     const cluster = { agents: [{ mounts: [{ source: "out", target: "/out", readOnly: false }] }] };
     const command = ["sh", "-c", 'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" mkdir /out/once'];
     const args = [...argsFor({ cluster, command, test: { framework: false } }), "--reuse"];
@@ -199,7 +198,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
 
   it("leaves no copy behind if a cluster cannot be planned @soak", async () => {
     const mounts = ["one", "two"].map((source) => ({ source, target: `/${source}`, readOnly: false }));
-    for (const { source } of mounts) mkdirSync(path.join(project.path, source));
+    for (const { source } of mounts) mkdirSync(project.at(source));
     const file = project.file(
       "matrix.yaml",
       matrixFile({ cluster: { agents: [{ mounts }] }, command: ["true"] }),
@@ -250,7 +249,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
       seconds: 500,
     });
     await eventually("the test on lab2", 300, () =>
-      Promise.resolve(existsSync(path.join(project.path, "begun-1.11.0")) || undefined),
+      Promise.resolve(existsSync(project.at("begun-1.11.0")) || undefined),
     );
     await lab.host(2).powerOff();
     project.file("dead", "");

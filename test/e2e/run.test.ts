@@ -88,7 +88,7 @@ describe("mesos-matrix run", function () {
     await docker(["network", "create", "--label", `mesos-matrix.cluster=${unrelated}`, `${unrelated}-net`]);
     try {
       const both = await Promise.all(
-        ["one", "two"].map((out) => cli(["run", file, "--out", path.join(scratch.path, out), "--json"])),
+        ["one", "two"].map((out) => cli(["run", file, "--out", scratch.at(out), "--json"])),
       );
       for (const { code, stdout, stderr } of both) {
         assert.equal(code, 0, stderr + stdout);

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync } from "node:fs";
-import * as path from "node:path";
+import { existsSync } from "node:fs";
 import { beginReports } from "../../automation/runs/results/run-folder";
 import { cellResult, runReport } from "../unit/report/fixtures";
-import { cli, Scratch } from "../helpers/harness";
+import { cli, forbidDocker, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const versions = ["1.4.3", "1.8.1", "1.11.0"];
@@ -14,24 +13,21 @@ function withoutDocker(scratch: Scratch): {
   env: Record<string, string>;
   called: () => boolean;
 } {
-  const note = path.join(scratch.path, "called");
-  chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${note}\nexit 1\n`), 0o755);
   const file = scratch.file("m.yaml", matrixFile({ command: ["true"], versions }));
-  const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
-  return { file, env, called: () => existsSync(note) };
+  return { file, ...forbidDocker(scratch) };
 }
 
 describe("mesos-matrix run with cell selection options", function () {
   it("lists the cells without running them if --dry-run is given", async () => {
     using scratch = new Scratch();
     const { file, env, called } = withoutDocker(scratch);
-    const earlier = path.join(scratch.path, "earlier");
+    const earlier = scratch.at("earlier");
     const before = [
       { seconds: 20, displayName: "mesos=1.4.3" },
       { seconds: 50, displayName: "mesos=1.8.1" },
     ];
     beginReports(runReport(before.map((cell, i) => cellResult({ ...cell, name: `c-${i}` }))), earlier);
-    const out = path.join(scratch.path, "out");
+    const out = scratch.at("out");
     const flags = ["--dry-run", "--only", "mesos=1.4*", "--only", "mesos=1.8.1", "--timings", earlier];
     const { code, stdout, stderr } = await cli(["run", file, "--out", out, ...flags], { env });
     assert.equal(code, 0, stderr);
@@ -51,10 +47,10 @@ describe("mesos-matrix run with cell selection options", function () {
   it("suggests valid values if the selection is invalid", async () => {
     using scratch = new Scratch();
     const { file, env, called } = withoutDocker(scratch);
-    const corrupt = path.join(scratch.path, "0badbad0");
+    const corrupt = scratch.at("0badbad0");
     beginReports(runReport([cellResult()], { matrix: "m" }), corrupt);
     scratch.file("0badbad0/report.json", "{");
-    const nowhere = path.join(scratch.path, "nowhere");
+    const nowhere = scratch.at("nowhere");
     for (const [flags, answer] of [
       [
         ["--only", "mesos=2.*"],

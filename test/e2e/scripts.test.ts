@@ -28,8 +28,8 @@ const settings: ClusterSettings = { mesos: { version: "1.11.0", image: "apache" 
 const objectsOf = (name: string): Promise<string[]> => labelled(`mesos-matrix.cluster=${name}`);
 
 function runScript(project: Scratch, code: string): Running {
-  mkdirSync(path.join(project.path, "node_modules"));
-  symlinkSync(root, path.join(project.path, "node_modules", "mesos-matrix"));
+  mkdirSync(project.at("node_modules"));
+  symlinkSync(root, project.at("node_modules", "mesos-matrix"));
   return start(["node_modules/.bin/node", project.file("script.mjs", code)], { cwd: project.path });
 }
 
@@ -62,9 +62,9 @@ describe("the manual's script for a matrix", () => {
   it("removes its cluster on Ctrl-C, and then exits with 130 @soak", async () => {
     using project = new Scratch();
     project.file("matrix.yaml", matrixFile({ command: ["sh", "-c", "touch began; sleep 300"] }));
-    const out = path.join(project.path, ".mesos-matrix", "runs");
+    const out = project.at(".mesos-matrix", "runs");
     const running = runScript(project, script);
-    await until("the test begins", () => existsSync(path.join(project.path, "began")) || undefined, 200);
+    await until("the test begins", () => existsSync(project.at("began")) || undefined, 200);
     assert.equal((await clustersIn(out)).length, 1);
     running.child.kill("SIGINT");
     const { code, stderr } = await running.ended;
@@ -155,7 +155,7 @@ describe("startCluster", () => {
     ).ended;
     assert.equal(framework.code, 0, framework.stderr);
 
-    const parent = path.join(project.path, "evidence");
+    const parent = project.at("evidence");
     const [first, second] = await Promise.all([cluster.saveEvidence(parent), cluster.saveEvidence(parent)]);
     assert.match(readFileSync(path.join(first, "story.txt"), "utf8"), /TASK_FINISHED/);
     assert.match(readFileSync(path.join(first, "test.txt"), "utf8"), /^kept /);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import * as path from "node:path";
 import * as fc from "fast-check";
 import { stateDir } from "../../core/system/paths";
@@ -43,10 +43,9 @@ function argvs(): string {
 
 /** Returns the variables that make every Node process and every call of docker append its arguments to `log`. */
 function loggingArgv(scratch: Scratch, log: string): Record<string, string> {
-  const bin = path.join(scratch.path, "bin");
+  const bin = scratch.at("bin");
   const wrapper = `#!/bin/sh\nprintf 'wrapped docker %s\\n' "$*" >>"$ARGV_LOG"\nexec '${run("which", "docker").trim()}' "$@"\n`;
-  mkdirSync(bin);
-  writeFileSync(path.join(bin, "docker"), wrapper, { mode: 0o755 });
+  scratch.program("bin/docker", wrapper);
   return {
     ARGV_LOG: log,
     PATH: `${bin}:${process.env.PATH ?? ""}`,
@@ -95,7 +94,7 @@ describe("a secret in the config", function () {
         test: { env: { TOKEN: { secret: { file: tokenFile } } }, record: false },
       }),
     );
-    const out = path.join(scratch.path, "out");
+    const out = scratch.at("out");
     const log = scratch.file("argv.log", "");
     const running = start(["bin/mesos-matrix", "run", file, "--out", out, "--json"], {
       env: { PLANTED: acls, ...loggingArgv(scratch, log) },
@@ -153,7 +152,7 @@ describe("a secret in the config", function () {
         test: { env, junit: "*.xml", show: ["SHOWN"] },
       }),
     );
-    const flags = ["--out", path.join(scratch.path, "out"), "--json", "--verbose"];
+    const flags = ["--out", scratch.at("out"), "--json", "--verbose"];
     const argv = scratch.file("argv.log", "");
     const { code, stdout, stderr } = await cli(["run", file, ...flags], {
       env: { PLANTED: secret, ...loggingArgv(scratch, argv) },

@@ -58,10 +58,7 @@ describe("a cluster with TLS and authentication", function () {
     assert.equal(ended.code, 0, ended.stdout + ended.stderr);
     const report = JSON.parse(ended.stdout) as RunReport;
     const [cell] = report.cells;
-    assert.match(
-      textsBelow(path.join(scratch.path, "runs")),
-      /the leading master is now [^]*1 tasks are running/,
-    );
+    assert.match(textsBelow(scratch.at("runs")), /the leading master is now [^]*1 tasks are running/);
     assert.deepEqual(cell?.warnings, []);
     const messages = messagesOf({ ...report, out: path.resolve(scratch.path, report.out) }, cell, true);
     const leaders = (type: string, kind: string): string[] =>
@@ -69,7 +66,7 @@ describe("a cluster with TLS and authentication", function () {
     assert.equal(new Set(leaders("SUBSCRIBED", "event")).size, 2);
     assert.deepEqual(leaders("GET /flags", "request"), leaders("SUBSCRIBED", "event"));
 
-    const noted = (name: string): string => readFileSync(path.join(scratch.path, name), "utf8").trim();
+    const noted = (name: string): string => readFileSync(scratch.at(name), "utf8").trim();
     assertNoSecret(scratch, ended);
     assert.match(noted("secrets"), /^\S{64}\n\w{32}$/);
     assert.match(noted("containers"), /--authenticate_http_frameworks=true/);

@@ -79,7 +79,7 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
   before(async () => {
     scratch = new Scratch();
     lab = await Lab.start([{ images: await clusterImages() }]);
-    backend = process.env.TEAM_BACKEND ?? opaqueBackend(path.join(scratch.path, "team"));
+    backend = process.env.TEAM_BACKEND ?? opaqueBackend(scratch.at("team"));
     const machine = (passphrase: string): Workstation =>
       new Workstation({ PULUMI_BACKEND_URL: backend, PULUMI_CONFIG_PASSPHRASE: passphrase });
     ann = machine("shared");

@@ -41,10 +41,10 @@ needsLab.describe("clusters that share ssh hosts", function () {
       command: ["sh", "-c", script, scratch.path],
       test: { framework: false, timeout: "5m" },
     });
-    return ["run", scratch.file("matrix.yaml", text), "--out", path.join(scratch.path, "runs"), "--json"];
+    return ["run", scratch.file("matrix.yaml", text), "--out", scratch.at("runs"), "--json"];
   };
   const begun = (count: number): Promise<string[]> => {
-    const file = path.join(scratch.path, "begun");
+    const file = scratch.at("begun");
     const lines = (): string[] => (existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : []);
     const addresses = (): string[] => lines().map((line) => line.split("@")[1]!);
     return until(`${count} tests have begun`, () => (lines().length >= count ? addresses() : undefined), 300);
@@ -103,7 +103,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
     async () => {
       const [, file = ""] = matrix(["1.11.0"]);
       const runs = ["one", "two"].map((machine) => {
-        const folder = path.join(scratch.path, machine);
+        const folder = scratch.at(machine);
         const env = { XDG_STATE_HOME: folder, PULUMI_CONFIG_PASSPHRASE: machine };
         return cli(["run", file, "--out", path.join(folder, "runs")], { env, seconds: 500 });
       });

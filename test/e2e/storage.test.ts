@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
-import * as path from "node:path";
 import { docker, lastLines } from "../../core/engine/docker";
 import { inspectContainers } from "../../core/engine/docker-queries";
 import { inOrder } from "../helpers/in-order";
@@ -16,7 +15,7 @@ const mesos = { version: "1.11.0", image: "apache" };
 
 /** Runs a command with its state and temporary files on the disk, and returns its output. */
 async function runOn(disk: SmallDisk, ...args: string[]): Promise<string> {
-  const env = { XDG_STATE_HOME: disk.path, PULUMI_BACKEND_URL: "", TMPDIR: path.join(disk.path, "tmp") };
+  const env = { XDG_STATE_HOME: disk.path, PULUMI_BACKEND_URL: "", TMPDIR: disk.at("tmp") };
   mkdirSync(env.TMPDIR, { recursive: true });
   const { code, stdout, stderr } = await cli(args, { env, seconds: 600 });
   assert.equal(code, 0, stdout + stderr);
@@ -25,7 +24,7 @@ async function runOn(disk: SmallDisk, ...args: string[]): Promise<string> {
 
 function stacksOn(disk: SmallDisk): string[] {
   return ["stacks", "pulumi/.pulumi/stacks/mesos-matrix"].flatMap((folder) =>
-    readdirSync(path.join(disk.path, "mesos-matrix", folder)),
+    readdirSync(disk.at("mesos-matrix", folder)),
   );
 }
 
@@ -57,7 +56,7 @@ needsRoot("mount a file system").describe("a warm cluster on a small disk", func
       scratch.path,
     );
     [name = ""] = stacksOn(disk);
-    const record = path.join(disk.path, "mesos-matrix", "stacks", name, "warm.json");
+    const record = disk.at("mesos-matrix", "stacks", name, "warm.json");
     await until(
       "the reset is over",
       () => readFileSync(record, "utf8").includes('"state":"ready"') || undefined,

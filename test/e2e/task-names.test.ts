@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chmodSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
 import { readDeployed } from "../../core/inventory/deployed";
@@ -50,9 +50,8 @@ describe("a local cluster with Mesos-DNS on 1.11.0, seen from inside", () => {
 
   it("is planned again without trial containers", async () => {
     const script = `#!/bin/sh\necho "$1" >>"$0.calls"\nexec ${run("which", "docker").trim()} "$@"\n`;
-    const client = scratch.file("docker", script);
-    chmodSync(client, 0o755);
-    const env = { PATH: `${scratch.path}:${process.env.PATH}` };
+    const client = scratch.program("docker", script);
+    const env = { PATH: scratch.searchPath() };
     const { code, stderr } = await cli(["up", `${scratch.path}/c.yaml`], { env });
     assert.equal(code, 0, stderr);
     assert.deepEqual(readFileSync(`${client}.calls`, "utf8").match(/^(info|run)$/gm), ["info"]);

@@ -71,8 +71,8 @@ describe("the test command in a matrix", function () {
 
   it("fails before any cluster is created if its program or image is missing", async () => {
     using scratch = new Scratch();
-    mkdirSync(path.join(scratch.path, "bin"));
-    const plain = path.join(scratch.path, "plain.txt");
+    mkdirSync(scratch.at("bin"));
+    const plain = scratch.at("plain.txt");
     writeFileSync(plain, "");
     const nowhere = `mesos-matrix-test/${uniqueName("nowhere")}:1`;
     for (const [command, image, answer] of [
@@ -84,7 +84,7 @@ describe("the test command in a matrix", function () {
     ] as const) {
       const test = image === undefined ? {} : { image };
       const file = scratch.file("m.yaml", matrixFile({ command, test }));
-      const { code, stderr } = await cli(["run", file, "--out", path.join(scratch.path, "out")]);
+      const { code, stderr } = await cli(["run", file, "--out", scratch.at("out")]);
       assert.equal(code, 3, stderr);
       assert.match(stderr, answer);
       assert.doesNotMatch(stderr, /: create/);
@@ -102,13 +102,13 @@ describe("the test command in a matrix", function () {
 
   needsClusters(2).it("is built once for all cells, before any cluster is created @long", async () => {
     using scratch = new Scratch();
-    const program = path.join(scratch.path, "my-test");
+    const program = scratch.at("my-test");
     // This build script fails if its output file already exists, so the build fails on the second run.
     const script = `echo compiling; test ! -e ${program} && printf '#!/bin/sh\\n' >${program} && chmod +x ${program}`;
     const versions = ["1.8.1", "1.11.0"];
     const test = { build: ["sh", "-c", script], framework: false };
     const file = scratch.file("m.yaml", matrixFile({ command: [program], versions, test }));
-    const first = await cli(["run", file, "--out", path.join(scratch.path, "out"), "--json"]);
+    const first = await cli(["run", file, "--out", scratch.at("out"), "--json"]);
     assert.equal(first.code, 0, first.stderr);
     assert.doesNotMatch(
       first.stdout,
@@ -116,7 +116,7 @@ describe("the test command in a matrix", function () {
       "the file declares that the test is not a framework",
     );
     assert.equal(readOutput(reportOf(first.stdout), path.join("..", "build.log")), "compiling\n");
-    const { code, stderr } = await cli(["run", file, "--out", path.join(scratch.path, "out")]);
+    const { code, stderr } = await cli(["run", file, "--out", scratch.at("out")]);
     assert.equal(code, 3, stderr);
     assert.match(
       stderr,

@@ -246,7 +246,7 @@ describe("a node that never started @soak", () => {
 describe("a test that runs during an upgrade", function () {
   inOrder(this);
   const scratch = new Scratch();
-  const out = path.join(scratch.path, "runs");
+  const out = scratch.at("runs");
   after(async () => {
     for (const name of await clustersIn(out)) await cli(["down", name]);
     scratch[Symbol.dispose]();

@@ -49,7 +49,7 @@ describe("mesos-matrix in a corporate environment", function () {
     before(async () => {
       scratch = new Scratch();
       proxy = await refusingProxy();
-      const job = path.join(scratch.path, "fw%2Fc# why? 100%");
+      const job = scratch.at("fw%2Fc# why? 100%");
       env = { ...proxy.env, XDG_STATE_HOME: `${job}/state`, XDG_CONFIG_HOME: `${job}/config` };
       const up = await cli(["up", scratch.file("cluster.yaml", clusterFile(name))], { env });
       assert.equal(up.code, 0, up.stderr);
@@ -101,7 +101,7 @@ describe("mesos-matrix in a corporate environment", function () {
     });
 
     it("prints a short error if the Pulumi passphrase is incorrect", async () => {
-      const { code, stderr } = await cli(["preview", path.join(scratch.path, "cluster.yaml")], {
+      const { code, stderr } = await cli(["preview", scratch.at("cluster.yaml")], {
         env: { ...env, PULUMI_CONFIG_PASSPHRASE: "another" },
       });
       assert.equal(code, 1);
@@ -130,7 +130,7 @@ urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version
         cluster: { target: { kind: "local", subnet: "10.98.16.0/20" } },
         test: { image: (await apacheImage("1.11.0", quietOptions)).reference },
       });
-      const out = path.join(scratch.path, "runs");
+      const out = scratch.at("runs");
       const { code, stderr } = await cli(
         ["run", scratch.file("matrix.yaml", matrix), "--out", out, "--concurrency", "2"],
         { env: { DOCKER_CONFIG: scratch.path }, cwd: scratch.path },

@@ -16,10 +16,10 @@ import { outside } from "./outside";
  */
 export class CiRunner implements Disposable {
   readonly scratch = new Scratch();
-  readonly project = path.join(this.scratch.path, "project");
-  readonly pulumi = copyPulumi(path.join(this.scratch.path, "downloads"));
+  readonly project = this.scratch.at("project");
+  readonly pulumi = copyPulumi(this.scratch.at("downloads"));
   readonly summary = this.scratch.file("summary.md", "");
-  readonly #repository = path.join(this.scratch.path, "mesos-matrix.git");
+  readonly #repository = this.scratch.at("mesos-matrix.git");
 
   constructor() {
     mkdirSync(this.project);
@@ -52,10 +52,10 @@ export class CiRunner implements Disposable {
   /** Runs a script in the project, asserts that it succeeds, and returns its standard output. */
   async shell(script: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
     const { code, stdout, stderr } = await outside(this.project, ["bash", "-euo", "pipefail", "-c", script], {
-      XDG_CACHE_HOME: path.join(this.scratch.path, "cache"),
+      XDG_CACHE_HOME: this.scratch.at("cache"),
       PULUMI_HOME: this.pulumi.home,
       GITHUB_STEP_SUMMARY: this.summary,
-      RUNNER_TEMP: path.join(this.scratch.path, "temp"),
+      RUNNER_TEMP: this.scratch.at("temp"),
       ...env,
     });
     assert.equal(code, 0, `${script}\n${stderr}\n${stdout}`);

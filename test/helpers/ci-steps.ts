@@ -65,11 +65,11 @@ function evaluated(text: string, context: object): string {
  */
 export class UserRepository implements Disposable {
   readonly #scratch = new Scratch();
-  readonly folder = path.join(this.#scratch.path, "repository");
-  readonly summary = path.join(this.#scratch.path, "summary.md");
+  readonly folder = this.#scratch.at("repository");
+  readonly summary = this.#scratch.at("summary.md");
   readonly base: string;
   readonly head: string;
-  readonly #bin = path.join(this.#scratch.path, "bin");
+  readonly #bin = this.#scratch.at("bin");
 
   constructor(file: string, before: string, after: string) {
     mkdirSync(this.folder);

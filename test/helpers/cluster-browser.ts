@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import * as path from "node:path";
 import { control, headlessArguments } from "./docs/chromium";
@@ -23,7 +23,7 @@ export async function browse(commandLine: string): Promise<ClusterBrowser> {
   const server = createServer().listen(0, "127.0.0.1").unref();
   await once(server, "listening");
   // The resolver's rule proves that the browser looks up no name itself.
-  const program = scratch.file(
+  const program = scratch.program(
     "chromium",
     `#!/bin/bash
 echo "$@" >"$0.arguments"
@@ -32,7 +32,6 @@ exec "\${CHROMIUM:-chromium}" ${headlessArguments.join(" ")} --window-size=1200,
   --host-resolver-rules="MAP * ~NOTFOUND, EXCLUDE 127.0.0.1" "$@"
 `,
   );
-  chmodSync(program, 0o755);
   const { ended } = start(`bin/${commandLine}`.split(" "), { env: { BROWSER: program }, seconds: 900 });
   const failed = ended.then(({ stderr }) => assert.fail(stderr));
   const [pipe] = (await Promise.race([once(server, "connection"), failed]).finally(() => server.close())) as [

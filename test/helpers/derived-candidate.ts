@@ -50,14 +50,14 @@ const install = `mkdir -p "$1"/{sbin,lib/mesos,libexec}; cd "$1"
 export async function derivedTree(image: string, scratch: Scratch): Promise<string> {
   const libraries = `cd lib/mesos; find . -type l -delete
     LD_LIBRARY_PATH=/usr/lib/mesos ldd libmesos.so | awk '/=>/ && $1 !~ /^lib(c|m|dl|rt|pthread|resolv)\\.so/ { print $3 }' | xargs cp -L -t .`;
-  const folder = path.join(scratch.path, "tree");
+  const folder = scratch.at("tree");
   await copyOut(image, [`${install}; ${libraries}`, "/tmp/out/usr/local"], folder);
   return folder;
 }
 
 /** Packs the derived image's Mesos as a Debian package, which takes its libraries and Python from Debian. */
 export async function derivedDeb(image: string, scratch: Scratch): Promise<string> {
-  const root = path.join(scratch.path, "deb");
+  const root = scratch.at("deb");
   await copyOut(image, [install, "/tmp/out/usr"], root);
   return packDeb(root, { Depends: "python3, libcurl3-gnutls, libsvn1" });
 }

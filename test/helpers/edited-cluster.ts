@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import * as path from "node:path";
 import { docker } from "../../core/engine/docker";
 import { cli, type Ended, patient, Scratch, uniqueName } from "./harness";
 
@@ -13,7 +12,7 @@ export const withDeclaredVolume = {
 export class EditedCluster implements AsyncDisposable {
   readonly name = uniqueName("edit");
   readonly scratch = new Scratch();
-  readonly file = path.join(this.scratch.path, "cluster.yaml");
+  readonly file = this.scratch.at("cluster.yaml");
 
   write(settings: object): void {
     const cluster = {

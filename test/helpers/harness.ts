@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { badCommands } from "./advice";
@@ -142,6 +142,18 @@ export abstract class Folder {
     return file;
   }
 
+  /** Like `file`, but everyone may run it. */
+  program(name: string, script: string): string {
+    const file = this.file(name, script);
+    chmodSync(file, 0o755);
+    return file;
+  }
+
+  /** Returns a PATH on which this folder's programs come first. */
+  searchPath(): string {
+    return `${this.path}:${process.env.PATH ?? ""}`;
+  }
+
   git(...args: string[]): string {
     const user = ["-c", "user.name=dev", "-c", "user.email=dev@example.org", "-c", "commit.gpgSign=false"];
     return execFileSync("git", ["-C", this.path, ...user, ...args], { encoding: "utf8", stdio: "pipe" });
@@ -155,6 +167,13 @@ export class Scratch extends Folder {
   [Symbol.dispose](): void {
     rmSync(this.path, { recursive: true, force: true });
   }
+}
+
+/** Writes a `docker` that fails, and notes that it was called. A program with this `env` finds it first. */
+export function forbidDocker(folder: Folder): { env: { PATH: string }; called: () => boolean } {
+  const note = folder.at("called");
+  folder.program("docker", `#!/bin/sh\ntouch ${note}\nexit 1\n`);
+  return { env: { PATH: folder.searchPath() }, called: () => existsSync(note) };
 }
 
 /** Appends a random suffix, so that no other test uses the same name. */

@@ -16,7 +16,7 @@ export class Project extends Scratch {
   constructor(readonly cluster: string) {
     super();
     this.file("Pulumi.yaml", "name: shop\nruntime: { name: nodejs, options: { typescript: false } }\n");
-    symlinkSync(path.join(root, "node_modules"), path.join(this.path, "node_modules"));
+    symlinkSync(path.join(root, "node_modules"), this.at("node_modules"));
   }
 
   start(...args: string[]): Running {

@@ -50,7 +50,7 @@ export class MergeRequest implements Disposable {
    */
   async job(pipeline: number, config: string, preview: string | undefined, total = 1): Promise<string> {
     await this.#listening;
-    const cwd = mkdtempSync(path.join(this.#scratch.path, "job-"));
+    const cwd = mkdtempSync(this.#scratch.at("job-"));
     if (preview !== undefined) {
       mkdirSync(path.join(cwd, "node_modules"));
       symlinkSync(root, path.join(cwd, "node_modules", "mesos-matrix"));

@@ -30,13 +30,13 @@ interface Published {
  */
 export class PackageRepository implements AsyncDisposable {
   readonly #folder = new Scratch();
-  readonly #home = path.join(this.#folder.path, "gnupg");
+  readonly #home = this.#folder.at("gnupg");
   readonly #server: Server;
 
   private constructor() {
     mkdirSync(this.#home, { mode: 0o700 });
     this.#server = createServer(({ url = "" }, answer) => {
-      const file = path.join(this.#folder.path, "served", path.normalize(url));
+      const file = this.#folder.at("served", path.normalize(url));
       if (!existsSync(file)) return void answer.writeHead(404).end();
       createReadStream(file).pipe(answer);
     });
@@ -69,7 +69,7 @@ export class PackageRepository implements AsyncDisposable {
 
   /** Returns the public key in the form that a user would download. */
   keyText(name: string): string {
-    return readFileSync(path.join(this.#folder.path, "served", `${name}.asc`), "utf8");
+    return readFileSync(this.#folder.at("served", `${name}.asc`), "utf8");
   }
 
   /** Publishes one package in the repository, and returns the apt source from which it can be installed. */
@@ -120,7 +120,7 @@ export class PackageRepository implements AsyncDisposable {
   }
 
   #serve(name: string, content: string | Buffer): string {
-    const file = path.join(this.#folder.path, "served", name);
+    const file = this.#folder.at("served", name);
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, content);
     return file;

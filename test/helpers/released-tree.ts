@@ -7,7 +7,7 @@ import { withEnv } from "./with-env";
 
 /** Unpacks a released commit into the scratch folder, with this checkout's packages, and returns its path. */
 export function checkOut(commit: string, scratch: Scratch): string {
-  const tree = path.join(scratch.path, "old");
+  const tree = scratch.at("old");
   mkdirSync(tree);
   execFileSync("tar", ["-x", "-C", tree], {
     input: execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 28 }),
@@ -21,7 +21,7 @@ export function checkOut(commit: string, scratch: Scratch): string {
  * another test's `down` could delete its file as unused.
  */
 export function withOwnState(scratch: Scratch): Disposable {
-  const state = path.join(scratch.path, "state");
+  const state = scratch.at("state");
   const backend = path.join(state, "mesos-matrix", "pulumi");
   mkdirSync(backend, { recursive: true });
   return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: launchScript("backend").backendUrl(backend) });

@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, rmSync } from "node:fs";
-import * as path from "node:path";
 import { spareLocksFolder, unlessDiskFull } from "../../core/system/full-disk";
 import { Scratch } from "./harness";
 import { withEnv } from "./with-env";
@@ -15,11 +14,11 @@ export class SmallDisk extends Scratch {
   }
 
   fill(): void {
-    unlessDiskFull(() => appendFileSync(path.join(this.path, "filler"), Buffer.alloc(bytes)));
+    unlessDiskFull(() => appendFileSync(this.at("filler"), Buffer.alloc(bytes)));
   }
 
   free(): void {
-    rmSync(path.join(this.path, "filler"), { force: true });
+    rmSync(this.at("filler"), { force: true });
   }
 
   override [Symbol.dispose](): void {

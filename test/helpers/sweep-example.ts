@@ -47,7 +47,7 @@ export class RunFolder implements AsyncDisposable {
     readonly reuses = true,
     out?: string,
   ) {
-    this.#out = out ?? path.join(this.scratch.path, "runs");
+    this.#out = out ?? this.scratch.at("runs");
   }
 
   async run(text: string, ...args: string[]): Promise<RunReport> {

@@ -27,8 +27,8 @@ export const messyTest = [process.execPath, path.join(__dirname, "../fixtures/pr
 /** A user's project with its own state folder, so that `down --warm` removes only this project's clusters. */
 export class Project implements AsyncDisposable {
   readonly scratch = new Scratch();
-  readonly env: Record<string, string> = { XDG_STATE_HOME: path.join(this.scratch.path, "state") };
-  readonly state = path.join(this.scratch.path, "state", "mesos-matrix");
+  readonly env: Record<string, string> = { XDG_STATE_HOME: this.scratch.at("state") };
+  readonly state = this.scratch.at("state", "mesos-matrix");
 
   write(matrix: Parameters<typeof matrixFile>[0]): void {
     this.scratch.file("matrix.yaml", matrixFile(matrix));

@@ -95,7 +95,7 @@ describe("a real Mesos cluster with executor authentication and domain sockets",
       const outcome = { code: 1, signal: undefined, timedOut: false };
       const lines = [{ at: now, text: "expected TASK_FINISHED, got TASK_FAILED" }];
       const test = { started: now, ended: now, outcome, lines };
-      const cell = { plan, out: path.join(scratch.path, "cell") };
+      const cell = { plan, out: scratch.at("cell") };
       const { cause, warnings } = await keepEvidence(cell, { kind: "ready" }, test, []);
       assert.deepEqual(warnings, []);
       const readOutput = (file: string): string => readFileSync(path.join(cell.out, file), "utf8");

@@ -31,7 +31,7 @@ describe("the images in a CI job's cache", () => {
       for (const image of all) if ((await findImage(image)) !== undefined) await docker(["rmi", image]);
     };
     content.file("name", name);
-    const layer = await pack(content.path, path.join(cache.path, "layer"), ["name"]);
+    const layer = await pack(content.path, cache.at("layer"), ["name"]);
     const part = imagesPart((image) => image.includes(name));
     try {
       await docker(["import", layer, ours]);

@@ -58,7 +58,7 @@ describe("a Compose file under containers", function () {
       [app?.image, app?.settings, app?.user],
       [{ kind: "custom", repository: "app", tag: "1" }, { init: true }, undefined],
     );
-    assert.equal(db?.image.kind === "build" && db.image.context, path.join(scratch.path, "db"));
+    assert.equal(db?.image.kind === "build" && db.image.context, scratch.at("db"));
   });
 
   it("gives only the services that are asked for, even those of a profile", () => {
@@ -108,7 +108,7 @@ describe("a Compose file under containers", function () {
 
   it("works in a stack's config and in a program", () => {
     writeFiles(scratch.path, { "compose.yaml": "services: { db: { image: a } }" });
-    const settings = { mesos: "1.11.0", containers: path.join(scratch.path, "compose.yaml") };
+    const settings = { mesos: "1.11.0", containers: scratch.at("compose.yaml") };
     const stack = loadAnyFile(
       scratch.file("Pulumi.dev.yaml", JSON.stringify({ config: { "mesos-matrix:cluster": settings } })),
     );

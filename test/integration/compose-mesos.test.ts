@@ -259,7 +259,7 @@ describe("the Mesos in a Compose file", function () {
   it("never includes the service that init makes the test, which may be in a profile", async () => {
     scratch.file("compose.yaml", `${mesos}  tests: { image: team/mesos-master, profiles: [ci] }`);
     await cli(["init", "matrix.yaml"], { cwd: scratch.path });
-    const { cluster } = loadMatrixFile(path.join(scratch.path, "matrix.yaml")).cells[0] ?? assert.fail();
+    const { cluster } = loadMatrixFile(scratch.at("matrix.yaml")).cells[0] ?? assert.fail();
     assert.deepEqual(names(cluster), ["tests"]);
   });
 
@@ -296,7 +296,7 @@ app: { build: ., net: host, environment: { ZK: "localhost:2181", RUN: "echo $(da
       "dev/base/agent.env": "MESOS_RESOURCES=cpus(batch):2\nMESOS_CONTAINERIZERS=docker\nMESOS_HOOKS=mine\n",
     });
     const { stderr } = await cli(["init", "matrix.yaml"], { cwd: scratch.path });
-    const { cluster } = parse(readFileSync(path.join(scratch.path, "matrix.yaml"), "utf8")) as {
+    const { cluster } = parse(readFileSync(scratch.at("matrix.yaml"), "utf8")) as {
       cluster: Record<string, unknown>;
     };
     assert.deepEqual(cluster.masters, { count: 1, flags: { roles: "batch" } });
@@ -329,7 +329,7 @@ volumes: { data: {} }
   it("gives init its ZooKeeper path from a file of any name, and has it list all that it drops", async () => {
     writeFiles(scratch.path, { "test/stack.yml": namedFile, ".travis.yml": "services: [mesos]" });
     const { stderr } = await cli(["init", "cluster.yaml"], { cwd: scratch.path });
-    assert.match(readFileSync(path.join(scratch.path, "cluster.yaml"), "utf8"), /path: \/team\/mesos\b/);
+    assert.match(readFileSync(scratch.at("cluster.yaml"), "utf8"), /path: \/team\/mesos\b/);
     assert.deepEqual(stderr.split("\n").slice(1, 5), [
       "  left out of boss: the login in --zk, its image",
       "  left out of worker: the ZooKeeper path in --master, the mount /tmp, the mount /root/.dockercfg, privileged, its command, its image",
@@ -348,8 +348,8 @@ volumes: { data: {} }
       cli(["init", ...files.flatMap((file) => ["--compose", file])], { cwd: scratch.path });
     const missing = await init(".ci/stak");
     assert.equal(missing.code, 2, missing.stderr);
-    const { stderr } = await init(path.join(scratch.path, ".ci/stack"), ".ci/more");
-    const text = readFileSync(path.join(scratch.path, "cluster.yaml"), "utf8");
+    const { stderr } = await init(scratch.at(".ci/stack"), ".ci/more");
+    const text = readFileSync(scratch.at("cluster.yaml"), "utf8");
     assert.match(text, /rack:east[^]*file: \[\.ci\/stack, \.ci\/more\]/, stderr);
   });
 
@@ -362,7 +362,7 @@ volumes: { data: {} }
       "box/login": '{"principal":"a","secret":"b"}',
     });
     await cli(["init"], { cwd: scratch.path });
-    const text = readFileSync(path.join(scratch.path, "cluster.yaml"), "utf8");
+    const text = readFileSync(scratch.at("cluster.yaml"), "utf8");
     assert.match(text, /credentials: \{ file: box\/logins \}[^]*credential: \{ file: box\/login \}/);
     assert.equal((await cli(["check", "cluster.yaml"], { cwd: scratch.path })).code, 0);
   });

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, request } from "node:http";
-import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { docker, NoEngineError } from "../../core/engine/docker";
 import { clientSocket } from "../../core/engine/docker-address";
@@ -27,7 +26,7 @@ describe("Docker engine queries", () => {
   const labels = { [LABEL.cluster]: name, note: "a, b=c\td\ne" };
   const labelArgs = Object.entries(labels).flatMap(([key, value]) => ["--label", `${key}=${value}`]);
   const scratch = new Scratch();
-  const engine = `unix://${path.join(scratch.path, "docker.sock")}`;
+  const engine = `unix://${scratch.at("docker.sock")}`;
   let socketPath: string | undefined;
   let refuseOurs = false;
   const served = new Set<"socket" | "client">();

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { chmodSync, copyFileSync, existsSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
 import { type SshHostPlan } from "../../core/model/plan";
 import { usableLogin } from "../../core/hosts/logins";
 import { prepareRemote } from "../../core/hosts/prepare";
@@ -86,7 +85,7 @@ needsLab.describe("the SSH host check", () => {
   });
 
   it("logs in with a key from ssh-agent if no key file is configured", async () => {
-    const socket = path.join(scratch.path, "agent");
+    const socket = scratch.at("agent");
     const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
     const before = process.env.SSH_AUTH_SOCK;
     process.env.SSH_AUTH_SOCK = socket;
@@ -114,7 +113,7 @@ needsLab.describe("the SSH host check", () => {
   });
 
   it("reports a rejected or unusable private key", async () => {
-    const file = (name: string): string => path.join(scratch.path, name);
+    const file = (name: string): string => scratch.at(name);
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", file("other"));
     assert.match(
       await errorFor(1, { identity: file("other") }),

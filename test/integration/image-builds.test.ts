@@ -64,10 +64,7 @@ for (const buildKit of ["0", "1"]) {
 
     it("leaves our runs out of the user's image and its name, and still applies .dockerignore", async () => {
       using scratch = new Scratch();
-      const write = (name: string, text = ""): void => {
-        mkdirSync(path.dirname(path.join(scratch.path, name)), { recursive: true });
-        scratch.file(name, text);
-      };
+      const write = (name: string, text = ""): string => scratch.file(name, text);
       const report = (run: string): string => JSON.stringify({ schema: 1, run, matrix: "m" }, null, 2);
       const addRun = (id: string): void => {
         for (const out of [".mesos-matrix/runs", "src/.mesos-matrix/runs", "#out [1] (c++)/ci", "src"]) {
@@ -80,9 +77,9 @@ for (const buildKit of ["0", "1"]) {
       write("key1");
       write("src/fixture/report.json", report("00000000"));
       chmodSync(scratch.file("src/start", ""), 0o751);
-      symlinkSync("src/start", path.join(scratch.path, "link"));
+      symlinkSync("src/start", scratch.at("link"));
       const source = { kind: "build", context: scratch.path, dockerfile: "ci/Dockerfile", args: {} } as const;
-      using _ = withEnv({ TMPDIR: path.join(scratch.path, "src") });
+      using _ = withEnv({ TMPDIR: scratch.at("src") });
       addRun("00000001");
       const { id, reference } = await userBuild(source, quietOptions);
       try {
@@ -169,12 +166,10 @@ describe("an image from the user's Dockerfile", () => {
     const base = uniqueName("base");
     const ids: string[] = [];
     const tagBase = async (label: string): Promise<void> => {
-      mkdirSync(path.join(scratch.path, label));
       scratch.file(`${label}/Dockerfile`, `FROM ${localBase}\nLABEL ${base}=${label}\n`);
-      ids.push((await docker(["build", "--quiet", "--tag", base, path.join(scratch.path, label)])).trim());
+      ids.push((await docker(["build", "--quiet", "--tag", base, scratch.at(label)])).trim());
     };
-    const context = path.join(scratch.path, "context");
-    mkdirSync(context);
+    const context = scratch.at("context");
     scratch.file("context/Dockerfile", "ARG BASE\nFROM $BASE\nCOPY . /app\n");
     const key = scratch.file("context/key", "");
     const outcome = async (): Promise<string> => {
@@ -216,7 +211,7 @@ describe("an image from the user's Dockerfile", () => {
   ] as const) {
     it(`is rebuilt when a Dockerfile ${place} changes`, async () => {
       using scratch = new Scratch();
-      const context = path.join(scratch.path, "context");
+      const context = scratch.at("context");
       mkdirSync(context);
       symlinkSync("../Dockerfile", path.join(context, "link"));
       const marks = [uniqueName("first"), uniqueName("second")];

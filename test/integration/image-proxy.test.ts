@@ -2,10 +2,9 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { chmodSync, copyFileSync, mkdirSync, readFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import * as path from "node:path";
 import { inspect } from "node:util";
 import { localBase } from "../../core/images/debian-base";
 import { findImage } from "../../core/images/engine-images";
@@ -43,7 +42,7 @@ describe("an image build behind an authenticated proxy on localhost", () => {
     tunnels.push(url);
     socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n");
   });
-  const argvLog = path.join(scratch.path, "argv");
+  const argvLog = scratch.at("argv");
   const createdImages: string[] = [];
   const progress: string[] = [];
   const options = { ...quietOptions, onProgress: (line: string) => void progress.push(line) };
@@ -62,15 +61,15 @@ describe("an image build behind an authenticated proxy on localhost", () => {
     tinyproxy = spawn("tinyproxy", ["-d", "-c", scratch.file("tinyproxy.conf", config)], { stdio: "ignore" });
     await until("the proxy", () => httpGet({ port }, "/").catch(() => undefined));
     const client = execFileSync("sh", ["-c", "command -v docker"], { encoding: "utf8" }).trim();
-    chmodSync(scratch.file("docker", `#!/bin/sh\necho "$@" >>${argvLog}\nexec ${client} "$@"\n`), 0o755);
+    scratch.program("docker", `#!/bin/sh\necho "$@" >>${argvLog}\nexec ${client} "$@"\n`);
     scratch.file("argv", "");
-    mkdirSync(path.join(scratch.path, "egg"));
-    copyFileSync("/bin/true", path.join(scratch.path, "egg", "_scheduler.so"));
+    mkdirSync(scratch.at("egg"));
+    copyFileSync("/bin/true", scratch.at("egg", "_scheduler.so"));
     files.set(`/${egg}`, execFileSync("tar", ["-cz", "-C", scratch.path, "egg"]));
     const inherited = Object.keys(process.env).filter((name) => /_proxy$/i.test(name));
     environment = withEnv({
       ...Object.fromEntries(inherited.map((name) => [name, undefined])),
-      PATH: `${scratch.path}:${process.env.PATH ?? ""}`,
+      PATH: scratch.searchPath(),
       PIP_INDEX_URL: "http://packages.test/simple",
       PIP_TRUSTED_HOST: "packages.test",
       // pip needs its usual retries: tinyproxy closes each connection unannounced, and pip may just have reused it.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { resolveImages, type ResolveOptions } from "../../core/images/resolve";
 import { loadClusterFile } from "../../core/config/files/load";
@@ -110,7 +110,7 @@ describe("resolveImages with a registry", function () {
 
   it("falls back to the final release's custom image for the last release candidate", async () => {
     using scratch = new Scratch();
-    await docker(["save", "--output", path.join(scratch.path, "1.7.1.tar"), first]);
+    await docker(["save", "--output", scratch.at("1.7.1.tar"), first]);
     const custom = { repository: "mesosphere/mesos-slave", tag: "{version}" };
     for (const image of [{ custom }, { archive: "{version}.tar" }]) {
       for (const [version, twin] of [
@@ -255,15 +255,12 @@ describe("resolveImages with a registry that requires a login", function () {
 
   it("pulls an image without leaking the credentials", async () => {
     using scratch = new Scratch();
-    const log = path.join(scratch.path, "words");
+    const log = scratch.at("words");
     const real = (process.env.PATH ?? "")
       .split(":")
       .map((folder) => path.join(folder, "docker"))
       .find((file) => existsSync(file));
-    chmodSync(
-      scratch.file("docker", `#!/bin/sh\necho "$@" >>${log}\nenv >>${log}\nexec ${real ?? ""} "$@"\n`),
-      0o755,
-    );
+    scratch.program("docker", `#!/bin/sh\necho "$@" >>${log}\nenv >>${log}\nexec ${real ?? ""} "$@"\n`);
     const before = process.env.PATH;
     const progress: string[] = [];
     let images: PlanInputs["images"];

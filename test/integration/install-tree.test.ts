@@ -11,9 +11,9 @@ import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
  * library inside the install tree and one system library.
  */
 class SmallTree extends Scratch {
-  readonly folder = path.join(this.path, "tree");
+  readonly folder = this.at("tree");
   /** A folder that simulates the system's library directory. */
-  readonly borrowed = path.join(this.path, "borrowed");
+  readonly borrowed = this.at("borrowed");
   readonly marker = uniqueName("tree");
 
   constructor() {
@@ -117,8 +117,8 @@ describe("an image built from a `make install` tree", function () {
     using tree = new SmallTree();
     rmSync(path.join(tree.folder, "usr/local/lib/libown.so.1"));
     rmSync(path.join(tree.borrowed, "libborrowed.so.1"));
-    const called = path.join(tree.path, "called");
-    chmodSync(tree.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
+    const called = tree.at("called");
+    tree.program("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`);
     const before = process.env.PATH;
     process.env.PATH = `${tree.path}:${before ?? ""}`;
     try {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
-import * as path from "node:path";
 import { labelled, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { fails, library, Project, succeeds } from "../helpers/library-project";
@@ -42,7 +41,7 @@ describe("the resources that use a Cluster", function () {
   }
 
   function takeLog(): string[] {
-    const file = path.join(project.path, "log");
+    const file = project.at("log");
     const lines = readFileSync(file, { encoding: "utf8", flag: "a+" }).match(/.+/g) ?? [];
     rmSync(file);
     return lines.sort();
@@ -78,11 +77,7 @@ describe("the resources that use a Cluster", function () {
   it("are created once it is ready", async () => {
     await update({});
     assert.equal(takeLog().length, 20);
-    assert.equal(
-      readFileSync(path.join(project.path, "early"), "utf8"),
-      "",
-      "a callback waited for the nodes",
-    );
+    assert.equal(readFileSync(project.at("early"), "utf8"), "", "a callback waited for the nodes");
     const { resources = [] } = (await project.state()).deployment;
     const position = (ending: string): number => resources.findIndex(({ urn }) => urn.endsWith(ending));
     assert.ok(position("/ready") > 0 && position("/ready") < position("::clusterName"));

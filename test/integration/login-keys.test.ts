@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import * as path from "node:path";
 import { refuseDeadAgent, withoutDeadAgent } from "../../core/pulumi/ssh-agent";
 import { Scratch } from "../helpers/harness";
 import { eventually } from "../helpers/mesos";
@@ -13,7 +12,7 @@ describe("the ssh agent of Pulumi's command provider", () => {
 
   beforeEach(async () => {
     scratch = new Scratch();
-    const socket = path.join(scratch.path, "agent");
+    const socket = scratch.at("agent");
     agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
     process.env.SSH_AUTH_SOCK = socket;
     await eventually("a listening ssh-agent", 30, () =>
@@ -32,7 +31,7 @@ describe("the ssh agent of Pulumi's command provider", () => {
   it("does not pass an unresponsive ssh-agent to Pulumi", async () => {
     assert.deepEqual(await withoutDeadAgent(), {});
     await refuseDeadAgent();
-    process.env.SSH_AUTH_SOCK = path.join(scratch.path, "nobody");
+    process.env.SSH_AUTH_SOCK = scratch.at("nobody");
     assert.deepEqual(await withoutDeadAgent(), { SSH_AUTH_SOCK: "" });
     await assert.rejects(refuseDeadAgent(), /does not answer \(\S+nobody\), .*\nunset SSH_AUTH_SOCK/);
     delete process.env.SSH_AUTH_SOCK;

@@ -38,10 +38,10 @@ describe("a stack that an earlier installation created", () => {
   for (const moved of ["Node", "package"] as const) {
     it(`runs its delete commands although that installation's ${moved} is gone${moved === "Node" ? " @soak" : ""}`, async () => {
       using scratch = new Scratch();
-      const link = path.join(scratch.path, "earlier");
+      const link = scratch.at("earlier");
       symlinkSync(targets[moved], link);
       const at = { ...targets, [moved]: link };
-      const deleted = path.join(scratch.path, "deleted");
+      const deleted = scratch.at("deleted");
       const name = uniqueName("moved");
       const { stack } = await openStack(name, () => {
         new command.local.Command("cleanup", {

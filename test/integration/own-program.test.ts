@@ -170,7 +170,7 @@ describe("a user's own program that was never deployed", function () {
   before(async () => {
     project = new Project(uniqueName("new"));
     await project.must("stack", "init", "dev");
-    salt = readFileSync(path.join(project.path, "Pulumi.dev.yaml"), "utf8");
+    salt = readFileSync(project.at("Pulumi.dev.yaml"), "utf8");
   });
   after(() => project[Symbol.dispose]());
 
@@ -188,7 +188,7 @@ describe("a user's own program that was never deployed", function () {
     write(`const build = new (require("@pulumi/command").local.Command)("build", { create: "mkdir built" });
       new Cluster("ci", ${JSON.stringify({ mesos, containers })}, { dependsOn: [build] });`);
     // From another folder, the config's path names the project.
-    const { code, stdout, stderr } = await preview(root, path.join(project.path, "Pulumi.dev.yaml"));
+    const { code, stdout, stderr } = await preview(root, project.at("Pulumi.dev.yaml"));
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /: 1 cluster unknown until the update/);
   });

@@ -28,7 +28,7 @@ describe("images for other platforms", () => {
 
   /** Loads a tiny image. Its shell is no program, so the kernel refuses it as it does without an emulator. */
   const load = async (name: string, platform: string): Promise<void> => {
-    const folder = path.join(scratch.path, uniqueName("layer"));
+    const folder = scratch.at(uniqueName("layer"));
     mkdirSync(path.join(folder, "bin"), { recursive: true });
     writeFileSync(path.join(folder, "bin", "sh"), `${name} for ${platform}`, { mode: 0o755 });
     const layers = [await pack(folder, `${folder}.tar`)];

@@ -33,7 +33,7 @@ describe("downloading Pulumi's plugins", () => {
     }).listen(0, "127.0.0.1");
     await once(server, "listening");
     env = {
-      PULUMI_HOME: path.join(scratch.path, "home"),
+      PULUMI_HOME: scratch.at("home"),
       PULUMI_PLUGIN_DOWNLOAD_URL_OVERRIDES: `^.*=http://127.0.0.1:${(server.address() as AddressInfo).port}`,
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "false",
     };
@@ -80,7 +80,7 @@ describe("downloading Pulumi's plugins", () => {
 
   it("downloads a plugin again if its installation was interrupted", async () => {
     await install("local").done;
-    const plugins = path.join(scratch.path, "home", "plugins");
+    const plugins = scratch.at("home", "plugins");
     writeFileSync(path.join(plugins, `resource-command-v${pluginVersions.command}.partial`), "");
     await install("local").done;
     assert.deepEqual(asked, ["docker", "command", "command"]);

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, request } from "node:http";
-import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
 import { docker } from "../../core/engine/docker";
@@ -49,7 +48,7 @@ describe("container and network removal", () => {
       });
       incoming.pipe(call.on("error", () => answer.destroy()));
     });
-    const socket = path.join(scratch.path, "docker.sock");
+    const socket = scratch.at("docker.sock");
     await once(proxy.listen(socket), "listening");
     const left = await removeLeftovers(name, `unix://${socket}`);
     return { left, atOnce };

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import * as path from "node:path";
 import { local } from "@pulumi/command";
 import { openStack } from "../../core/pulumi/stack";
 import { forgetStack } from "../helpers/forget-stack";
@@ -12,7 +11,7 @@ import { Scratch, uniqueName } from "../helpers/harness";
  */
 describe("replacing a machine in Pulumi", () => {
   const scratch = new Scratch();
-  const log = path.join(scratch.path, "log");
+  const log = scratch.at("log");
   const name = uniqueName("machine");
   const program = (type: string) => (): Promise<void> => {
     const machine = new local.Command("h1", { triggers: [type] }, { deleteBeforeReplace: true });

@@ -60,7 +60,7 @@ describe("the setup script behind a proxy", () => {
 
     const setup = path.join(root, "packages", "toolchain", "setup.js");
     const { code, stderr } = await outside(scratch.path, ["node", setup, "--only", "pulumi"], {
-      ...{ PATH: path.join(scratch.path, "bin"), XDG_CACHE_HOME: scratch.path, PULUMI_HOME: scratch.path },
+      ...{ PATH: scratch.at("bin"), XDG_CACHE_HOME: scratch.path, PULUMI_HOME: scratch.path },
       HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
       ...{ https_proxy: "", no_proxy: "", NO_PROXY: new URL(registry).hostname },
       NODE_OPTIONS: `--require ${scratch.file("no-fetch.js", noDirectFetch)}`,
@@ -68,7 +68,7 @@ describe("the setup script behind a proxy", () => {
     });
     assert.equal(code, 0, stderr);
     assert.deepEqual(tunnels, [`${server}:443`]);
-    const decision = readFileSync(path.join(scratch.path, "mesos-matrix", "toolchain.json"), "utf8");
+    const decision = readFileSync(scratch.at("mesos-matrix", "toolchain.json"), "utf8");
     assert.match(decision, /"pulumiRoot": ".*\/pulumi-home\/versions\/[\d.]+"/);
   });
 });

@@ -34,7 +34,7 @@ interface Backend {
 }
 
 function folder(scratch: Scratch, isCompressed: boolean): Backend {
-  const root = path.join(scratch.path, "backend");
+  const root = scratch.at("backend");
   mkdirSync(root);
   return {
     url: `file://${root}?metadata=skip`,
@@ -86,7 +86,7 @@ async function service(scratch: Scratch): Promise<Backend> {
     env: {
       ...cloud.fence,
       PULUMI_ACCESS_TOKEN: tokenOf("ann"),
-      PULUMI_CREDENTIALS_PATH: path.join(scratch.path, "login"),
+      PULUMI_CREDENTIALS_PATH: scratch.at("login"),
       MESOS_MATRIX_PULUMI_ROOT: pulumiVariant("cloudPulumi", scratch.path),
     },
     files: () => [...cloud.stacks.keys()],
@@ -112,7 +112,7 @@ for (const [kind, start] of Object.entries(backends))
     let backend: Backend;
     let environment: Disposable;
     const onMachine = (machine: string, passphrase = "team"): Disposable =>
-      withEnv({ XDG_STATE_HOME: path.join(scratch.path, machine), PULUMI_CONFIG_PASSPHRASE: passphrase });
+      withEnv({ XDG_STATE_HOME: scratch.at(machine), PULUMI_CONFIG_PASSPHRASE: passphrase });
     const read = async (): Promise<state.KnownStack> => {
       const answer = await state.readStack(name, backend.url);
       assert.ok(answer.kind === "found" && answer.copy === undefined, JSON.stringify(answer));
@@ -125,7 +125,7 @@ for (const [kind, start] of Object.entries(backends))
       environment = withEnv({
         ...backend.env,
         PULUMI_BACKEND_URL: backend.url,
-        XDG_STATE_HOME: path.join(scratch.path, "ann"),
+        XDG_STATE_HOME: scratch.at("ann"),
         PULUMI_CONFIG_PASSPHRASE: "team",
         PULUMI_CONFIG_PASSPHRASE_FILE: undefined,
       });

@@ -40,7 +40,7 @@ describe("a test that runs in test.image", () => {
     const files = readdirSync(scratch.path, { recursive: true, encoding: "utf8" });
     assert.equal(files.length, 11);
     assert.deepEqual(
-      files.filter((file) => lstatSync(path.join(scratch.path, file)).uid !== uid),
+      files.filter((file) => lstatSync(scratch.at(file)).uid !== uid),
       [],
     );
   });
@@ -49,7 +49,7 @@ describe("a test that runs in test.image", () => {
     "does not change the owner of older files or of files in other users' folders",
     () => {
       using scratch = new Scratch();
-      const [own = "", shared = ""] = ["own", "shared"].map((name) => path.join(scratch.path, name));
+      const [own = "", shared = ""] = ["own", "shared"].map((name) => scratch.at(name));
       for (const folder of [own, shared]) mkdirSync(folder);
       chownSync(own, uid, uid);
       const older = path.join(own, "older");

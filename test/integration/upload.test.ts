@@ -156,7 +156,7 @@ for (const [source, target, tag] of [
         await refused;
       }
       assert.deepEqual((await images()).split("\n").sort(), before.split("\n").sort());
-      assert.deepEqual(readdirSync(path.join(scratch.path, "mesos-matrix", "uploads")), []);
+      assert.deepEqual(readdirSync(scratch.at("mesos-matrix", "uploads")), []);
       assert.equal((await send(image)).how, "sent");
       await assertUsable(image, [big]);
     });

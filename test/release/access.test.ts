@@ -73,7 +73,7 @@ needsClusters(3).describe("the ways into a secured cluster with a user's contain
     return ended;
   }
 
-  const fileOf = (way: string): string => path.join(project.scratch.path, `${way}.json`);
+  const fileOf = (way: string): string => project.scratch.at(`${way}.json`);
   const probe = (way: string): string[] => [
     ...[process.execPath, require.resolve("../fixtures/programs/access-probe"), fileOf(way)],
     "${MESOS_MATRIX_MASTER}",

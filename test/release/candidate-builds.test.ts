@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, globSync, mkdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { apacheImage } from "../../core/images/sources/apache/apache";
@@ -49,7 +49,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
       ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix" },
       ...{ cluster: { mesos: { image: "apache" }, timings: "fast", ...cluster }, axes: { mesos }, test },
     };
-    const out = path.join(scratch.path, name);
+    const out = scratch.at(name);
     const file = scratch.file(`${name}.yaml`, JSON.stringify(matrix));
     const ended = await cli(["run", file, "--out", out], { seconds: 900 });
     const folder = path.dirname(globSync(`${out}/*/report.json`)[0] ?? assert.fail(ended.stderr));
@@ -63,13 +63,9 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
 
   /** Writes a tree whose master and agent exit at once. */
   const brokenTree = (name: string): string => {
-    mkdirSync(path.join(scratch.path, name, "usr/sbin"), { recursive: true });
     for (const program of ["mesos-master", "mesos-agent"])
-      chmodSync(
-        scratch.file(`${name}/usr/sbin/${program}`, "#!/bin/sh\necho out of order >&2\nexit 1\n"),
-        0o755,
-      );
-    return path.join(scratch.path, name);
+      scratch.program(`${name}/usr/sbin/${program}`, "#!/bin/sh\necho out of order >&2\nexit 1\n");
+    return scratch.at(name);
   };
 
   it("each run the sample framework as a candidate, and the reply says so", async () => {
@@ -125,7 +121,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
   });
 
   it("is named before a cluster starts if it cannot be used", async () => {
-    const empty = path.join(scratch.path, "empty");
+    const empty = scratch.at("empty");
     const foreign = brokenTree("foreign");
     // A program that was linked against a library of another system.
     const library = scratch.file("libother.c", "int other(void) { return 0; }");
@@ -147,7 +143,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
         /depends on libc6 \(>= 9\.9\), libevent-openssl-2\.1-7t64, which cannot be had on Debian/,
       ],
       [scratch.file("mesos.rpm", "not an archive"), /mesos\.rpm is not a Debian package/],
-      [path.join(scratch.path, "absent.deb"), /there is no file .*absent\.deb/],
+      [scratch.at("absent.deb"), /there is no file .*absent\.deb/],
     ];
     const values = cases.map(([file], i) => ({ version: `1.12.0-rc${i + 1}`, image: { deb: file } }));
     const { code, cells } = await run(values, { command: ["true"] });

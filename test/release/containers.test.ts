@@ -179,7 +179,7 @@ describe("the user's containers @soak", function () {
       );
       assert.match(stuck?.cause?.text ?? "", /^your container db fails its health check/);
       assert.ok(crash?.logs.some((log) => JSON.stringify(log).includes("-db.log")));
-      const written = [textsBelow(path.join(scratch.path, "runs")), stdout, stderr].join("\n");
+      const written = [textsBelow(scratch.at("runs")), stdout, stderr].join("\n");
       assert.doesNotMatch(written, new RegExp(`${token}|plain-Pa55word`));
       assert.deepEqual(await objectsOfRun(run), []);
     },
@@ -229,7 +229,6 @@ describe("the user's containers @soak", function () {
 
   it("gets through TLS, authentication and a failover, with a test in a built image", async () => {
     using scratch = new Scratch();
-    mkdirSync(path.join(scratch.path, "test"));
     scratch.file("test/Dockerfile", `FROM ${debian} AS test\nENV STAGE=test\nFROM test\nENV STAGE=other\n`);
     const script = [
       '[ "$STAGE" = test ] && exec 3<>"/dev/tcp/$MESOS_MATRIX_SCHEDULER_HOST/$MESOS_MATRIX_SCHEDULER_PORT"',
@@ -262,7 +261,6 @@ describe("the user's containers @soak", function () {
   it("are removed with their volumes by gc after kill -9", async () => {
     using scratch = new Scratch();
     const name = uniqueName("killed");
-    mkdirSync(path.join(scratch.path, "image"));
     scratch.file("image/Dockerfile", `FROM ${debian}\nVOLUME /unlisted\nCMD ["sleep", "600"]\n`);
     const cluster = {
       mesos: "1.11.0",
@@ -281,7 +279,7 @@ describe("the user's containers @soak", function () {
       const volumes = (await docker(["inspect", "--format", format, `${name}-db`])).trim().split(" ");
       assert.equal(volumes.length, 3);
       up.child.kill("SIGKILL");
-      process.kill(Number(readFileSync(path.join(scratch.path, "pid"), "utf8")), "SIGKILL");
+      process.kill(Number(readFileSync(scratch.at("pid"), "utf8")), "SIGKILL");
       await up.ended;
       assert.equal((await cli(["gc", name])).code, 0);
       assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
@@ -297,7 +295,6 @@ describe("the user's containers @soak", function () {
 
   it("are rebuilt in watch mode when their sources change", async () => {
     using scratch = new Scratch();
-    mkdirSync(path.join(scratch.path, "image"));
     scratch.file("image/Dockerfile", `FROM ${debian}\nCOPY word /\nCMD ["sleep", "600"]\n`);
     scratch.file("image/word", "first\n");
     using notes = new Scratch();
@@ -365,7 +362,7 @@ describe("a database, its migration and an application in a cluster from up", fu
   before(async () => {
     scratch = new Scratch();
     name = uniqueName("migrated");
-    mkdirSync(path.join(scratch.path, "image"));
+    mkdirSync(scratch.at("image"));
     const check = "HEALTHCHECK --interval=1h CMD touch /checked";
     scratch.file("image/Dockerfile", `FROM ${debian}\n${check}\nCMD ["sleep", "900"]\n`);
     ready = await up("1");

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import * as path from "node:path";
 import { existsSync, writeFileSync } from "node:fs";
 import type { RunReport } from "../../automation/report/run-report";
 import { eventually } from "../helpers/mesos";
@@ -22,8 +21,8 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
   it("continues with the next cell after the restart interrupts a test", async () => {
     using scratch = new Scratch();
     const host = lab.host(1);
-    const begun = path.join(scratch.path, "begun");
-    const again = path.join(scratch.path, "again");
+    const begun = scratch.at("begun");
+    const again = scratch.at("again");
     const script = `case $MESOS_MATRIX_MESOS_VERSION in
       1.7.3) touch ${begun}; until test -e ${again}; do sleep 0.2; done; echo "the cluster went away"; exit 9 ;;
     esac`;

@@ -67,7 +67,7 @@ describe("the installed library", function () {
     project.file("package.json", "{}");
     const packages = [`./${tarball}`, "@pulumi/pulumi@3.259.0", "jest@30.5.2", "vitest@4.1.12"];
     await must(["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", ...packages]);
-    mkdirSync(path.join(project.path, "test"));
+    mkdirSync(project.at("test"));
   });
   after(() => project[Symbol.dispose]());
 
@@ -97,7 +97,7 @@ describe("the installed library", function () {
       PULUMI_HOME: process.env.PULUMI_HOME ?? "",
       PULUMI_BACKEND_URL: `file://${state.path}`,
       PULUMI_CONFIG_PASSPHRASE: "test",
-      XDG_STATE_HOME: path.join(state.path, "ours"),
+      XDG_STATE_HOME: state.at("ours"),
     };
     const objects = (): Promise<string[]> => labelled(`mesos-matrix.cluster=${name}`);
     await must([process.execPath, "inline.js", "up"], project.path, env);

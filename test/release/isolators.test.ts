@@ -230,7 +230,7 @@ needsRoot("read the host's cgroups and mounts")
 
     it("runs a task from a container image without the Docker containerizer @soak", async () => {
       await using cluster = new AgentCluster();
-      const images = path.join(cluster.scratch.path, "images");
+      const images = cluster.scratch.at("images");
       mkdirSync(images);
       // Mesos expects an image archive that is named after the repository and contains the requested tag.
       await docker(["tag", debian, cluster.name]);

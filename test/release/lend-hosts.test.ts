@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import * as path from "node:path";
 import {
   type ClusterSettings,
   clusterSpec,
@@ -55,7 +54,7 @@ needsLab.describe("withCluster on an SSH host", function () {
     await assert.rejects(test, failure);
     assert.ok(progress.some((line) => line.startsWith("only clusters on this machine can be reused")));
     const [folder = ""] = readdirSync(scratch.path);
-    assert.match(readFileSync(path.join(scratch.path, folder, "story.txt"), "utf8"), /TASK_RUNNING/);
+    assert.match(readFileSync(scratch.at(folder, "story.txt"), "utf8"), /TASK_RUNNING/);
     await assert.rejects(fetch(`http://${master}/health`));
     assert.equal((await lab.host(1).must("sh", "-c", "docker ps -aq; docker volume ls -q")).trim(), "");
   });

@@ -14,7 +14,7 @@ describe("the example in which Marathon starts the scheduler", function () {
     async () => {
       await using project = new Project();
       for (const folder of ["examples/marathon", "examples/node-framework"])
-        cpSync(path.join(root, folder), path.join(project.scratch.path, folder), { recursive: true });
+        cpSync(path.join(root, folder), project.scratch.at(folder), { recursive: true });
       const run = async (...options: string[]): Promise<RunReport["cells"]> => {
         const { stdout, stderr } = await project.cli(
           "run",

@@ -32,16 +32,14 @@ class Sources extends Scratch {
 
   /** Saves these images to an archive, and removes them from the engine. */
   async archive(file: string, ...images: readonly string[]): Promise<void> {
-    await docker(["save", "--output", path.join(this.path, file), ...images], { timeout: 120 });
+    await docker(["save", "--output", this.at(file), ...images], { timeout: 120 });
     for (const name of images) await docker(["rmi", "--force", name]);
   }
 
   /** Creates a build context folder that contains this Dockerfile. */
   context(name: string, dockerfile: string): string {
-    const folder = path.join(this.path, name);
-    mkdirSync(folder, { recursive: true });
     this.file(path.join(name, "Dockerfile"), dockerfile);
-    return folder;
+    return this.at(name);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -126,7 +124,7 @@ describe("a cluster with custom images", function () {
   it("fails the readiness check if an image has the wrong commit or release candidate", async () => {
     const from = "mesos-acefa90695a3.tar";
     const to = "mesos-1.8.0-rc1.tar";
-    renameSync(path.join(sources.path, from), path.join(sources.path, to));
+    renameSync(sources.at(from), sources.at(to));
     const candidate = file(`{ version: "1.8.0-rc1", ${archived} }`, "{}");
     const wrong = await cli(["up", candidate, "--yes"]);
     assert.equal(wrong.code, 1, wrong.stderr);
@@ -134,7 +132,7 @@ describe("a cluster with custom images", function () {
       wrong.stderr,
       /master-1 runs Mesos 1\.8\.0 \(commit acefa90695a3\), but 1\.8\.0-rc1 was requested/,
     );
-    renameSync(path.join(sources.path, to), path.join(sources.path, "mesos-0123456789ab.tar"));
+    renameSync(sources.at(to), sources.at("mesos-0123456789ab.tar"));
     const between = file(`{ commit: "0123456789ab", base: "1.8.0-rc3", ${archived} }`, "{}");
     const other = await cli(["up", between, "--yes"]);
     assert.equal(other.code, 1, other.stderr);
@@ -145,7 +143,7 @@ describe("a cluster with custom images", function () {
   });
 
   it("fails to start if an archive is missing, is invalid or contains several images", async () => {
-    const archive = (file: string): ImageSource => ({ kind: "archive", file: path.join(sources.path, file) });
+    const archive = (file: string): ImageSource => ({ kind: "archive", file: sources.at(file) });
     assert.match(
       await resolved(archive("none.tar")),
       /there is no file .*none\.tar\ncreate one with docker save -o none\.tar/,
@@ -170,9 +168,9 @@ describe("a cluster with custom images", function () {
       dockerfile: undefined,
       args: {},
     });
-    assert.match(await resolved(build(path.join(sources.path, "nowhere"))), /there is no folder .*nowhere/);
-    mkdirSync(path.join(sources.path, "empty"));
-    assert.match(await resolved(build(path.join(sources.path, "empty"))), /there is no .*empty\/Dockerfile/);
+    assert.match(await resolved(build(sources.at("nowhere"))), /there is no folder .*nowhere/);
+    mkdirSync(sources.at("empty"));
+    assert.match(await resolved(build(sources.at("empty"))), /there is no .*empty\/Dockerfile/);
     const failing = sources.context("failing", `FROM ${base}\nRUN echo made-up-reason >&2 && exit 7\n`);
     const messages: string[] = [];
     const text = await resolved(build(failing), messages);

@@ -38,7 +38,7 @@ needsLab.describe("a matrix on hosts from another stack", () => {
 
   needsClusters(2).it("runs two cells concurrently on the same hosts, using separate ports", async () => {
     // Make each cell's test wait for the other test to start, so that the run passes only if both run concurrently.
-    const meet = path.join(scratch.path, "begun");
+    const meet = scratch.at("begun");
     const test = scratch.file(
       "test.js",
       `const fs = require("node:fs");
@@ -64,7 +64,7 @@ axes:
 test: { command: [node, ${test}], timeout: 5m }
 `,
     );
-    const out = path.join(scratch.path, "runs");
+    const out = scratch.at("runs");
     const run = await cli(["run", file, "--concurrency", "2", "--out", out, "--json"], { seconds: 600 });
     assert.equal(run.code, 0, run.stdout + run.stderr);
     const [folder = ""] = readdirSync(out);
@@ -110,9 +110,9 @@ test: { command: [node, ${test}], timeout: 5m }
         ...{ name: `h${n}`, address, port: 22, user: "root", hostKey, privateAddress: address },
         privateKey: readFileSync(lab.identity, "utf8"),
       }));
-      log = path.join(scratch.path, uniqueName("log"));
+      log = scratch.at(uniqueName("log"));
       listed = scratch.file(uniqueName("machines"), JSON.stringify({ hosts, log }));
-      return start([path.relative(root, process.execPath), machines, file, path.join(scratch.path, "made")], {
+      return start([path.relative(root, process.execPath), machines, file, scratch.at("made")], {
         env: { [machinesVariable]: listed },
         seconds: 600,
       });
@@ -138,7 +138,7 @@ test: { command: [node, ${test}], timeout: 5m }
       const passes = `[ "$MESOS_MATRIX_MESOS_VERSION" != ${versions[0] ?? ""} ]`;
       const { code, stderr } = await run(matrix("whole", passes, versions.slice(0, 2))).ended;
       assert.equal(code, 5, stderr);
-      const kept = readdirSync(path.join(scratch.path, "made"), { recursive: true, encoding: "utf8" });
+      const kept = readdirSync(scratch.at("made"), { recursive: true, encoding: "utf8" });
       for (const file of [
         "master-1.log",
         "agent-1.log",
@@ -168,7 +168,7 @@ test: { command: [node, ${test}], timeout: 5m }
     });
 
     it("replaces a lost machine, and runs its cell again", async () => {
-      const go = path.join(scratch.path, "go");
+      const go = scratch.at("go");
       const script = `until [ -e ${go} ]; do sleep 0.2; done; curl -sf "http://$MESOS_MATRIX_MASTER/version"`;
       const pending = run(matrix("lost", script, versions.slice(0, 1), 1));
       await pending.sees(/mesos=1\.4\.3: test on h1\n/);

@@ -22,7 +22,7 @@ class Team {
 
   constructor(readonly cloud: PulumiCloud) {
     const pulumiRoot = pulumiVariant("cloudPulumi", this.#scratch.path);
-    mkdirSync(path.join(this.#scratch.path, "mesos-matrix"));
+    mkdirSync(this.#scratch.at("mesos-matrix"));
     const decision = { pulumiRoot, pulumiHome: process.env.PULUMI_HOME ?? null };
     this.#scratch.file("mesos-matrix/toolchain.json", JSON.stringify(decision));
     this.ann = this.#machine("ann");

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync } from "node:fs";
-import * as path from "node:path";
 import { ACL, type Client } from "node-zookeeper-client";
 import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-tree";
 import type { RunReport } from "../../automation/report/run-report";
@@ -40,7 +39,7 @@ describe("the containers that outlast a reset", function () {
 
   /** Does something while a test runs on the warm cluster, and waits for the reset. */
   async function during(action: () => Promise<unknown>, exitCode = 0) {
-    const file = (name: string): string => path.join(project.scratch.path, name);
+    const file = (name: string): string => project.scratch.at(name);
     for (const name of ["go", "started"]) rmSync(file(name), { force: true });
     const before = await inspect(zookeeper);
     const run = project.cli("run", "matrix.yaml", "--reuse", "--json", "--out", "runs");

@@ -24,7 +24,7 @@ describe("a user's program with the installed package", () => {
       };
       const run = (...argv: string[]): Promise<string> => succeeds(outside(project.path, argv, env));
       const example = path.join(root, "examples", "unit-test");
-      cpSync(example, path.join(project.path, "program"), { recursive: true });
+      cpSync(example, project.at("program"), { recursive: true });
       project.file("package.json", "{}");
       project.file("Pulumi.yaml", "name: shop\nruntime: { name: nodejs, options: { typescript: false } }\n");
       // The same program on real Mesos, with outputs.

@@ -13,7 +13,7 @@ describe("a new cluster whose subnet is taken twice, just before Pulumi creates 
   let scratch: Scratch;
   let rival: string;
   let env: Record<string, string>;
-  const noted = (name: string): string => path.join(scratch.path, name);
+  const noted = (name: string): string => scratch.at(name);
   const linesOf = (name: string): string[] => readFileSync(noted(name), "utf8").split("\n").slice(0, -1);
   const command = (): string[] => [
     ...["sh", "-c", 'echo "${MESOS_MATRIX_MASTER%:*}" >"$0" && node "$1" 1'],

@@ -97,11 +97,11 @@ describe("a service as the test", () => {
     scratch.file("matrix.yaml", matrixFile({ cluster: { containers: { sut } }, test: { service } }));
     const run = start(["bin/mesos-matrix", "run", "matrix.yaml", "--out", "runs"], { cwd: scratch.path });
     await eventually("the test's start", 200, () =>
-      Promise.resolve(existsSync(path.join(scratch.path, "begun")) || undefined),
+      Promise.resolve(existsSync(scratch.at("begun")) || undefined),
     );
     run.child.kill("SIGINT");
     assert.equal((await run.ended).code, 130);
-    assert.deepEqual(await clustersIn(path.join(scratch.path, "runs")), []);
+    assert.deepEqual(await clustersIn(scratch.at("runs")), []);
   });
 
   it("runs test.command in a new container each time on a warm cluster with TLS @soak", async () => {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
-import * as path from "node:path";
 import { read } from "../helpers/docs/pages";
 import { root, Scratch, uniqueName } from "../helpers/harness";
 import { outside } from "../helpers/outside";
@@ -16,7 +15,7 @@ function scriptOf(page: string): string {
 describe("docs/walkthrough.md", () => {
   it("deploys the full cluster, fails its script with a test, and previews and applies an upgrade", async () => {
     using scratch = new Scratch();
-    const project = path.join(scratch.path, "project");
+    const project = scratch.at("project");
     mkdirSync(project);
     // A tarball is quicker than the git URL, which test/soak/install covers.
     const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
@@ -25,7 +24,7 @@ describe("docs/walkthrough.md", () => {
     const steps = scriptOf(read("docs/walkthrough.md"))
       .replaceAll(/\bfull\b/g, stack)
       .replace(`/Pulumi.${stack}.yaml >`, "/Pulumi.full.yaml >")
-      .replace("git+<repository>#<commit>", path.join(scratch.path, packed.stdout.trim()))
+      .replace("git+<repository>#<commit>", scratch.at(packed.stdout.trim()))
       .replace("$HOME", scratch.path)
       // Fail on one version, so that a single run shows both verdicts.
       .replace(

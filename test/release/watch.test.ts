@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, renameSync } from "node:fs";
-import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
@@ -30,7 +29,7 @@ describe("run --watch", function () {
     const { scratch } = project;
     // Save by renaming, so that a stall between truncating and writing a file cannot cause an extra round.
     const save = (name: string, text: string): void =>
-      renameSync(scratch.file(`${name}~`, text), path.join(scratch.path, name));
+      renameSync(scratch.file(`${name}~`, text), scratch.at(name));
     const saveMatrix = (matrix: Parameters<typeof matrixFile>[0]): void =>
       save("matrix.yaml", matrixFile(matrix));
     save(".gitignore", "broken\nignored\ntarget\n");
@@ -55,8 +54,8 @@ describe("run --watch", function () {
     await idle(running, 3);
 
     // The cluster is replaced by one that writes to the project, and that mounts the build's output.
-    const logs = path.join(scratch.path, "logs");
-    for (const name of ["logs", "target"]) mkdirSync(path.join(scratch.path, name));
+    const logs = scratch.at("logs");
+    for (const name of ["logs", "target"]) mkdirSync(scratch.at(name));
     const mounts = [
       { source: "logs", target: "/logs", readOnly: false },
       { source: "target", target: "/target" },
@@ -99,7 +98,7 @@ describe("run --watch", function () {
       ["passed on a new cluster"],
       ...Array<string[]>(5).fill(["passed on a warm cluster"]),
     ]);
-    const kept = readdirSync(path.join(scratch.path, "runs")).filter((name) => !name.startsWith("."));
+    const kept = readdirSync(scratch.at("runs")).filter((name) => !name.startsWith("."));
     // The second of these rounds has the newest result of 1.8.1.
     const expected = [...reports.slice(1, 2), ...reports.slice(-5)].map(({ run }) => run);
     assert.deepEqual(kept.sort(), expected.sort());

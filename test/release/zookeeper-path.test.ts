@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { Resolver } from "node:dns/promises";
 import { existsSync, readFileSync, rmSync } from "node:fs";
-import * as path from "node:path";
 import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-tree";
 import type { CellResult } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
@@ -26,7 +25,7 @@ describe("a cluster with a nested ZooKeeper path", function () {
 
   /** Does something while a test runs on the warm cluster, and waits for the reset. */
   async function during(action: (variable: Variable) => Promise<unknown>): Promise<CellResult> {
-    const file = (name: string): string => path.join(project.scratch.path, name);
+    const file = (name: string): string => project.scratch.at(name);
     for (const name of ["go", "started"]) rmSync(file(name), { force: true });
     const run = project.run();
     await Promise.race([run, until("the test", () => existsSync(file("started")) || undefined, 600)]);

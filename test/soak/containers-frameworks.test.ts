@@ -7,8 +7,16 @@ import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
 import { needsClusters, needsLab } from "../helpers/needs";
-import { askGreeter, assertPassed, callsOf, debian, exampleContainers } from "../helpers/containers-example";
-import { exampleTest, greeter, runMatrix } from "../helpers/containers-example";
+import {
+  askGreeter,
+  assertPassed,
+  callsOf,
+  debian,
+  exampleContainers,
+  exampleTest,
+  greeter,
+  runMatrix,
+} from "../helpers/containers-example";
 import { quietOptions, root, Scratch, start } from "../helpers/harness";
 
 const finished = { condition: "service_completed_successfully" };
@@ -24,7 +32,7 @@ async function javaScheduler(scratch: Scratch, hasLibrary: boolean): Promise<obj
     { ...(await apacheImage("1.11.0", quietOptions)), env: {}, keeper: true },
     quietOptions,
   );
-  cpSync(path.join(root, "test/soak/libmesos/target"), path.join(scratch.path, "java/target"), {
+  cpSync(path.join(root, "test/soak/libmesos/target"), scratch.at("java/target"), {
     recursive: true,
   });
   scratch.file("java/Dockerfile", `FROM ${reference}\nCOPY target /target\n`);
@@ -48,7 +56,7 @@ describe("a scheduler in a container", function () {
 
   it("may use libmesos, or the published client mesos-framework", async () => {
     using scratch = new Scratch();
-    const client = path.join(scratch.path, "client");
+    const client = scratch.at("client");
     cpSync(path.join(root, "examples/frameworks/mesos-framework"), client, { recursive: true });
     const installed = await finish(["npm", "ci", "--prefix", client, "--ignore-scripts"], { seconds: 300 });
     assert.equal(installed.code, 0, installed.stderr);

@@ -17,7 +17,7 @@ async function runBesideMarathon(command: readonly string[], drill: object, flag
   const file = scratch.file("matrix.yaml", matrixFile({ command, cluster, test: { drill, timeout: "4m" } }));
   const run = await cli(["run", file, "--json", "--out", scratch.path], { seconds: 480 });
   const report = JSON.parse(run.stdout) as RunReport;
-  const junit = readFileSync(path.join(scratch.path, report.run, "junit.xml"), "utf8");
+  const junit = readFileSync(scratch.at(report.run, "junit.xml"), "utf8");
   return { code: run.code, cell: report.cells[0]!, junit };
 }
 

@@ -29,10 +29,10 @@ needsLab.describe("a Docker engine that stops under a run", function () {
       .finally(() => (isOver = true));
     const duringTest = async (n: number, act: () => Promise<void>): Promise<void> => {
       await eventually(`test ${n}, or the end of the run`, 300, () =>
-        Promise.resolve(isOver || existsSync(path.join(scratch.path, `started-${n}`)) ? true : undefined),
+        Promise.resolve(isOver || existsSync(scratch.at(`started-${n}`)) ? true : undefined),
       );
       await act();
-      writeFileSync(path.join(scratch.path, `go-${n}`), "");
+      writeFileSync(scratch.at(`go-${n}`), "");
     };
     await duringTest(1, async () => {
       await engine.stopDocker();

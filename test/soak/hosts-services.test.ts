@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
-import * as path from "node:path";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
 import { eventually } from "../helpers/mesos";
@@ -42,7 +41,7 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
     );
     const up = await cli(["up", file], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
-    const listed = path.join(scratch.path, "endpoints.json");
+    const listed = scratch.at("endpoints.json");
     const command = `cp "$MESOS_MATRIX_CLUSTER_FILE" ${listed}.new && mv ${listed}.new ${listed} && exec sleep 900`;
     connected = start(["bin/mesos-matrix", "connect", name, "--", "sh", "-c", command], { seconds: 900 });
     await eventually("open tunnels", 120, () => Promise.resolve(existsSync(listed) || undefined));

@@ -30,7 +30,7 @@ const base = {
 class Scene {
   readonly name = uniqueName("apps");
   readonly scratch = new Scratch();
-  readonly env: Record<string, string> = { XDG_STATE_HOME: path.join(this.scratch.path, "state") };
+  readonly env: Record<string, string> = { XDG_STATE_HOME: this.scratch.at("state") };
 
   cli(...args: string[]): Promise<Ended> {
     return start(["bin/mesos-matrix", ...args], { env: this.env, seconds: 800 }).ended;
@@ -153,10 +153,7 @@ describe("the apps of a lasting cluster", function () {
     await succeeded(scene.up(cluster()));
     assert.equal((await taskOf("/web")).id, before[0]);
     scene.env.TOKEN = "second-token-4712";
-    assert.match(
-      (await scene.cli("preview", path.join(scene.scratch.path, "cluster.yaml"))).stdout,
-      /env\.\w+ changed/,
-    );
+    assert.match((await scene.cli("preview", scene.scratch.at("cluster.yaml"))).stdout, /env\.\w+ changed/);
     await succeeded(scene.up(cluster()));
     assert.match(await served(), /^second-token-4712 /);
     assert.equal((await taskOf("/boxed")).id, before[1]);

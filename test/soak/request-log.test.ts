@@ -35,7 +35,7 @@ async function logRequests(prefix: string): Promise<{ readonly log: string; read
   const log = readFileSync(path.resolve(scratch.path, out, cells[0]!.name, "test.log"), "latin1");
   assert.ok(!(log + stdout).includes(password));
   assert.match(log.slice(-100), /logged in with \[secret:\w+\]\n$/);
-  return { log, peak: Math.round(Number(readFileSync(path.join(scratch.path, "peak"), "utf8")) / 1024) };
+  return { log, peak: Math.round(Number(readFileSync(scratch.at("peak"), "utf8")) / 1024) };
 }
 
 describe("a test that logs 200 MB of requests", function () {

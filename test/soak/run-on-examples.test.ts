@@ -28,7 +28,7 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
   });
 
   const begin = (args: readonly string[], cwd = root): Running => {
-    const all = ["bin/mesos-matrix", "run", ...args, "--out", path.join(scratch.path, "runs"), "--json"];
+    const all = ["bin/mesos-matrix", "run", ...args, "--out", scratch.at("runs"), "--json"];
     return start(all, { cwd, env: withCompose(), seconds: 1700 });
   };
   const reportOf = ({ stdout, stderr, code }: Ended): RunReport => {
@@ -97,7 +97,7 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
   });
 
   it("has its local verdicts: Java on libmesos, in test.image", async () => {
-    const project = path.join(scratch.path, "java");
+    const project = scratch.at("java");
     cpSync(path.join(root, "examples/frameworks/java"), project, { recursive: true });
     const file = path.join(project, "matrix.yaml");
     const versions = ["1.4.3", "1.11.0"];

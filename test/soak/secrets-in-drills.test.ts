@@ -25,10 +25,10 @@ describe("a task's variable without a record", function () {
 
   async function assertHidden(isDown: string, config: object, reason: RegExp): Promise<void> {
     using scratch = new Scratch();
-    cpSync(path.join(root, "test/helpers/pairs/project/app"), path.join(scratch.path, "app"), {
+    cpSync(path.join(root, "test/helpers/pairs/project/app"), scratch.at("app"), {
       recursive: true,
     });
-    cpSync(path.join(root, "examples/node-framework"), path.join(scratch.path, "app/sample"), {
+    cpSync(path.join(root, "examples/node-framework"), scratch.at("app/sample"), {
       recursive: true,
     });
     const command = ["node", scratch.file("test.js", testUntil(isDown))];

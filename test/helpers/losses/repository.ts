@@ -43,7 +43,7 @@ export class Repository implements Disposable {
   use(tree = root): void {
     this.#tree = tree;
     if (this.tool !== "pulumi up") return;
-    const modules = path.join(this.#folder.path, "node_modules");
+    const modules = this.#folder.at("node_modules");
     rmSync(modules, { recursive: true, force: true });
     mkdirSync(modules);
     symlinkSync(tree, path.join(modules, "mesos-matrix"));
@@ -51,10 +51,7 @@ export class Repository implements Disposable {
   }
 
   addFiles(files: Readonly<Record<string, string>>): void {
-    for (const [name, text] of Object.entries(files)) {
-      mkdirSync(path.dirname(path.join(this.#folder.path, name)), { recursive: true });
-      this.#folder.file(name, text);
-    }
+    for (const [name, text] of Object.entries(files)) this.#folder.file(name, text);
   }
 
   write(cluster: object): void {
@@ -99,7 +96,7 @@ export class Repository implements Disposable {
   }
 
   async upWithSavedPlan(): Promise<Ended> {
-    const file = path.join(this.#backend.path, "plan.json");
+    const file = this.#backend.at("plan.json");
     await succeeds(this.#pulumi("preview", "--save-plan", file));
     return this.#pulumi("up", ...now, "--plan", file);
   }

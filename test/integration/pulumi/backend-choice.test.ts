@@ -1,6 +1,6 @@
 // These tests use real Pulumi and the stack of a released commit. A fake docker client stands in for its engine.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { type Ended, Scratch, start } from "../../helpers/harness";
@@ -19,14 +19,11 @@ class Machine extends Scratch {
   constructor() {
     super();
     // Only Pulumi is real. The engine is empty.
-    writeFileSync(`${this.path}/docker`, '#!/bin/sh\ncase "$*" in *inspect*) echo [] ;; esac', {
-      mode: 0o755,
-    });
+    this.program("docker", '#!/bin/sh\ncase "$*" in *inspect*) echo [] ;; esac');
   }
 
   write(file: string, content: object): void {
-    mkdirSync(path.dirname(path.join(this.folder, file)), { recursive: true });
-    writeFileSync(path.join(this.folder, file), JSON.stringify(content));
+    this.file(file, JSON.stringify(content));
   }
 
   addStack(backend: string): void {

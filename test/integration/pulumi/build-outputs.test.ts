@@ -22,7 +22,7 @@ describe("files that test.build creates", function () {
   let scratch: Scratch;
   beforeEach(() => {
     scratch = new Scratch();
-    mkdirSync(path.join(scratch.path, "out"));
+    mkdirSync(scratch.at("out"));
   });
   afterEach(() => scratch[Symbol.dispose]());
 
@@ -41,7 +41,7 @@ describe("files that test.build creates", function () {
       cluster: { apps, masters, agents },
     } of cells) {
       assert.match(JSON.stringify(apps), new RegExp(`"cmd":"${cmd}"`));
-      assert.deepEqual(masters.flags.acls, { file: path.join(scratch.path, "out/acls.json") });
+      assert.deepEqual(masters.flags.acls, { file: scratch.at("out/acls.json") });
       assert.equal(agents[0]?.resources, "cpus:3;mem:512");
       assert.equal(
         realpathSync(agents[0].mounts?.[0]?.source ?? ""),
@@ -91,7 +91,7 @@ describe("files that test.build creates", function () {
   });
 
   it("end the run with code 2 if the build did not create them", async () => {
-    const out = path.join(scratch.path, "runs");
+    const out = scratch.at("runs");
     const { code, stderr } = await cli(["run", write(), "--out", out]);
     assert.equal(code, 2, stderr);
     assert.match(stderr, /building the test[^]*out\/app\.json.*there is no such file/);

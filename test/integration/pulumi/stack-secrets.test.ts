@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import * as path from "node:path";
 import { readClusterFile } from "../../../automation/library/automation";
 import { pulumiProgram } from "../../../core/engine/pulumi-cli";
 import { Scratch } from "../../helpers/harness";
@@ -13,7 +12,7 @@ describe("a secret that Pulumi has put in a stack's config", function () {
     using scratch = new Scratch();
     using _ = withEnv({
       PULUMI_BACKEND_URL: `file://${scratch.path}`,
-      PULUMI_HOME: path.join(scratch.path, "home"),
+      PULUMI_HOME: scratch.at("home"),
       PULUMI_CONFIG_PASSPHRASE: undefined,
       PULUMI_CONFIG_PASSPHRASE_FILE: scratch.file("passphrase", " grüne Äpfel\n"),
     });

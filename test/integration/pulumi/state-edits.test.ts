@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import * as path from "node:path";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { exportState, followMovedHelpers, type KnownStack } from "../../../core/pulumi/stack-state";
 import { pulumiProgram } from "../../../core/engine/pulumi-cli";
 import { dropHosts } from "../../../automation/clusters/removal/drop-hosts";
@@ -31,7 +30,7 @@ describe("a stack's secrets", function () {
       using _ = withEnv({
         XDG_STATE_HOME: scratch.path,
         PULUMI_BACKEND_URL: `file://${scratch.path}`,
-        PULUMI_HOME: path.join(scratch.path, "home"),
+        PULUMI_HOME: scratch.at("home"),
         PULUMI_CONFIG_PASSPHRASE: "test",
         PULUMI_CONFIG_PASSPHRASE_FILE: undefined,
       });
@@ -48,10 +47,9 @@ describe("a stack's secrets", function () {
       });
       const { deployment: state } = await exportState(name);
       // This wrapper copies what Pulumi reads from its standard input.
-      const input = path.join(scratch.path, "input");
-      mkdirSync(path.join(scratch.path, "bin"));
+      const input = scratch.at("input");
       const wrapper = `#!/bin/sh\ntee -a '${input}' | '${pulumiProgram()}' "$@"\n`;
-      writeFileSync(path.join(scratch.path, "bin", "pulumi"), wrapper, { mode: 0o755 });
+      scratch.program("bin/pulumi", wrapper);
       using _wrapped = withEnv({ MESOS_MATRIX_PULUMI_ROOT: scratch.path });
 
       await edit({ name, state });

@@ -4,7 +4,6 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
-import * as path from "node:path";
 import { localBase } from "../../../core/images/debian-base";
 import type { ImageOptions } from "../../../core/images/registry/look-up";
 import { skopeoImage } from "../../../core/images/registry/schema-1/convert";
@@ -228,7 +227,7 @@ describe("the local image builder", function () {
 
   it("builds a working image from an install tree that has its libraries in /lib", async () => {
     using scratch = new Scratch();
-    const folder = path.join(scratch.path, "tree");
+    const folder = scratch.at("tree");
     mkdirSync(folder);
     const pack = `mkdir -p /tmp/tree/{lib,usr/sbin}; cd /tmp/tree; cp /usr/sbin/mesos-master usr/sbin; cp -L /usr/lib/mesos/{libmesos.so,VERSION} lib
       cp -L $(LD_LIBRARY_PATH=/usr/lib/mesos ldd lib/libmesos.so | awk '/=>/ && $1 !~ /^lib(c|m|dl|rt|pthread|resolv)\\.so/ { print $3 }') lib
@@ -242,7 +241,7 @@ describe("the local image builder", function () {
     } finally {
       await docker(["rm", "--force", container]);
     }
-    execFileSync("tar", ["-xf", path.join(scratch.path, "tree.tar"), "-C", folder]);
+    execFileSync("tar", ["-xf", scratch.at("tree.tar"), "-C", folder]);
     const image = await installTreeImage(
       { kind: "installTree", folder, base: undefined },
       "master",

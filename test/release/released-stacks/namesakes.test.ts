@@ -18,7 +18,7 @@ describe("two stacks with one name that 459712c7 has both tried to create", func
     const old = checkOut("459712c7", scratch);
     const config = `Pulumi.${name}.yaml`;
     const run = (who: string, tree: string, program: string, ...args: string[]): Promise<Ended> => {
-      const env = { XDG_STATE_HOME: path.join(scratch.path, who) };
+      const env = { XDG_STATE_HOME: scratch.at(who) };
       return start([path.relative(root, path.join(tree, "bin", program)), ...args], {
         cwd: tree,
         env,

@@ -67,7 +67,7 @@ for (const release of releases) {
       state = withOwnState(scratch);
       user = new UserSsh();
     });
-    beforeEach(() => run(path.join(scratch.path, "old"), "up", file(1)));
+    beforeEach(() => run(scratch.at("old"), "up", file(1)));
     after(async () => {
       user[Symbol.dispose]();
       state[Symbol.dispose]();

@@ -98,7 +98,7 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
     "keeps the existing cluster when a new cluster is declared earlier in the program",
     async () => {
       const name = uniqueName("components-old");
-      const folder = path.join(scratch.path, "program");
+      const folder = scratch.at("program");
       mkdirSync(folder);
       writeFileSync(
         path.join(folder, "Pulumi.yaml"),

@@ -92,7 +92,7 @@ describe("an arm64 engine in a virtual machine", function () {
         timeout: "25m",
       },
     };
-    const out = path.join(scratch.path, "out");
+    const out = scratch.at("out");
     const file = scratch.file("matrix.yaml", JSON.stringify(matrix));
     const { code, stdout, stderr } = await mesosMatrix("run", file, "--out", out, "--json");
     assert.equal(code, 0, stdout + stderr);

@@ -20,7 +20,7 @@ export function loadDebian(name: string, engine: string): Promise<void> {
 /** Copies images from this machine's engine to another. */
 export async function copyImages(names: readonly string[], engine: string): Promise<void> {
   using scratch = new Scratch();
-  const archive = path.join(scratch.path, "images.tar");
+  const archive = scratch.at("images.tar");
   await docker(["save", "--output", archive, ...names], { timeout: 600 });
   await docker(["load", "--input", archive], { engine, timeout: 600 });
 }
@@ -34,10 +34,7 @@ export async function stockArm64(apache: string, engine: string): Promise<void> 
   await docker(["tag", localBase, foreignBase(x86)], { engine });
   await loadDebian(localBase, engine);
   using scratch = new Scratch();
-  const node = await pack(rig.node, path.join(scratch.path, "node.tar"), [
-    "--transform=s,^,usr/local/,",
-    "bin/node",
-  ]);
+  const node = await pack(rig.node, scratch.at("node.tar"), ["--transform=s,^,usr/local/,", "bin/node"]);
   const config = { Env: [searchPath], Cmd: ["node"] };
   await loadImage(
     { name: "node:24-bookworm-slim", architecture: "arm64", layers: [rig.base, node], config },

@@ -83,7 +83,7 @@ needsLab.describe("Docker Engine 29", function () {
     const name = uniqueName("mesos");
     const { address, hostKey } = machine.host;
     const file = clusterFile(name, "1.11.0", {
-      target: { kind: "ssh", identity: path.join(scratch.path, "id"), hosts: [{ address, hostKey }] },
+      target: { kind: "ssh", identity: scratch.at("id"), hosts: [{ address, hostKey }] },
       agents: [agent, { ...agent, flags: { docker_mesos_image: mesosImage } }],
     });
     const options = { seconds: 900 };
@@ -109,7 +109,7 @@ needsLab.describe("Docker Engine 29", function () {
     for (const example of ["examples/quickstart.yaml", "examples/node-framework"])
       cpSync(path.join(root, example), machine.file(`project/${example}`), { recursive: true });
     await machine.handOver();
-    const key = path.join(scratch.path, "id");
+    const key = scratch.at("id");
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key);
     appendFileSync(path.join(machine.host.root, "root/.ssh/authorized_keys"), readFileSync(`${key}.pub`));
   });

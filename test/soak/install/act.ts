@@ -114,7 +114,7 @@ export class Act implements Disposable {
   }
 
   #path(...names: string[]): string {
-    return path.join(this.#scratch.path, ...names);
+    return this.#scratch.at(...names);
   }
 }
 

@@ -21,7 +21,7 @@ describe("the npm package on a Node that is too old", function () {
   let archives: Record<"working" | "wrong", string>;
   let programs: Record<16 | 20, string>;
   let state: "working" | "wrong" | "stalled" | "offline";
-  const at = (...names: string[]): string => path.join(scratch.path, ...names);
+  const at = (...names: string[]): string => scratch.at(...names);
   const cache = (): string => at("home", ".cache", "mesos-matrix", "node", `${version}-${process.arch}`);
 
   /** A private registry, which only the project's .npmrc names. */

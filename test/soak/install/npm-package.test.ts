@@ -10,7 +10,7 @@ import { installTools, nodePackage, pack } from "./packages";
 
 /** Installs a Node beside the project, and returns an environment in which it is first on PATH. */
 async function onNode(version: string, runner: CiRunner): Promise<Record<string, string>> {
-  const node = await installTools(path.join(runner.scratch.path, "tools"), nodePackage(version));
+  const node = await installTools(runner.scratch.at("tools"), nodePackage(version));
   return {
     PATH: [node, runner.pulumi.bin, process.env.PATH].join(path.delimiter),
     npm_config_audit: "false",
@@ -22,7 +22,7 @@ describe("mesos-matrix installed in CI as an npm package", () => {
     it(`runs the documented install commands and the GitHub example with npm ${version}`, async () => {
       using runner = new CiRunner();
       await runner.shell(`npm install --prefix ../tools --no-audit --no-fund npm@${version}`);
-      const npm = path.join(runner.scratch.path, "tools", "node_modules", ".bin");
+      const npm = runner.scratch.at("tools", "node_modules", ".bin");
       const folders = [npm, path.dirname(process.execPath), runner.pulumi.bin, process.env.PATH];
       const env = { PATH: folders.join(path.delimiter), npm_config_audit: "false" };
       assert.equal(await runner.shell("npm --version", env), `${version}\n`);
@@ -64,7 +64,7 @@ describe("mesos-matrix installed in CI as an npm package", () => {
       assert.equal(await runner.shell("find . -path '*/@pulumi/pulumi'"), "./node_modules/@pulumi/pulumi\n");
 
       await runner.shell("npx --no -- mesos-matrix --version", env);
-      assert.equal(existsSync(path.join(runner.scratch.path, "cache/mesos-matrix/node")), node === "20");
+      assert.equal(existsSync(runner.scratch.at("cache/mesos-matrix/node")), node === "20");
       await runner.shell("npx --no -- mesos-matrix run matrix.yaml --out runs", env);
 
       const own = new RegExp(`^v${node}\\.`, "m");
@@ -86,7 +86,7 @@ describe("mesos-matrix installed in CI as an npm package", () => {
     const offline = {
       ...env,
       npm_config_offline: "true",
-      npm_config_cache: path.join(runner.scratch.path, "empty"),
+      npm_config_cache: runner.scratch.at("empty"),
     };
     const tag = `$(docker images --format '{{.Repository}}:{{.Tag}}' mesos-matrix/${image.name})`;
 

@@ -33,7 +33,7 @@ describe("the project's own workflows", function () {
     assert.match((await pack("v0.0.1")).stderr, /"v0\.0\.1" does not match version/);
 
     await succeeds(pack(`v${version}`));
-    const out = path.join(clone.path, ".mesos-matrix", "release");
+    const out = clone.at(".mesos-matrix", "release");
     assert.deepEqual(readdirSync(out), [`mesos-matrix-${version}.tgz`, "notes.md"]);
     const notes = readFileSync(path.join(out, "notes.md"), "utf8");
     assert.deepEqual(notes.match(/^#.*|\]\(docs/gm), ["### New", "### Fixed", "### Upgrading"]);

@@ -10,7 +10,7 @@ describe("the package's tarball", function () {
   this.timeout(600_000);
   let scratch: Scratch;
   let tarball: string;
-  const packed = (name: string): string => path.join(scratch.path, "package", name);
+  const packed = (name: string): string => scratch.at("package", name);
   // The two linters are no dependencies, so that `npm ci` does not pay for them.
   const lint = (tool: string): Promise<string> =>
     succeeds(outside(scratch.path, ["npx", "--yes", tool, tarball]));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import * as http from "node:http";
 import * as net from "node:net";
 import * as path from "node:path";
@@ -141,9 +141,9 @@ describe("schema 1 image conversion", function () {
     using scratch = new Scratch();
     const answer = JSON.stringify({ Username: robot.username, Secret: robot.password });
     const helper = `#!/bin/sh\n[ "$1 $(cat)" = "get ${closed.address}" ] && echo '${answer}'\n`;
-    chmodSync(scratch.file("docker-credential-test", helper), 0o755);
+    scratch.program("docker-credential-test", helper);
     scratch.file("config.json", JSON.stringify({ credsStore: "test" }));
-    using _ = withEnv({ DOCKER_CONFIG: scratch.path, PATH: `${scratch.path}:${process.env.PATH}` });
+    using _ = withEnv({ DOCKER_CONFIG: scratch.path, PATH: scratch.searchPath() });
     assert.equal(await outcome(reference), "converted");
   });
 
@@ -191,7 +191,7 @@ describe("schema 1 image conversion", function () {
     using _ = withEnv({ DOCKER_CONFIG: scratch.path });
     const reference = `${secure.address}/${name}`;
     assert.match((await convert(reference, {}, quietOptions))?.engineMessage ?? "", /x509/);
-    const folder = path.join(scratch.path, "certs.d", secure.address);
+    const folder = scratch.at("certs.d", secure.address);
     mkdirSync(folder, { recursive: true });
     writeFileSync(path.join(folder, "ca.crt"), cert);
     assert.equal(await outcome(reference, {}), "converted");

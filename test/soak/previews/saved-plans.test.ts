@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { appendFileSync } from "node:fs";
-import * as path from "node:path";
 import { uniqueName } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { Project } from "../../helpers/library-project";
@@ -33,7 +32,7 @@ describe("pulumi up applies the saved plan of an update that", function () {
   };
   const write = (): void => {
     project.write(settings);
-    appendFileSync(path.join(project.path, "index.js"), dependent);
+    appendFileSync(project.at("index.js"), dependent);
   };
 
   before(async () => {

@@ -1,4 +1,3 @@
-import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { quietOptions, Scratch } from "../../helpers/harness";
@@ -16,7 +15,7 @@ describe("the previews of a stack's whole cluster", function () {
     registry = await LocalRegistry.start({ login: true });
     const { reference } = await apacheImage("1.11.0", quietOptions);
     const [repository = "", tag = ""] = reference.split(":");
-    const archive = path.join(scratch.path, "mesos.tar");
+    const archive = scratch.at("mesos.tar");
     await docker(["save", "--output", archive, reference], { timeout: 600 });
     values = { repository, tag, archive, registry: registry.address };
   });

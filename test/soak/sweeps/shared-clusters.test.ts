@@ -34,7 +34,7 @@ class Sweep extends Project {
 
   /** The cluster of each attempt so far. */
   used(): string[] {
-    const file = path.join(this.scratch.path, "used");
+    const file = this.scratch.at("used");
     return existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
   }
 
@@ -97,7 +97,7 @@ needsClusters(2).describe("a sweep without --reuse", function () {
     const messy = messyTest.map((arg) => `"${arg}"`).join(" ");
     const script = `if [ $n = 1 ]; then ${messy}; touch messy; else test -e messy; ${messy} look; touch clean; sleep 600; fi`;
     const running = sweep.begin(script, [], { cluster: fullCluster });
-    const isClean = () => existsSync(path.join(sweep.scratch.path, "clean"));
+    const isClean = () => existsSync(sweep.scratch.at("clean"));
     await until("the second baseline", () => isClean() || running.child.exitCode !== null || undefined, 600);
     running.child.kill("SIGINT");
     const report = await reportOf(running);

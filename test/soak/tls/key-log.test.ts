@@ -3,7 +3,6 @@ import { execFileSync, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import * as path from "node:path";
 import { Duplex } from "node:stream";
 import { connect } from "node:tls";
 import { preloadLibrary } from "../../../core/images/sources/preload";
@@ -36,7 +35,7 @@ describe("the library that logs TLS keys", function () {
       `logs the secret of a server with OpenSSL ${release}`,
       async () => {
         using scratch = new Scratch();
-        const at = (name: string): string => path.join(scratch.path, name);
+        const at = (name: string): string => scratch.at(name);
         const install = ["create", "-y", "-p", at("env"), "--override-channels", "-c", "conda-forge"];
         const installed = await runProgram("micromamba", [...install, `openssl=${release}`], {
           timeout: 600,

@@ -20,7 +20,7 @@ describe("leader.mesos", function () {
   /** Returns a matrix in which the Go scheduler knows this one address, and the test prints what it has seen. */
   async function goMatrix(scratch: Scratch, address: string): Promise<Parameters<typeof runMatrix>[1]> {
     const source = path.join(root, "test/soak/tls/one-address/main.go");
-    const build = ["build", "-o", path.join(scratch.path, "app/scheduler"), source];
+    const build = ["build", "-o", scratch.at("app/scheduler"), source];
     const built = await runProgram("go", build, { env: { CGO_ENABLED: "0" }, timeout: 600 });
     assert.equal(built.code, 0, built.stderr);
     const scheduler = {

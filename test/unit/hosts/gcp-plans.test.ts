@@ -9,7 +9,7 @@ import { violates } from "../../../core/gcp/policies";
 import { exceededQuotas } from "../../../core/gcp/quotas";
 import { machinePools } from "../../../core/placement/pools";
 import { root, Scratch } from "../../helpers/harness";
-import { finish, run } from "../../lab/run";
+import { finish } from "../../lab/run";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 
@@ -193,7 +193,7 @@ describe("Google Cloud error translation", () => {
 describe("waiting for a new machine's ssh port", () => {
   it("suggests setting sshFrom if the wait times out", async () => {
     using scratch = new Scratch();
-    run("chmod", "+x", scratch.file("ssh-keyscan", "#!/bin/sh\nexit 1\n"));
+    scratch.program("ssh-keyscan", "#!/bin/sh\nexit 1\n");
     const input = script(["reachable"], { MM_HOST: "h1", MM_ADDRESS: "127.0.0.1", MM_SECONDS: "0" });
     const { code, stderr } = await finish(
       ["env", `PATH=${scratch.path}:/usr/bin:/bin`, "sh", "-c", asUser()],

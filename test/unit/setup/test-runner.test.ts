@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { chmodSync, globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { root, Scratch } from "../../helpers/harness";
 import { load } from "./machine";
@@ -145,11 +145,8 @@ describe(".ci/run", () => {
   /** Runs it with an `npm` whose two scripts are the given shell commands. */
   function ci(quick: string, full: string, ...args: string[]): [number | null, string | undefined] {
     using scratch = new Scratch();
-    chmodSync(
-      scratch.file("npm", `#!/bin/sh\ncase $3 in test) ${quick} ;; test:full) ${full} ;; esac\n`),
-      0o755,
-    );
-    const env = { PATH: `${scratch.path}:${process.env.PATH}` };
+    scratch.program("npm", `#!/bin/sh\ncase $3 in test) ${quick} ;; test:full) ${full} ;; esac\n`);
+    const env = { PATH: scratch.searchPath() };
     const { status, stdout } = spawnSync(path.join(root, ".ci/run"), args, { env, encoding: "utf8" });
     return [status, stdout.trimEnd().split("\n").at(-1)];
   }
@@ -177,8 +174,8 @@ describe(".ci/run", () => {
     const results = [{ suite: "unit", passed: 5, failed: 1, reasons: ["a plan is sorted"] }];
     const summary = `require("./packages/toolchain/test-runner/summary").printSummary(${JSON.stringify(results)}, "")`;
     const npm = `#!/bin/sh\ncase $3 in test) node -e '${summary}' ;; *) echo 7 passed, 0 failed ;; esac\n`;
-    chmodSync(scratch.file("npm", npm), 0o755);
-    const env = { PATH: `${scratch.path}:${process.env.PATH}` };
+    scratch.program("npm", npm);
+    const env = { PATH: scratch.searchPath() };
     const { stdout } = spawnSync(path.join(root, ".ci/run"), { env, encoding: "utf8" });
     assert.match(stdout, /\nfailed in unit: a plan is sorted\n12 passed, 1 failed\n$/);
   });
