@@ -20,7 +20,7 @@ import {
   writeFiles,
 } from "../helpers/compose-project";
 import { assertPassed, debian, runMatrix, textsBelow, type Ran } from "../helpers/containers-example";
-import { cli, objectsOfRun, patient, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, objectsOfRun, patient, root, Scratch, uniqueName } from "../helpers/harness";
 
 const containers = { file: "compose.yaml", profiles: ["seeded"] };
 const services = ["app", "db", "migrate", "seed"];
@@ -178,10 +178,7 @@ describe("a team's Compose file @soak", function () {
     const limits = { mem_limit: "200m", cpus: 1, ulimits: { nofile: 4000 }, cap_add: ["SYS_PTRACE"] };
     const mesosMatrix = async (app: object, ...args: string[]): Promise<string> => {
       const cluster = { mesos: "1.11.0", containers: { ...containers, app } };
-      scratch.file(
-        "c.yaml",
-        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-      );
+      scratch.file("c.yaml", clusterText(cluster, name));
       const { code, stdout, stderr } = await cli(args, {
         cwd: scratch.path,
         seconds: 600,
@@ -237,7 +234,7 @@ describe("a team's Compose file @soak", function () {
     const name = uniqueName("shop");
     const agents = [{ containerizers: "docker,mesos", resources: "cpus:1;mem:256" }];
     const cluster = { mesos: "1.11.0", agents, containers: { file: "compose.yaml", services: ["db"] } };
-    scratch.file("c.yaml", JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }));
+    scratch.file("c.yaml", clusterText(cluster, name));
     try {
       const up = await cli(["up", "c.yaml", "--json"], {
         cwd: scratch.path,

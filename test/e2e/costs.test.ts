@@ -13,7 +13,7 @@ import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
-import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 import { engineSocket } from "../../core/model/node-paths";
@@ -210,7 +210,7 @@ describe("mesos-matrix resource usage", () => {
       timings: "fast",
       target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] },
     };
-    const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+    const file = clusterText(cluster, name);
     const up = ["up", scratch.file("cluster.yaml", file)];
     // This command usually opens 5 to 8 SSH sessions. Opening one per Docker request would take about 50.
     await costs(up, {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { cli, patient, Scratch } from "../helpers/harness";
+import type { CellResult } from "../../automation/report/run-report";
+import { cli, patient, reportOf, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { withImages } from "../helpers/with-images";
 
@@ -28,7 +28,7 @@ async function partition(
     scratch.path,
   ]);
   assert.notEqual(stdout, "", stderr);
-  return { code, cell: (JSON.parse(stdout) as RunReport).cells[0]! };
+  return { code, cell: reportOf(stdout).cells[0]! };
 }
 
 const outcomes = ({ drill }: CellResult): Record<string, string> =>

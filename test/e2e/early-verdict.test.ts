@@ -3,11 +3,10 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { stackFolder } from "../../core/pulumi/stack-folder";
-import type { RunReport } from "../../automation/report/run-report";
 import { workerOf } from "../../core/system/leftover-processes";
 import { eventually } from "../helpers/mesos";
 import { needsRoot } from "../helpers/needs";
-import { cli, objectsOfRun, Scratch, start } from "../helpers/harness";
+import { cli, objectsOfRun, reportOf, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 /** Runs a test that fails. The removal of its network is held up until the verdict is shown and `disturb` has run. */
@@ -30,7 +29,7 @@ async function disturbRemoval(disturb: (cluster: string) => void) {
   rmSync(hold);
 
   const { code, stdout, stderr } = await running.ended;
-  const { run, cells } = JSON.parse(stdout) as RunReport;
+  const { run, cells } = reportOf(stdout);
   assert.deepEqual([code, cells[0]?.verdict, stderr.match(/^✗ /gm)?.length], [5, "failed", 1], stderr);
   assert.deepEqual(await objectsOfRun(run), []);
   return cells[0]!;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, objectsOfRun, root, Scratch } from "../helpers/harness";
+import { cli, labelled, objectsOfRun, reportOf, root, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
@@ -32,7 +32,7 @@ needsClusters(3).describe("a failed matrix cell", function () {
     assert.equal(code, 5, stderr);
     table = stdout;
     const folder = /^report: (\S+)\/report\.html$/m.exec(stdout)?.[1] ?? "";
-    report = JSON.parse(readFileSync(path.join(folder, "report.json"), "utf8")) as RunReport;
+    report = reportOf(readFileSync(path.join(folder, "report.json"), "utf8"));
   });
   after(async () => {
     for (const { name, kept } of report.cells) if (kept) await cli(["down", name]);

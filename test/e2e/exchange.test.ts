@@ -16,7 +16,7 @@ import { apacheImage } from "../../core/images/sources/apache/apache";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { readDeployed } from "../../core/inventory/deployed";
 import { intendedFaults } from "../../core/records/fault-log";
-import type { CellResult, RunReport } from "../../automation/report/run-report";
+import type { CellResult } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { listContainers } from "../../core/engine/docker-queries";
 import type { ClusterPlan } from "../../core/model/plan";
@@ -24,7 +24,7 @@ import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, clustersIn, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clustersIn, quietOptions, reportOf, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { SteadyFramework } from "../helpers/steady-framework";
 
@@ -40,7 +40,7 @@ async function runCell(scratch: Scratch, matrix: string, ...flags: string[]): Pr
   const args = ["run", scratch.file("matrix.yaml", matrix), "--out", scratch.path, "--json", ...flags];
   const { code, stdout, stderr } = await cli(args, { env: secrets, seconds: 500 });
   assert.equal(code, 0, stderr + stdout);
-  const { run, cells } = JSON.parse(stdout) as RunReport;
+  const { run, cells } = reportOf(stdout);
   const file = scratch.at(run, cells[0]!.name, exchangeFile);
   return { cell: cells[0]!, file, exchange: readExchange(file) };
 }

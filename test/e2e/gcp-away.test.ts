@@ -6,7 +6,7 @@ import { ownProcess } from "../../core/system/process-name";
 import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { gcpTarget } from "../unit/gcp-fixtures";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * These tests use only the cluster's local metadata file. The cluster's machines do not respond, and Google
@@ -59,8 +59,8 @@ describe("an unreachable cluster on Google Cloud", () => {
       target: { kind: "gcp", project: "my-project", region: "europe-west1", sshFrom: ["203.0.113.7/32"] },
       mesos: { version: "1.11.0", image: "simulator" },
     };
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-    const { code, stderr } = await cli(["up", scratch.file("c.yaml", JSON.stringify(file))], { env });
+    const file = clusterText(cluster, name);
+    const { code, stderr } = await cli(["up", scratch.file("c.yaml", file)], { env });
     assert.notEqual(code, 0, stderr);
     assert.match(stderr, /sshFrom/);
     assert.notEqual(readRecord(name), undefined, stderr);

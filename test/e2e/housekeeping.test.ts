@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { ownProcess } from "../../core/system/process-name";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 interface Listed {
@@ -72,10 +72,7 @@ describe("mesos-matrix housekeeping", function () {
 
   before(async () => {
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast", ttl: "2h" };
-    const file = scratch.file(
-      "c.yaml",
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name: live, cluster }),
-    );
+    const file = scratch.file("c.yaml", clusterText(cluster, live));
     const { code, stderr } = await cli(["up", file], { env });
     assert.equal(code, 0, stderr);
     const past = "2020-01-01T00:00:00.000Z";

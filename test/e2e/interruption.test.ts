@@ -3,14 +3,11 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf, workerOf } from "../../core/system/leftover-processes";
 import { eventually } from "../helpers/mesos";
 import { needsClusters, needsRoot } from "../helpers/needs";
-import { cli, clustersIn, objectsOfRun, Scratch, start } from "../helpers/harness";
+import { cli, clustersIn, objectsOfRun, reportOf, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
-
-const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 
 describe("an interrupted mesos-matrix run", function () {
   it("stops immediately on a second Ctrl-C", async () => {
@@ -128,7 +125,7 @@ describe("an interrupted mesos-matrix run", function () {
         );
         assert.match(report.cells[1]?.warnings.join("\n") ?? "", /test\.log is incomplete: ENOSPC/);
         assert.match(report.warnings.join("\n"), /the reports in .* are not complete: ENOSPC/);
-        const kept = JSON.parse(readFileSync(path.join(report.out, "report.json"), "utf8")) as RunReport;
+        const kept = reportOf(readFileSync(path.join(report.out, "report.json"), "utf8"));
         assert.equal(kept.cells[0]?.verdict, "passed", "the results written earlier are intact");
         assert.deepEqual(await objectsOfRun(report.run), []);
       } finally {

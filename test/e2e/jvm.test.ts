@@ -4,11 +4,10 @@ import * as path from "node:path";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { withJava } from "../../core/images/sources/java";
 import { withCluster } from "../../automation/library/cluster";
-import type { RunReport } from "../../automation/report/run-report";
 import { parseCluster } from "../../core/config/cluster/cluster-file";
 import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
-import { cli, quietOptions, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, reportOf, root, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const checks = path.join(root, "test/soak/libmesos");
@@ -28,7 +27,7 @@ async function runCell(change: Parameters<typeof matrixFile>[0]) {
     seconds: 800,
   });
   assert.notEqual(stdout, "", stderr);
-  const report = JSON.parse(stdout) as RunReport;
+  const report = reportOf(stdout);
   const cell = report.cells[0]!;
   const log = path.join(report.out, cell.name, "test.log");
   assert.ok(existsSync(log), `the test did not start: ${cell.reason}`);
@@ -100,7 +99,7 @@ describe("a JVM framework @soak", function () {
       seconds: 800,
     });
     assert.equal(code, 0, stderr);
-    const { out, cells } = JSON.parse(stdout) as RunReport;
+    const { out, cells } = reportOf(stdout);
     const drivers = cells.map(
       ({ name }) => /^driver (.*)/m.exec(readFileSync(path.join(out, name, "test.log"), "utf8"))?.[1],
     );
@@ -118,7 +117,7 @@ describe("a JVM framework @soak", function () {
       },
     );
     assert.equal(code, 0, stderr);
-    const { cells } = JSON.parse(stdout) as RunReport;
+    const { cells } = reportOf(stdout);
     assert.deepEqual(
       cells.map(({ tests }) => [
         tests?.total,

@@ -6,13 +6,13 @@ import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
-import { labelled, uniqueName } from "../helpers/harness";
+import { clusterText, labelled, uniqueName } from "../helpers/harness";
 
 const mesos = { version: "1.11.0", image: "apache" };
 
 function clusterFile(project: Project, cluster: object, name = uniqueName("lend")): string {
-  const content = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-  return project.scratch.file("my cluster.yaml", JSON.stringify(content));
+  const content = clusterText(cluster, name);
+  return project.scratch.file("my cluster.yaml", content);
 }
 
 /** Waits without running any command of ours. */

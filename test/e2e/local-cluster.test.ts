@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, Scratch, uniqueName } from "../helpers/harness";
 import { withImages } from "../helpers/with-images";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { inOrder } from "../helpers/in-order";
@@ -93,7 +93,7 @@ describe("mesos-matrix with a local cluster", function () {
     using scratch = new Scratch();
     const preview = (version: string) => {
       const cluster = { mesos: { version, image: "apache" } };
-      const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+      const file = clusterText(cluster, name);
       return cli(["preview", scratch.file("cluster.yaml", file), "--detailed-exitcode"]);
     };
     const same = await preview("1.8.1");

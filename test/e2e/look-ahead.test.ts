@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
-import type { CellResult, RunReport } from "../../automation/report/run-report";
+import type { CellResult } from "../../automation/report/run-report";
 import { leftoverProcessesOf } from "../../core/system/leftover-processes";
 import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
@@ -12,6 +12,7 @@ import {
   labelled,
   objectsOfRun,
   patient,
+  reportOf,
   root,
   Scratch,
   start,
@@ -68,7 +69,7 @@ class TwoCells implements AsyncDisposable {
   async cells(expected: number): Promise<readonly CellResult[]> {
     const { code, stdout, stderr } = await this.running.ended;
     assert.equal(code, expected, stderr + stdout);
-    const { run, cells, out } = JSON.parse(stdout) as RunReport;
+    const { run, cells, out } = reportOf(stdout);
     assert.deepEqual(await objectsOfRun(run), []);
     assert.deepEqual(
       cells.flatMap(({ name }) => leftoverProcessesOf(name)),
@@ -161,7 +162,7 @@ needsClusters(2).describe("a run that looks ahead", function () {
       await using run = new TwoCells(["--reuse", "--fail-fast"], {}, project.path);
       await run.running.sees(isWaiting);
       run.finish(code);
-      return (JSON.parse((await run.running.ended).stdout) as RunReport).cells;
+      return reportOf((await run.running.ended).stdout).cells;
     };
     const first = await round(1);
     try {

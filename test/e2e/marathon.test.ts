@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import type { RunReport } from "../../automation/report/run-report";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../core/engine/docker";
 import { addressOf, eventually } from "../helpers/mesos";
 import { TestStack } from "../helpers/stack";
-import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "../helpers/harness";
+import { cli, labelled, objectsOfRun, patient, reportOf, Scratch, uniqueName } from "../helpers/harness";
 import { webTask } from "../helpers/web-task";
 import { inOrder } from "../helpers/in-order";
 
@@ -270,7 +269,7 @@ describe("a matrix with a Marathon axis @soak", function () {
     );
     const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
     assert.equal(code, 0, stderr + stdout);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     assert.deepEqual(
       report.cells.map(({ displayName, verdict }) => [displayName, verdict]),
       [

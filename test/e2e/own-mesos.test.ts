@@ -3,10 +3,9 @@ import { readFileSync } from "node:fs";
 import { parseDocument } from "yaml";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { zookeeperImage } from "../../core/images/sources/zookeeper";
-import type { RunReport } from "../../automation/report/run-report";
 import { finish } from "../lab/run";
 import { composeProgram, withCompose, writeFiles } from "../helpers/compose-project";
-import { cli, type Ended, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, type Ended, quietOptions, reportOf, Scratch, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 const ownVersion = "1.7.3";
@@ -113,7 +112,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
     assert.equal(ran.code, 0, ran.stdout + ran.stderr);
     for (const version of versions) assert.equal(textOf(`${version}.txt`), resultOn(version));
     assert.deepEqual(
-      (JSON.parse(ran.stdout) as RunReport).cells.map(({ agents }) => agents),
+      reportOf(ran.stdout).cells.map(({ agents }) => agents),
       versions.map((version) => [{ name: "agent-1", version, tasks: 1 }]),
     );
   }
@@ -143,7 +142,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
     });
     assert.equal(ran.code, 5, ran.stdout + ran.stderr);
     assert.match(textOf("1.11.0.txt"), /^TASK_FINISHED on master 1\.11\.0, agent 1\.7\.3/);
-    const [cell] = (JSON.parse(ran.stdout) as RunReport).cells;
+    const [cell] = reportOf(ran.stdout).cells;
     assert.match(cell?.reason ?? "", /^1 of 1 task ran .* on Mesos 1\.7\.3 \(worker\)/);
     assert.deepEqual(cell?.agents, [
       { name: "agent-1", version: "1.11.0", tasks: 0 },

@@ -6,13 +6,12 @@ import * as fc from "fast-check";
 import { readRecord, recordCluster } from "../../core/records/cluster-record";
 import { holdersOf } from "../../core/records/holds/hold";
 import { selectedEngine } from "../../core/inventory/own-engine";
-import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
-import { labelled, patient, root, type Running, uniqueName } from "../helpers/harness";
+import { clusterText, labelled, patient, reportOf, root, type Running, uniqueName } from "../helpers/harness";
 
 function clusterSettings(agents = 1): Record<string, unknown> {
   return {
@@ -24,7 +23,7 @@ function clusterSettings(agents = 1): Record<string, unknown> {
 
 function writeCluster(project: Project, file: string, name: string, agents: number): void {
   const cluster = { name, mesos: { version: "1.8.1", image: "apache" }, ...clusterSettings(agents) };
-  project.scratch.file(file, JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }));
+  project.scratch.file(file, clusterText(cluster));
 }
 
 describe("a test in a cell", () => {
@@ -41,7 +40,7 @@ describe("a test in a cell", () => {
     const test = { framework: false, timeout: "4m" };
     project.write({ versions: ["1.8.1"], cluster: clusterSettings(), command, test });
     const { stdout, stderr } = await project.cli("run", "matrix.yaml", "--json");
-    const [cell] = (JSON.parse(stdout) as RunReport).cells;
+    const [cell] = reportOf(stdout).cells;
     assert.equal(cell?.verdict, "passed", `${stderr}${cell?.testTail.join("\n")}`);
     assert.match(cell.testTail.join(""), /"version":"1\.11\.0"/);
     assert.match(readFileSync(project.scratch.at("refused"), "utf8"), /by process \d+ for a test/);

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
-import { cli, patient, Scratch, start } from "../helpers/harness";
+import { cli, patient, reportOf, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const careless = ["node", path.join(__dirname, "../fixtures/programs/careless-main.js")];
@@ -30,7 +29,7 @@ describe("a framework's mistake in the record of its cell", function () {
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 5, stderr);
     assert.match(stderr, loop);
-    assert.match((JSON.parse(stdout) as RunReport).cells[0]?.cause?.text ?? "", loop);
+    assert.match(reportOf(stdout).cells[0]?.cause?.text ?? "", loop);
 
     const master = cellFile(scratch.path, "master-1.log");
     assert.match(master, /HTTP POST for \/master\/api\/v1\/scheduler /);
@@ -50,7 +49,7 @@ describe("a framework's mistake in the record of its cell", function () {
     const args = ["run", scratch.file("matrix.yaml", config), "--json", "--out", scratch.path];
     const { code, stdout, stderr } = await cli(args, { seconds: 480 });
     assert.equal(code, 5, stdout + stderr);
-    const claims = (JSON.parse(stdout) as RunReport).cells[0]?.drill?.claims ?? [];
+    const claims = reportOf(stdout).cells[0]?.drill?.claims ?? [];
     const blame = "Mesos still waits for test to acknowledge TASK_RUNNING of task lone; send ACKNOWLEDGE";
     assert.deepEqual(
       claims

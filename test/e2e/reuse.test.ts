@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import type { RunReport } from "../../automation/report/run-report";
 import { cellMemory } from "../../core/checks/capacity";
 import { WarmClusters } from "../../automation/clusters/warm/warm-clusters";
 import { loadMatrixFile } from "../../core/config/files/load";
@@ -14,7 +13,7 @@ import { killWithWatchdog, marksOn } from "../helpers/drills/marks";
 import { TestScheduler } from "../helpers/scheduler";
 import { until } from "../helpers/until";
 import { fullCluster, messyTest, Project } from "../helpers/warm-project";
-import { labelled, patient } from "../helpers/harness";
+import { labelled, patient, reportOf } from "../helpers/harness";
 
 const quiet = { command: ["true"], test: { framework: false }, cluster: { masters: { flags: patient } } };
 /** Test settings whose command keeps running until a file named `go` exists. */
@@ -347,7 +346,7 @@ describe("a small warm cluster", function () {
     write({ command: ["sh", "-c", 'docker kill "$MESOS_MATRIX_CLUSTER-agent-1"; exit 1'] });
     try {
       const { stdout } = await project.cli("run", "matrix.yaml", "--reuse", "--keep", "on-failure", "--json");
-      const [cell] = (JSON.parse(stdout) as RunReport).cells;
+      const [cell] = reportOf(stdout).cells;
       assert.deepEqual([cell?.reused, cell?.kept], [true, true]);
       assert.match(cell?.cause?.text ?? "", /agent-1 was killed from outside/);
       assert.deepEqual(project.clusters(), []);

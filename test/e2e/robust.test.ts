@@ -4,10 +4,18 @@ import * as path from "node:path";
 import { simulatorImage } from "../../core/images/sources/simulator";
 import { removeLeftovers } from "../../core/inventory/engine-labels";
 import { stateDir } from "../../core/system/paths";
-import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
-import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  labelled,
+  objectsOfRun,
+  quietOptions,
+  reportOf,
+  Scratch,
+  start,
+  uniqueName,
+} from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { inOrder } from "../helpers/in-order";
 
@@ -147,6 +155,6 @@ describe("mesos-matrix under adverse conditions", function () {
     assert.match(down.stderr, /is in use by process \d+/);
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 0, stderr + stdout);
-    assert.deepEqual(await objectsOfRun((JSON.parse(stdout) as RunReport).run), []);
+    assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 });

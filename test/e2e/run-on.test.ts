@@ -9,7 +9,7 @@ import { BuildError } from "../../core/images/build/build-error";
 import { buildOnce } from "../../core/images/build/build-once";
 import { localBase } from "../../core/images/debian-base";
 import { docker } from "../../core/engine/docker";
-import { cli, quietOptions, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, reportOf, root, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
@@ -231,7 +231,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     await lab.host(1).reboot();
     project.file("rebooted", "");
     const { stdout, stderr } = await running.ended;
-    assert.deepEqual(outcomes(JSON.parse(stdout) as RunReport), ["passed on lab1"], stderr);
+    assert.deepEqual(outcomes(reportOf(stdout)), ["passed on lab1"], stderr);
     assert.match(stderr, /^lab1 joins the run$/m);
     assert.deepEqual(await leftovers(), []);
   });
@@ -255,7 +255,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     project.file("dead", "");
     const { stdout, stderr, code } = await running.ended;
     await lab.host(2).powerOn();
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     assert.deepEqual([code, outcomes(report)], [0, ["passed on lab1", "passed on lab1"]], stderr);
     assert.deepEqual(
       report.cells.flatMap(({ attempts }) => attempts),

@@ -14,6 +14,7 @@ import {
   patient,
   processesNamed,
   quietOptions,
+  reportOf,
   Scratch,
   start,
   uniqueName,
@@ -21,7 +22,6 @@ import {
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
-const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];
 
 describe("mesos-matrix run", function () {

@@ -4,11 +4,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import * as path from "node:path";
 import * as fc from "fast-check";
 import { stateDir } from "../../core/system/paths";
-import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { until } from "../helpers/until";
 import { run } from "../lab/run";
-import { cli, clustersIn, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clustersIn, clusterText, reportOf, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { type Planted, plantedValues } from "../helpers/secrets-client";
 
@@ -60,10 +59,7 @@ function clusterFile(scratch: Scratch, name: string, masters: object): string {
     timings: "fast",
     masters: { count: 1, ...masters },
   };
-  return scratch.file(
-    "c.yaml",
-    JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-  );
+  return scratch.file("c.yaml", clusterText(cluster, name));
 }
 
 describe("a secret in the config", function () {
@@ -109,7 +105,7 @@ describe("a secret in the config", function () {
     scratch.file("token.inspected", "");
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 0, stderr + stdout);
-    assert.equal((JSON.parse(stdout) as RunReport).cells[0]?.verdict, "passed");
+    assert.equal(reportOf(stdout).cells[0]?.verdict, "passed");
     const started = readFileSync(log, "utf8");
     for (const program of [/^wrapped docker /m, /pulumi up /, /\$0\.inspected/])
       assert.match(started, program);
@@ -158,7 +154,7 @@ describe("a secret in the config", function () {
       env: { PLANTED: secret, ...loggingArgv(scratch, argv) },
     });
     assert.equal(code, 5, stderr);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     const [cell] = report.cells;
     const mark = cell?.tests?.cases[0]?.message ?? "";
     assert.match(mark, /^\[secret:[\da-f]{8}\]$/);

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
 import { inOrder } from "../helpers/in-order";
-import { cli, patient, root, Scratch, type Ended } from "../helpers/harness";
+import { cli, patient, reportOf, root, Scratch, type Ended } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { messagesOf } from "../helpers/sweep-example";
 
@@ -56,7 +55,7 @@ describe("a cluster with TLS and authentication", function () {
     const args = ["run", scratch.file("matrix.yaml", config), "--json", "--strict", "--out", "runs"];
     const ended = await cli(args, { cwd: scratch.path, seconds: 560 });
     assert.equal(ended.code, 0, ended.stdout + ended.stderr);
-    const report = JSON.parse(ended.stdout) as RunReport;
+    const report = reportOf(ended.stdout);
     const [cell] = report.cells;
     assert.match(textsBelow(scratch.at("runs")), /the leading master is now [^]*1 tasks are running/);
     assert.deepEqual(cell?.warnings, []);
@@ -93,9 +92,7 @@ describe("a cluster with TLS and authentication", function () {
       const args = ["run", scratch.file("matrix.yaml", config), "--reuse", "--strict", "--out", "runs"];
       const ended = await cli(args, { cwd: scratch.path });
       const report = /^report: (.*)\.html$/m.exec(ended.stdout)?.[1] ?? assert.fail(ended.stderr);
-      const { cells } = JSON.parse(
-        readFileSync(path.resolve(scratch.path, `${report}.json`), "utf8"),
-      ) as RunReport;
+      const { cells } = reportOf(readFileSync(path.resolve(scratch.path, `${report}.json`), "utf8"));
       clusters.add(cells[0]?.cluster);
       assert.equal(ended.code, 5, ended.stdout + ended.stderr);
       assert.equal(clusters.size, 1, "the cluster was not reused");

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, Scratch, tearDown, uniqueName } from "../helpers/harness";
 import { services, serviceSteps, split } from "../helpers/service-steps";
 
 const clusterFile = (change: object = {}): string =>
@@ -40,12 +40,7 @@ describe("a cluster with Marathon, Mesos-DNS and a load balancer", () => {
     assert.equal(code, 0, stderr);
     endpoints = JSON.parse(stdout) as Endpoints;
   });
-  after(async () => {
-    const { code, stderr } = await cli(["down", name]);
-    scratch[Symbol.dispose]();
-    assert.equal(code, 0, stderr);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
+  after(() => tearDown(name, scratch));
 
   it("answers DNS queries on the local loopback address", async () => {
     const leader = split(endpoints.leader.address)[0];

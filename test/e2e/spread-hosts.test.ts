@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
-import { cli, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, reportOf, Scratch, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { until } from "../helpers/until";
@@ -65,7 +64,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
     const { code, stdout, stderr } = await run.ended;
     assert.equal(code, 0, stderr);
     assert.deepEqual(
-      (JSON.parse(stdout) as RunReport).cells.map(({ verdict }) => verdict),
+      reportOf(stdout).cells.map(({ verdict }) => verdict),
       ["passed", "passed", "passed"],
     );
     assert.match(stderr, / s on h1\b/);
@@ -81,7 +80,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
     scratch.file("go", "");
     const { code, stdout, stderr } = await run.ended;
     assert.equal(code, 0, stderr);
-    const { cells } = JSON.parse(stdout) as RunReport;
+    const { cells } = reportOf(stdout);
     assert.deepEqual(
       cells.map(({ verdict, machine, attempts }) => ({ verdict, machine, attempts })),
       Array(2).fill({ verdict: "passed", machine: "h2", attempts: [] }),
@@ -126,7 +125,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
       const up = (name: string, port: number): ReturnType<typeof cli> => {
         const apps = [{ ...app, portDefinitions: [{ port }] }];
         const cluster = { ...settings, mesos: { version: "1.11.0", image: "apache" }, timings: "fast", apps };
-        const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+        const text = clusterText(cluster, name);
         return cli(["up", "--yes", scratch.file(`${name}.yaml`, text)], { seconds: 300 });
       };
       const first = uniqueName("first");
@@ -156,10 +155,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
 
         const run = await cli(matrix(["1.11.0"], settings), { seconds: 120 });
         assert.equal(run.code, 3, run.stderr);
-        assert.match(
-          (JSON.parse(run.stdout) as RunReport).cells[0]!.reason,
-          /10000-20000 on h1.*is a lasting cluster/s,
-        );
+        assert.match(reportOf(run.stdout).cells[0]!.reason, /10000-20000 on h1.*is a lasting cluster/s);
       } finally {
         for (const name of [first, second]) await cli(["down", name], { seconds: 300 });
       }

@@ -9,7 +9,7 @@ import { Lab } from "../lab/lab";
 import { tracesOn } from "../lab/user-ssh";
 import { needsLab, needsRoot } from "../helpers/needs";
 import { SmallDisk } from "../helpers/small-disk";
-import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, Scratch, uniqueName } from "../helpers/harness";
 
 const mesos = { version: "1.11.0", image: "apache" };
 
@@ -111,8 +111,8 @@ needsLab.describe("a cluster on ssh hosts with its state on a small disk @soak",
     await lab.host(2).startEngine();
     const hosts = lab.hosts.map(({ address, hostKey }) => ({ address, hostKey }));
     const cluster = { mesos, agents: [{ count: 2 }], target: { kind: "ssh", identity: lab.identity, hosts } };
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-    await runOn(disk, "up", disk.file("c.yaml", JSON.stringify(file)));
+    const file = clusterText(cluster, name);
+    await runOn(disk, "up", disk.file("c.yaml", file));
   });
   after(async () => {
     using _disk = disk;

@@ -7,7 +7,7 @@ import { createTestContainer } from "../../automation/runs/test/test-container";
 import { docker } from "../../core/engine/docker";
 import { Addresses } from "../../core/model/subnet";
 import type { ClusterPlan } from "../../core/model/plan";
-import { cli, labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, root, Scratch, tearDown, uniqueName } from "../helpers/harness";
 import { run } from "../lab/run";
 import { split } from "../helpers/service-steps";
 import { nameSteps, probe, probedCluster, type Caller } from "../helpers/task-names";
@@ -30,12 +30,7 @@ describe("a local cluster with Mesos-DNS on 1.11.0, seen from inside", () => {
     endpoints = JSON.parse(up.stdout) as Endpoints;
     plan = (await readDeployed(name))!.applied!;
   });
-  after(async () => {
-    const { code, stderr } = await cli(["down", name]);
-    scratch[Symbol.dispose]();
-    assert.equal(code, 0, stderr);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
+  after(() => tearDown(name, scratch));
 
   const inTestImage: Caller = async (questions) => {
     const folders = { source: root, out: scratch.path };

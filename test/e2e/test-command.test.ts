@@ -4,11 +4,10 @@ import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, objectsOfRun, processesNamed, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, objectsOfRun, processesNamed, reportOf, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
-const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const base = "mesos-matrix/debian:bookworm";
 
 /** Reads a file from the output folder of a matrix cell. */

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport, Verdict } from "../../automation/report/run-report";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, objectsOfRun, Scratch } from "../helpers/harness";
+import { cli, objectsOfRun, reportOf, Scratch } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 /**
@@ -57,7 +57,7 @@ needsClusters(2).describe("a matrix run with passing, failing, flaky and incompa
     code = ended.code;
     progress = ended.stderr;
     assert.notEqual(ended.stdout, "", ended.stderr);
-    report = JSON.parse(ended.stdout) as RunReport;
+    report = reportOf(ended.stdout);
   });
 
   after(() => scratch[Symbol.dispose]());
@@ -118,7 +118,7 @@ needsClusters(2).describe("a matrix run with passing, failing, flaky and incompa
     const flags = ["--rerun", "failed", "--only", "mesos=1.4.3*", "--fail-fast"];
     const again = await cli(["run", file, "--out", scratch.path, "--json", ...flags]);
     assert.equal(again.code, 5, again.stderr);
-    const rerun = JSON.parse(again.stdout) as RunReport;
+    const rerun = reportOf(again.stdout);
     assert.deepEqual(
       rerun.cells.map(({ displayName }) => displayName),
       [`mesos=1.4.3 ${old}=1.4.3`],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { docker } from "../../core/engine/docker";
 import { TestScheduler, type TaskStatus } from "./scheduler";
 import { until } from "./until";
-import { cli, type Ended, Scratch, uniqueName } from "./harness";
+import { cli, clusterText, type Ended, Scratch, uniqueName } from "./harness";
 
 export const debian = "mesos-matrix/debian:bookworm";
 export const inDocker = (more = {}): object => ({
@@ -18,8 +18,8 @@ export class AgentCluster implements AsyncDisposable {
   up(keys: object, ...options: string[]): Promise<Ended> {
     const masters = { flags: { allocation_interval: "100ms" } };
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, masters, ...keys };
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name: this.name, cluster };
-    return cli(["up", this.scratch.file("cluster.yaml", JSON.stringify(file)), ...options], { seconds: 600 });
+    const file = clusterText(cluster, this.name);
+    return cli(["up", this.scratch.file("cluster.yaml", file), ...options], { seconds: 600 });
   }
 
   run(command: string, ...args: string[]): Promise<Ended> {

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { parse } from "yaml";
 import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { cli, root, type Ended, type Scratch } from "./harness";
+import { cli, reportOf, root, type Ended, type Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 type Container = Readonly<Record<string, unknown>> & { readonly environment?: object };
@@ -58,7 +58,7 @@ export async function runMatrix(
   const argv = ["run", scratch.file("matrix.yaml", text), "--json", "--strict", "--out", "runs", ...args];
   const ended = await cli(argv, { cwd: scratch.path, seconds: 800, env });
   assert.notEqual(ended.stdout, "", ended.stderr);
-  const report = JSON.parse(ended.stdout) as RunReport;
+  const report = reportOf(ended.stdout);
   return { ...ended, report: { ...report, out: path.resolve(scratch.path, report.out) } };
 }
 

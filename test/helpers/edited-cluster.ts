@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { docker } from "../../core/engine/docker";
-import { cli, type Ended, patient, Scratch, uniqueName } from "./harness";
+import { cli, clusterText, type Ended, patient, Scratch, uniqueName } from "./harness";
 
 /** A Dockerfile that declares its data folder as a volume, as those of postgres, mysql, mongo and redis do. */
 export const withDeclaredVolume = {
@@ -20,8 +20,8 @@ export class EditedCluster implements AsyncDisposable {
       masters: { flags: patient },
       ...settings,
     };
-    const config = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name: this.name, cluster };
-    this.scratch.file("cluster.yaml", JSON.stringify(config));
+    const config = clusterText(cluster, this.name);
+    this.scratch.file("cluster.yaml", config);
   }
 
   /** Runs `up` or `preview` on the file, and checks the exit code. Returns all that it printed. */

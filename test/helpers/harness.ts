@@ -1,9 +1,11 @@
+import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { badCommands } from "./advice";
+import type { RunReport } from "../../automation/report/run-report";
 import type { ImageOptions } from "../../core/images/registry/look-up";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { packageRoot, stateDir } from "../../core/system/paths";
@@ -126,6 +128,16 @@ export function cli(args: readonly string[], options?: Parameters<typeof start>[
   return start(["bin/mesos-matrix", ...args], options).ended;
 }
 
+/** Parses the report that `run --json` prints. */
+export function reportOf(json: string): RunReport {
+  return JSON.parse(json) as RunReport;
+}
+
+/** Returns the text of a cluster file. It is written as JSON, which is valid YAML. */
+export function clusterText(cluster: object, name?: string): string {
+  return JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+}
+
 /** A folder that a test fills. */
 export abstract class Folder {
   abstract readonly path: string;
@@ -189,6 +201,14 @@ export async function labelled(filter = "mesos-matrix.cluster"): Promise<string[
     docker(["volume", "ls", "--filter", `label=${filter}`, "--format", "{{.Name}}"]),
   ]);
   return all.flatMap((text) => text.split("\n").filter(Boolean)).sort();
+}
+
+/** Removes a cluster and the folder of its files. Fails if `down` fails, or leaves anything on the engine. */
+export async function tearDown(name: string, scratch: Scratch): Promise<void> {
+  const { code, stderr } = await cli(["down", name]);
+  scratch[Symbol.dispose]();
+  assert.equal(code, 0, stderr);
+  assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
 }
 
 /** Lists the containers, networks and volumes that are labelled with this run's id. */

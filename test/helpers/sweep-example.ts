@@ -5,7 +5,7 @@ import { exchangeFile, type Message, readExchange } from "../../automation/obser
 import { allWarm } from "../../core/records/warm-record";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { exampleContainers } from "./containers-example";
-import { cli, patient, root, Scratch } from "./harness";
+import { cli, patient, reportOf, root, Scratch } from "./harness";
 
 interface Settings {
   readonly axes: object;
@@ -62,7 +62,7 @@ export class RunFolder implements AsyncDisposable {
     ];
     const { stdout, stderr } = await cli([...argv, "--out", this.#out], { cwd: scratch.path, seconds: 3600 });
     assert.notEqual(stdout, "", stderr);
-    return JSON.parse(stdout) as RunReport;
+    return reportOf(stdout);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -5,8 +5,8 @@ import type { KnownCluster } from "../../core/inventory/known-clusters";
 import { allWarm, readWarm, warmStatus } from "../../core/records/warm-record";
 import { caretakerLock } from "../../automation/clusters/warm/caretaker";
 import { lockHolderOf } from "../../core/system/lock-file";
-import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { type Ended, patient, type Running, Scratch, start } from "./harness";
+import type { CellResult } from "../../automation/report/run-report";
+import { type Ended, patient, reportOf, type Running, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";
 import { until } from "./until";
 import { withEnv } from "./with-env";
@@ -46,7 +46,7 @@ export class Project implements AsyncDisposable {
   async run(...options: string[]): Promise<[CellResult, ...CellResult[]]> {
     const { code, stdout, stderr } = await this.cli("run", "matrix.yaml", "--reuse", "--json", ...options);
     assert.notEqual(stdout, "", stderr);
-    const { cells } = JSON.parse(stdout) as RunReport;
+    const { cells } = reportOf(stdout);
     assert.equal(code, 0, cells.flatMap(({ reason, testTail }) => [reason, ...testTail]).join("\n"));
     return cells as [CellResult, ...CellResult[]];
   }

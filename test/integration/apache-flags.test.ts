@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { docker } from "../../core/engine/docker";
 import type { MesosRole } from "../../core/mesos/flags/flags";
 import { presets } from "../../core/plan/containers/presets";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 
 describe("the flags of a cluster on image: apache", function () {
@@ -23,8 +23,8 @@ describe("the flags of a cluster on image: apache", function () {
       masters: { flags: asked, env: { MESOS_SLAVE_REMOVAL_RATE_LIMIT: "1/7mins" } },
       agents: [{ flags: { memory_profiling: true } }],
     };
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-    const { code, stderr } = await cli(["up", scratch.file("c.yaml", JSON.stringify(file))], {
+    const file = clusterText(cluster, name);
+    const { code, stderr } = await cli(["up", scratch.file("c.yaml", file)], {
       seconds: 800,
     });
     assert.equal(code, 0, stderr);

@@ -6,7 +6,7 @@ import { localPlan } from "../../core/inventory/deployed";
 import { docker } from "../../core/engine/docker";
 import { behaviours } from "../release/behaviours/all";
 import { fileServer, observe } from "../release/behaviours/behaviour";
-import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, tearDown, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf } from "../helpers/mesos";
 import { runTasks, type TaskUpdate } from "../helpers/small-frameworks";
@@ -37,20 +37,15 @@ describe("a real Mesos cluster with executor authentication and domain sockets",
         },
       ],
     };
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-    const { code, stderr } = await cli(["up", scratch.file("c.yaml", JSON.stringify(file))], {
+    const file = clusterText(cluster, name);
+    const { code, stderr } = await cli(["up", scratch.file("c.yaml", file)], {
       seconds: 800,
     });
     assert.equal(code, 0, stderr);
     master = await addressOf(`${name}-master-1`, 5050);
   });
 
-  after(async () => {
-    const { code, stderr } = await cli(["down", name]);
-    scratch[Symbol.dispose]();
-    assert.equal(code, 0, stderr);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
+  after(() => tearDown(name, scratch));
 
   describe("with tasks that fail", function () {
     inOrder(this);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../core/images/debian-base";
 import { preloadLibrary } from "../../core/images/sources/preload";
-import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish, type Finished } from "../lab/run";
@@ -32,8 +32,8 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
       target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] },
       agents: [{ resources: "cpus:2;mem:256", containerizers: "docker,mesos" }],
     };
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-    const up = await cli(["up", scratch.file("cluster.yaml", JSON.stringify(file))], { seconds: 500 });
+    const file = clusterText(cluster, name);
+    const up = await cli(["up", scratch.file("cluster.yaml", file)], { seconds: 500 });
     assert.equal(up.code, 0, up.stderr);
   });
   after(async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, tearDown, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 
 const SECRET = "s3cret-of-ops";
@@ -10,12 +10,7 @@ describe("a cluster that requires HTTP authentication", function () {
   const name = uniqueName("it");
   const scratch = new Scratch();
 
-  after(async () => {
-    const { code, stderr } = await cli(["down", name]);
-    scratch[Symbol.dispose]();
-    assert.equal(code, 0, stderr);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
+  after(() => tearDown(name, scratch));
 
   it("becomes ready when the readiness check uses the configured credentials", async () => {
     const credentials = { secret: { file: scratch.file("credentials", `ops ${SECRET}\n`) } };
@@ -23,10 +18,7 @@ describe("a cluster that requires HTTP authentication", function () {
       mesos: { version: "1.4.3", image: "apache" },
       flags: { authenticate_http_readonly: "true", credentials, http_credentials: credentials },
     };
-    const file = scratch.file(
-      "c.yaml",
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-    );
+    const file = scratch.file("c.yaml", clusterText(cluster, name));
     const { code, stdout, stderr } = await cli(["up", file]);
     assert.equal(code, 0, stderr);
     const master = await addressOf(`${name}-master-1`, 5050);

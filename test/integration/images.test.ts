@@ -6,7 +6,7 @@ import { loadClusterFile } from "../../core/config/files/load";
 import type { ClusterSpec, ImageSource, RegistrySpec } from "../../core/model/spec/spec";
 import type { PlanInputs } from "../../core/model/inputs";
 import { docker } from "../../core/engine/docker";
-import { Scratch, uniqueName } from "../helpers/harness";
+import { clusterText, Scratch, uniqueName } from "../helpers/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { LocalRegistry, robot, tinyImage } from "../helpers/registry";
 
@@ -118,10 +118,7 @@ describe("resolveImages with a registry", function () {
         ["1.7.1", undefined],
       ]) {
         const cluster = { registry: registry.address, mesos: { version, image } };
-        const file = scratch.file(
-          "c.yaml",
-          JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
-        );
+        const file = scratch.file("c.yaml", clusterText(cluster));
         const { masters } = await resolveImages(loadClusterFile(file), quiet);
         assert.deepEqual([masters?.id, masters?.sameCommitAs], [first, twin]);
       }

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { apacheImage } from "../../core/images/sources/apache/apache";
-import type { CellResult, RunReport } from "../../automation/report/run-report";
+import type { CellResult } from "../../automation/report/run-report";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
 import { debian } from "../helpers/containers-example";
-import { labelled, quietOptions, uniqueName } from "../helpers/harness";
+import { clusterText, labelled, quietOptions, reportOf, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 type Variables = Record<string, string>;
@@ -104,7 +104,7 @@ needsClusters(3).describe("the ways into a secured cluster with a user's contain
 
     const ran = await project.cli("run", "matrix.yaml", "--keep", "always", "--json");
     assert.notEqual(ran.stdout, "", ran.stderr);
-    cell = (JSON.parse(ran.stdout) as RunReport).cells[0]!;
+    cell = reportOf(ran.stdout).cells[0]!;
     clusters.push(cell.name);
     assert.equal(ran.code, 0, cell.reason + ran.stderr);
     note("run");
@@ -214,8 +214,8 @@ describe("up -- CMD with a container that crashes @soak", function () {
     const name = uniqueName("access");
     const containers = { db: { image: debian, command: ["sh", "-c", "echo giving up; exit 7"] } };
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, containers };
-    const content = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-    const file = project.scratch.file("cluster.yaml", JSON.stringify(content));
+    const content = clusterText(cluster, name);
+    const file = project.scratch.file("cluster.yaml", content);
     const { code, stdout, stderr } = await project.cli("up", file, "--", "echo", "it ran");
     assert.deepEqual([code, stdout], [4, ""], stderr);
     assert.match(

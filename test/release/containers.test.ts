@@ -20,7 +20,16 @@ import {
   runMatrix,
   textsBelow,
 } from "../helpers/containers-example";
-import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  clusterText,
+  labelled,
+  objectsOfRun,
+  quietOptions,
+  Scratch,
+  start,
+  uniqueName,
+} from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
@@ -122,7 +131,7 @@ describe("the user's containers @soak", function () {
       using scratch = new Scratch();
       const name = uniqueName("refused");
       const cluster = { mesos: "1.11.0", containers };
-      const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+      const text = clusterText(cluster, name);
       const { code, stderr } = await cli(["up", scratch.file("c.yaml", text)], { cwd: scratch.path });
       assert.equal(code, exitCode, stderr);
       assert.match(stderr, message);
@@ -266,10 +275,7 @@ describe("the user's containers @soak", function () {
       mesos: "1.11.0",
       containers: { db: { build: "image", volumes: ["rows:/data", "/cache"] } },
     };
-    const file = scratch.file(
-      "c.yaml",
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-    );
+    const file = scratch.file("c.yaml", clusterText(cluster, name));
     const command = ["sh", "-c", "echo $$ > pid; echo started >&2; exec sleep 600"];
     const up = start(["bin/mesos-matrix", "up", file, "--", ...command], { cwd: scratch.path, seconds: 800 });
     try {
@@ -354,7 +360,7 @@ describe("a database, its migration and an application in a cluster from up", fu
       },
     };
     const cluster = { mesos: "1.11.0", containers };
-    const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+    const text = clusterText(cluster, name);
     return must("up", scratch.file("c.yaml", text), "--yes");
   }
   const migrations = (): Promise<string> => docker(["logs", `${name}-migrate`]);

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { AgentCluster, finishes, inDocker, succeeds, volumeOwner } from "../helpers/agent-cluster";
-import { cli, labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, labelled, reportOf, root, Scratch, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 import { scalars } from "../helpers/scheduler";
 
@@ -21,7 +21,7 @@ needsClusters(2).describe("the example of a data store", function () {
     const run = async (text: string): Promise<RunReport["cells"]> => {
       const options = ["--reuse", "--concurrency", "2", "--out", scratch.path, "--json"];
       const { stdout } = await cli(["run", scratch.file("matrix.yaml", text), ...options]);
-      const { cells } = JSON.parse(stdout) as RunReport;
+      const { cells } = reportOf(stdout);
       for (const { cluster, name } of cells) clusters.add(cluster ?? name);
       return cells;
     };

@@ -8,7 +8,7 @@ import { apacheImage } from "../../core/images/sources/apache/apache";
 import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { TestScheduler } from "../helpers/scheduler";
-import { cli, labelled, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, quietOptions, Scratch, uniqueName } from "../helpers/harness";
 
 /**
  * A Perl HTTP server that responds to every request with its first argument. The second argument is its port.
@@ -74,7 +74,7 @@ describe("a Docker task on Mesos 1.7.3 @soak", () => {
       agents: [{ count: 2, containerizers: "docker,mesos", resources: "cpus:1;mem:256" }],
       apps: Object.entries(apps).map(([id, network]) => app(id, network)),
     };
-    const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
+    const file = clusterText(cluster);
     const up = await cli(["up", scratch.file("c.yaml", file), "--name", name, "--json"]);
     assert.equal(up.code, 0, up.stderr);
     endpoints = JSON.parse(up.stdout) as Endpoints;
@@ -151,7 +151,7 @@ describe("a Docker task with a containerised executor", () => {
       masters: { flags: { agent_ping_timeout: "15secs" } },
       agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:256", flags }],
     };
-    const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
+    const file = clusterText(cluster);
     try {
       const up = await cli(["up", scratch.file("c.yaml", file), "--name", name, "--json"]);
       assert.equal(up.code, 0, up.stderr);

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync, writeFileSync } from "node:fs";
-import type { RunReport } from "../../automation/report/run-report";
 import { eventually } from "../helpers/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { Scratch, start } from "../helpers/harness";
+import { reportOf, Scratch, start } from "../helpers/harness";
 
 needsLab.describe("mesos-matrix run during a Docker engine restart", function () {
   this.timeout(600_000);
@@ -54,7 +53,7 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
     writeFileSync(again, "");
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 3, stderr + stdout);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     assert.deepEqual(
       report.cells.map(({ verdict }) => verdict),
       ["error", "passed"],

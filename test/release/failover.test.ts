@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, patient, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, patient, Scratch, start, tearDown, uniqueName } from "../helpers/harness";
 import { addressOf, eventually, leadingState } from "../helpers/mesos";
 
 describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function () {
@@ -23,20 +23,12 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
         { count: 3, resources: "cpus:1;mem:512", flags: { zk_session_timeout: patient.zk_session_timeout } },
       ],
     };
-    const file = scratch.file(
-      "c.yaml",
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-    );
+    const file = scratch.file("c.yaml", clusterText(cluster, name));
     const { code, stderr } = await cli(["up", file]);
     assert.equal(code, 0, stderr);
     for (const n of [1, 2, 3]) masters.push(await addressOf(`${name}-master-${n}`, 5050));
   });
-  after(async () => {
-    const { code, stderr } = await cli(["down", name]);
-    scratch[Symbol.dispose]();
-    assert.equal(code, 0, stderr);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
+  after(() => tearDown(name, scratch));
 
   it("keeps a framework and its tasks running through a master failover", async () => {
     const env = await environment(name);

@@ -4,7 +4,7 @@ import { openStack } from "../../core/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, neverRegisters, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, neverRegisters, Scratch, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a process that a crashed engine has lost track of", function () {
   this.timeout(600_000);
@@ -19,8 +19,8 @@ needsLab.describe("a process that a crashed engine has lost track of", function 
       const up = (settings: object): string[] => {
         const target = { kind: "ssh", identity: lab.identity, hosts };
         const cluster = { target, mesos: { version: "1.11.0", image: "apache" }, ...settings };
-        const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-        return ["up", "--yes", scratch.file("cluster.yaml", JSON.stringify(file))];
+        const file = clusterText(cluster, name);
+        return ["up", "--yes", scratch.file("cluster.yaml", file)];
       };
       const oldAgent = async (): Promise<string> =>
         (await host.exec(["pgrep", "-af", "[f]ault_domain"])).stdout;

@@ -2,11 +2,10 @@ import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import type { RunReport } from "../../automation/report/run-report";
 import { SampleProject } from "../helpers/build-tools/sample-project";
 import { codeBlocks, read } from "../helpers/docs/pages";
 import { withCompose } from "../helpers/compose-project";
-import { cli, root, Scratch } from "../helpers/harness";
+import { cli, reportOf, root, Scratch } from "../helpers/harness";
 
 describe("docs/getting-started.md", () => {
   it("explains the sample's failure, and a CI job passes after the fix", async () => {
@@ -64,7 +63,7 @@ describe("the last steps of docs/getting-started.md", () => {
       writeFileSync(path.join(project.path, "matrix.yaml"), text);
       const { code, stdout, stderr } = await cli(["run", "matrix.yaml", "--strict", "--json"], options);
       assert.equal(code, 0, stderr);
-      const { cells } = JSON.parse(stdout) as RunReport;
+      const { cells } = reportOf(stdout);
       assert.deepEqual(
         cells.map(({ verdict }) => verdict),
         ["passed", "passed"],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { cpSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { root } from "../helpers/harness";
+import { reportOf, root } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 import { Project } from "../helpers/warm-project";
 
@@ -25,7 +25,7 @@ describe("the example in which Marathon starts the scheduler", function () {
           ...options,
         );
         assert.notEqual(stdout, "", stderr);
-        return (JSON.parse(stdout) as RunReport).cells;
+        return reportOf(stdout).cells;
       };
 
       const first = await run();

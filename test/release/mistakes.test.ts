@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import type { RunReport } from "../../automation/report/run-report";
-import { cli, root, Scratch } from "../helpers/harness";
+import { cli, reportOf, root, Scratch } from "../helpers/harness";
 
 const example = parse(readFileSync(path.join(root, "examples/drills.yaml"), "utf8")) as {
   cluster: { masters: object };
@@ -84,7 +83,7 @@ describe("a deliberate bug in the sample framework", function () {
     it(`is detected by the ${drill} drill (${mistake})${mistake === "no-acknowledgement" ? "" : " @soak"}`, async () => {
       const { code, stdout, stderr } = await run(mistake, drill);
       assert.equal(code, 5, stdout + stderr);
-      const [cell] = (JSON.parse(stdout) as RunReport).cells;
+      const [cell] = reportOf(stdout).cells;
       const failed = cell?.drill?.claims.filter(({ outcome }) => outcome === "failed") ?? [];
       assert.deepEqual(
         failed.map(({ id }) => id),

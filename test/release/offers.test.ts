@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
 import { AgentCluster, succeeds } from "../helpers/agent-cluster";
-import { cli, type Ended, Scratch } from "../helpers/harness";
+import { cli, type Ended, reportOf, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { scalars } from "../helpers/scheduler";
 
@@ -71,7 +70,7 @@ describe("a framework's own executor that exits with its agent", () => {
     const { code, stdout, stderr } = await run("executor", "1.11.0", { drill: "agent-restarts" }, "--json");
     assert.equal(code, 5, stdout + stderr);
     assert.match(
-      (JSON.parse(stdout) as RunReport).cells[0]!.reason,
+      reportOf(stdout).cells[0]!.reason,
       /^task job became .*its executor brittle did not survive/,
     );
   });

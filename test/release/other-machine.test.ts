@@ -8,7 +8,7 @@ import { run } from "../lab/run";
 import { configureSshd, tracesOn } from "../lab/user-ssh";
 import { succeeds, Workstation } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
-import { Scratch, uniqueName } from "../helpers/harness";
+import { clusterText, Scratch, uniqueName } from "../helpers/harness";
 
 const now = ["--yes", "--skip-preview"];
 const wrongPassphrase = { PULUMI_CONFIG_PASSPHRASE: "another" };
@@ -145,10 +145,7 @@ needsLab.describe(
     const scene = new Scene();
     const file = (machine: Workstation, agents: number): string => {
       const cluster = { mesos: { version: "1.11.0", image: "apache" }, ...scene.settings(agents) };
-      return machine.file(
-        "cluster.yaml",
-        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
-      );
+      return machine.file("cluster.yaml", clusterText(cluster));
     };
     const up = (): string[] => ["up", file(scene.second, 2)];
     const down = ["down", scene.name];

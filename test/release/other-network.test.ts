@@ -6,7 +6,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { OwnEngine } from "../lab/own-engine";
 import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
-import { objectsOfRun, patient, root, Scratch } from "../helpers/harness";
+import { clusterText, objectsOfRun, patient, reportOf, root, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { ownCertificate } from "../unit/own-certificates";
 
@@ -37,7 +37,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       },
     );
     assert.equal(code, 5, stderr + stdout);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     const log = cellFile(report, "test.log");
     assert.match(report.cells[0]?.reason ?? "", /exit code 7/, log);
     assert.equal(report.cells[0]?.reached, true);
@@ -114,16 +114,13 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
         "${mesosMatrix}" run "${file}" --out runs --json`);
       assert.equal(code, 0, stderr + stdout);
       assert.match(stderr, /^project\nmounted\nmaster [\d.]+\.21:5050\n1$/m);
-      assert.equal((JSON.parse(stdout) as RunReport).cells[0]?.tests?.total, 1);
+      assert.equal(reportOf(stdout).cells[0]?.tests?.total, 1);
       assert.equal((await engine.run(["docker", "ps", "--all", "--quiet"])).stdout, "");
     });
 
     it("fails early if the Docker engine cannot see a mounted folder", async () => {
       const cluster = { mesos: "1.11.0", agents: [{ mounts: [{ source: "/mnt/jars", target: "/jars" }] }] };
-      const file = scratch.file(
-        "c.yaml",
-        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
-      );
+      const file = scratch.file("c.yaml", clusterText(cluster));
       const { code, stderr } = await inJob(`mkdir jars; "${mesosMatrix}" up "${file}"`);
       assert.equal(code, 3, stderr);
       assert.match(stderr, /the Docker engine runs elsewhere and cannot see \/mnt\/jars\n/);

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { ACL, type Client } from "node-zookeeper-client";
 import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-tree";
-import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { containerProcesses, inspectContainers, listContainers } from "../../core/engine/docker-queries";
 import { inZookeeper } from "../../core/connection/zookeeper-session";
@@ -10,7 +9,7 @@ import { TestScheduler } from "../helpers/scheduler";
 import { until } from "../helpers/until";
 import { writeNode } from "../helpers/zookeeper-client";
 import { Project } from "../helpers/warm-project";
-import { patient } from "../helpers/harness";
+import { patient, reportOf } from "../helpers/harness";
 
 describe("the containers that outlast a reset", function () {
   this.timeout(900_000);
@@ -47,7 +46,7 @@ describe("the containers that outlast a reset", function () {
     await action().finally(() => project.scratch.file("go", `${exitCode}`));
     const { stdout, stderr } = await run;
     assert.notEqual(stdout, "", stderr);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     const [cell] = report.cells;
     assert.deepEqual([cell?.reused, cell?.verdict], [true, exitCode === 0 ? "passed" : "failed"]);
     await project.reaches(cluster, "ready");

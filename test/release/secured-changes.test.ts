@@ -9,7 +9,17 @@ import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { ownCertificate } from "../unit/own-certificates";
-import { cli, patient, quietOptions, root, Scratch, uniqueName, vendorImage } from "../helpers/harness";
+import {
+  cli,
+  clusterText,
+  patient,
+  quietOptions,
+  reportOf,
+  root,
+  Scratch,
+  uniqueName,
+  vendorImage,
+} from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
@@ -24,7 +34,7 @@ async function succeeds(args: readonly string[], cwd = root): Promise<string> {
 
 async function passes(scratch: Scratch, config: Parameters<typeof matrixFile>[0]): Promise<RunReport> {
   const file = scratch.file("matrix.yaml", matrixFile(config));
-  return JSON.parse(await succeeds(["run", file, "--json", "--strict"], scratch.path)) as RunReport;
+  return reportOf(await succeeds(["run", file, "--json", "--strict"], scratch.path));
 }
 
 describe("a secured cluster", function () {
@@ -37,7 +47,7 @@ describe("a secured cluster", function () {
     const up = (version: string, count: number): Promise<string> => {
       const agents = [{ count, resources, flags: { http_command_executor: true } }];
       const cluster = { ...secured, name, mesos: { version, image: "apache" }, agents, readyTask: true };
-      const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
+      const file = clusterText(cluster);
       return succeeds(["up", scratch.file("cluster.yaml", file)]);
     };
     const identity = async (): Promise<string[]> => [

@@ -6,7 +6,7 @@ import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { configureSshd, tracesOn, UserSsh } from "../lab/user-ssh";
 import { needsLab } from "../helpers/needs";
-import { cli, uniqueName } from "../helpers/harness";
+import { cli, clusterText, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a cluster on hosts that only the user's ssh configuration reaches", function () {
   this.timeout(900_000);
@@ -87,10 +87,7 @@ needsLab.describe("a cluster on hosts that only the user's ssh configuration rea
   it("runs a test that the hosts can connect to, and is removed afterwards", async () => {
     const file = user.file("cluster.yaml");
     const hosts = ["inner", `root@${lab.host(2).address}:2222`];
-    writeFileSync(
-      file,
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster: cluster(hosts) }),
-    );
+    writeFileSync(file, clusterText(cluster(hosts)));
     const test = 'echo "at $MESOS_MATRIX_HOST_IP"; exec node examples/node-framework/main.js';
     const { code, stdout, stderr } = await cli(
       ["up", file, "--name", uniqueName("ssh"), "--", "sh", "-c", test],

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
 import { overlaps } from "../../core/model/subnet-choice";
-import { cli, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, reportOf, root, Scratch, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 
@@ -56,7 +55,7 @@ fi`;
     const file = scratch.file("matrix.yaml", matrixFile({ command: command() }));
     const { code, stdout, stderr } = await cli(["run", file, "--out", noted("runs"), "--json"], { env });
     assert.equal(code, 0, stderr);
-    const [cell] = (JSON.parse(stdout) as RunReport).cells;
+    const [cell] = reportOf(stdout).cells;
     assert.deepEqual([cell?.verdict, cell?.attempts, cell?.warnings], ["passed", [], []]);
     assertMoved();
   });

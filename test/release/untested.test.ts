@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
-import { cli, clustersIn, objectsOfRun, patient, Scratch } from "../helpers/harness";
+import { cli, clustersIn, objectsOfRun, patient, reportOf, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
@@ -40,7 +39,7 @@ describe("a strict run in which the test starts its framework in only one cell",
       seconds: 550,
     });
     assert.equal(code, 5, stderr + stdout);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     assert.deepEqual(
       report.cells.map(({ verdict, contact, untested, unverified }) => [
         verdict,
@@ -84,7 +83,7 @@ describe("a strict run whose test command only replays an old result @soak", fun
     const flags = ["--strict", "--retry", "1", "--keep", "on-failure", "--out", scratch.path, "--json"];
     const { code, stdout, stderr } = await cli(["run", file, ...flags], { seconds: 550 });
     assert.equal(code, 5, stderr + stdout);
-    const [cell] = (JSON.parse(stdout) as RunReport).cells;
+    const [cell] = reportOf(stdout).cells;
     assert.deepEqual(
       [cell?.verdict, cell?.untested, cell?.kept, cell?.attempts.map(({ reason }) => reason)],
       ["failed", true, true, ["the test reached no node of its cluster"]],

@@ -4,7 +4,7 @@ import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { withImages } from "../helpers/with-images";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
 
 describe("an upgrade of a cluster with the user's containers", function () {
   this.timeout(900_000);
@@ -20,7 +20,7 @@ describe("an upgrade of a cluster with the user's containers", function () {
       agents: [{ version, resources: "cpus:1;mem:512" }],
       containers: { db: idle, scheduler: { ...idle, environment: { V: "${MESOS_MATRIX_MESOS_VERSION}" } } },
     };
-    const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+    const text = clusterText(cluster, name);
     return scratch.file("cluster.yaml", text);
   };
   const versions = async (): Promise<unknown[]> => {

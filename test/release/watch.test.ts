@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, renameSync } from "node:fs";
 import type { RunReport } from "../../automation/report/run-report";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
-import { patient, type Running } from "../helpers/harness";
+import { patient, reportOf, type Running } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
@@ -91,7 +91,7 @@ describe("run --watch", function () {
       ...["changed: litter", ...littering, ...littering, ...littering, ...littering],
       ...["mesos=1.11.0", "the verdicts above may be out of date: log-N changed"],
     ]);
-    const reports = stdout.split(/(?<=^\}\n)/m).map((text) => JSON.parse(text) as RunReport);
+    const reports = stdout.split(/(?<=^\}\n)/m).map((text) => reportOf(text));
     assert.deepEqual(reports.map(summary), [
       ["passed on a new cluster", "failed on a warm cluster"],
       ["passed on a warm cluster", "passed on a warm cluster"],

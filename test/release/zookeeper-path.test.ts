@@ -5,7 +5,7 @@ import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-t
 import type { CellResult } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { inspectContainers } from "../../core/engine/docker-queries";
-import { patient, uniqueName } from "../helpers/harness";
+import { clusterText, patient, uniqueName } from "../helpers/harness";
 import { services } from "../helpers/service-steps";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
@@ -106,7 +106,7 @@ describe("a cluster with a nested ZooKeeper path", function () {
     const name = uniqueName("zp");
     const run = (verb: string, keys: object, ...options: string[]): ReturnType<Project["cli"]> => {
       const cluster = { mesos: { version: "1.11.0", image: "apache" }, ...keys };
-      const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+      const text = clusterText(cluster, name);
       return project.cli(verb, project.scratch.file("cluster.yaml", text), ...options);
     };
     try {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { localBase } from "../../core/images/debian-base";
 import { docker } from "../../core/engine/docker";
 import { taskContainers } from "../../core/engine/task-containers";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf } from "../helpers/mesos";
 import { TestScheduler } from "../helpers/scheduler";
@@ -30,7 +30,7 @@ for (const version of ["1.4.3", "1.11.0"])
         .slice(0, groups)
         .map((group) => ({ resources: "cpus:0;mem:0;disk:100", attributes: { rack }, ...group }));
       const cluster = { mesos: { version, image: "apache" }, agents, confirm: ["tasks-lost"] };
-      const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+      const text = clusterText(cluster, name);
       return cli(["up", scratch.file("cluster.yaml", text)], { seconds: 400 });
     };
     let master: string;

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
-import { cli, patient, Scratch } from "../helpers/harness";
+import { cli, patient, reportOf, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 /** Runs one cell in which Marathon and an app are running before the test. Marathon is simulated, and Mesos is real. */
@@ -16,7 +15,7 @@ async function runBesideMarathon(command: readonly string[], drill: object, flag
   };
   const file = scratch.file("matrix.yaml", matrixFile({ command, cluster, test: { drill, timeout: "4m" } }));
   const run = await cli(["run", file, "--json", "--out", scratch.path], { seconds: 480 });
-  const report = JSON.parse(run.stdout) as RunReport;
+  const report = reportOf(run.stdout);
   const junit = readFileSync(scratch.at(report.run, "junit.xml"), "utf8");
   return { code: run.code, cell: report.cells[0]!, junit };
 }

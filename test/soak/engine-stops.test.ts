@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { RunReport } from "../../automation/report/run-report";
 import { eventually } from "../helpers/mesos";
 import "../lab/images";
 import { OwnEngine } from "../lab/own-engine";
 import { needsLab } from "../helpers/needs";
-import { Scratch } from "../helpers/harness";
+import { reportOf, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 needsLab.describe("a Docker engine that stops under a run", function () {
@@ -41,7 +40,7 @@ needsLab.describe("a Docker engine that stops under a run", function () {
     await duringTest(2, () => engine.stopDocker());
     const { code, stdout, stderr } = await running;
     assert.equal(code, 3, stderr + stdout);
-    const { cells, out } = JSON.parse(stdout) as RunReport;
+    const { cells, out } = reportOf(stdout);
     const [first, second] = cells;
     assert.deepEqual(
       [first?.verdict, first?.reason, first?.cause?.id],

@@ -4,7 +4,7 @@ import { inOrder } from "../helpers/in-order";
 import { until } from "../helpers/until";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, start, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a cluster on hosts that start without images", function () {
   inOrder(this);
@@ -35,10 +35,7 @@ needsLab.describe("a cluster on hosts that start without images", function () {
       mesosDns: { version: "0.6.0", image: "go", domain },
       target: { kind: "ssh", user: "root", identity: lab.identity, hosts },
     };
-    return scratch.file(
-      `${version}.yaml`,
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-    );
+    return scratch.file(`${version}.yaml`, clusterText(cluster, name));
   };
   const succeeds = async (...args: string[]): Promise<{ stdout: string; stderr: string }> => {
     const result = await cli(args, limit);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../core/engine/docker";
-import { cli, start, type Ended, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, start, type Ended, Scratch, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, eventually } from "../helpers/mesos";
 import { needsLab } from "../helpers/needs";
@@ -37,8 +37,8 @@ class Scene {
   }
 
   up(cluster: object, ...options: string[]): Promise<Ended> {
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name: this.name, cluster };
-    return this.cli("up", this.scratch.file("cluster.yaml", JSON.stringify(file)), ...options);
+    const file = clusterText(cluster, this.name);
+    return this.cli("up", this.scratch.file("cluster.yaml", file), ...options);
   }
 
   async remove(): Promise<void> {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
 import { readableLines, stackWith, unreadableLines } from "../fixtures/pulumi-yaml";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { shellContainer } from "../helpers/shell-containers";
 import { TestStack } from "../helpers/stack";
@@ -26,7 +26,7 @@ describe("an update with a command that cannot run", function () {
       marathon: { version: "1.7.216", image: "simulator" },
       ...change,
     };
-    const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+    const text = clusterText(cluster, name);
     const began = performance.now();
     const { code, stderr } = await cli(["up", scratch.file("c.yaml", text), "--keep", "--yes"]);
     return { code: code ?? undefined, stderr, seconds: (performance.now() - began) / 1000 };

@@ -3,8 +3,7 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import type { RunReport } from "../../automation/report/run-report";
-import { patient, root, Scratch } from "../helpers/harness";
+import { patient, reportOf, root, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const password = "c0rrect-h0rse";
@@ -31,7 +30,7 @@ async function logRequests(prefix: string): Promise<{ readonly log: string; read
     "--quiet",
   ];
   const { stdout } = await promisify(execFile)("python3", ["-c", measure, ...run], { cwd: scratch.path });
-  const { out, cells } = JSON.parse(stdout) as RunReport;
+  const { out, cells } = reportOf(stdout);
   const log = readFileSync(path.resolve(scratch.path, out, cells[0]!.name, "test.log"), "latin1");
   assert.ok(!(log + stdout).includes(password));
   assert.match(log.slice(-100), /logged in with \[secret:\w+\]\n$/);

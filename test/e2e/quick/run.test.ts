@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { RunReport } from "../../../automation/report/run-report";
-import { cli, objectsOfRun, Scratch, start } from "../../helpers/harness";
+import { cli, objectsOfRun, reportOf, Scratch, start } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { withImages } from "../../helpers/with-images";
 import { needsClusters } from "../../helpers/needs";
@@ -36,7 +35,7 @@ describe("mesos-matrix run", () => {
     running.child.kill("SIGINT");
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 130, stderr);
-    const report = JSON.parse(stdout) as RunReport;
+    const report = reportOf(stdout);
     assert.equal(report.cells[0]?.verdict, "interrupted");
     assert.deepEqual(await objectsOfRun(report.run), []);
   });

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import type { CellResult, RunReport } from "../../../automation/report/run-report";
-import { cli, root, Scratch } from "../harness";
+import type { CellResult } from "../../../automation/report/run-report";
+import { cli, reportOf, root, Scratch } from "../harness";
 
 export const { toolPrograms } = createRequire(path.join(root, "package.json"))(
   "./packages/toolchain/rigs/build-tools.js",
@@ -78,7 +78,7 @@ export class SampleProject {
       options,
     );
     assert.ok(code === 0 || code === 5, stderr);
-    const { out, cells } = JSON.parse(stdout) as RunReport;
+    const { out, cells } = reportOf(stdout);
     assert.deepEqual(
       cells.map(({ displayName, verdict, name }) => [
         displayName,

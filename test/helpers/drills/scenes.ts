@@ -3,7 +3,7 @@ import { deployedPlan } from "../../../core/inventory/deployed";
 import type { DrillResult } from "../../../automation/report/run-report";
 import type { ClusterDrill } from "../../../core/model/spec/drill-spec";
 import { queryLeader } from "../../../core/observation/ask";
-import { cli, Scratch, start } from "../harness";
+import { cli, clusterText, Scratch, start } from "../harness";
 import { until } from "../until";
 
 /** Master timeouts that keep the drills quick but are still long enough for a busy machine. */
@@ -33,8 +33,8 @@ export function drillCluster(version: string, zookeepers = 3): object {
 
 export async function bringUp(name: string, cluster: object): Promise<void> {
   using scratch = new Scratch();
-  const document = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-  const up = await cli(["up", scratch.file("cluster.yaml", JSON.stringify(document))], { seconds: 600 });
+  const document = clusterText(cluster, name);
+  const up = await cli(["up", scratch.file("cluster.yaml", document)], { seconds: 600 });
   assert.equal(up.code, 0, up.stderr);
 }
 

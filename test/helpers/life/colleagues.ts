@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { finish } from "../../lab/run";
 import { succeeds, Workstation } from "../../lab/workstation";
-import { type Ended, type Running, Scratch, start, uniqueName } from "../harness";
+import { clusterText, type Ended, type Running, Scratch, start, uniqueName } from "../harness";
 import type { Forecast } from "../losses/judge";
 import { now, writeProgram } from "../team";
 
@@ -39,8 +39,8 @@ export class Colleagues implements AsyncDisposable {
   }
 
   write(cluster: object): void {
-    const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name: this.name, cluster };
-    if (this.tool === "cli") this.#user.file("cluster.yaml", JSON.stringify(file));
+    const file = clusterText(cluster, this.name);
+    if (this.tool === "cli") this.#user.file("cluster.yaml", file);
     else writeProgram(this.#user, { name: this.name, ...cluster });
   }
 

@@ -6,8 +6,7 @@ import * as path from "node:path";
 import { parseArgs } from "node:util";
 import { deserialize } from "node:v8";
 import { momentText } from "../../../core/drills/message-moment";
-import type { RunReport } from "../../../automation/report/run-report";
-import { cli, root, type Scratch } from "../harness";
+import { cli, reportOf, root, type Scratch } from "../harness";
 import { RunFolder } from "../sweep-example";
 import { type RecordedScheduler, recordedSchedulers } from "./recorded-schedulers";
 import { type RecordedRun, type RecordedStep, type RecordedSweep, writeRecording } from "./recording";
@@ -70,7 +69,7 @@ async function sweep(
     { cwd: project.path, env, seconds: 1800 },
   );
   assert.notEqual(stdout, "", stderr);
-  for (const { displayName, verdict, reason } of (JSON.parse(stdout) as RunReport).cells)
+  for (const { displayName, verdict, reason } of reportOf(stdout).cells)
     process.stdout.write(`${name} ${displayName}: ${verdict} ${reason.split("\n")[0]}\n`);
 }
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
-import { cli, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { cli, clusterText, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { addressOf } from "../../helpers/mesos";
 import { Framework, type Json } from "../../helpers/framework";
 import { checkOut } from "../../helpers/released-tree";
@@ -28,10 +28,7 @@ describe(`upgrading a cluster created by ${release}`, function () {
       mesos: { version: "1.10.0", image: "apache" },
       agents: [{ resources: "cpus:4;mem:1024", containerizers: "docker,mesos" }],
     };
-    const file = scratch.file(
-      "cluster.yaml",
-      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-    );
+    const file = scratch.file("cluster.yaml", clusterText(cluster, name));
     const old = checkOut(release, scratch);
     const program = path.relative(root, path.join(old, "bin", "mesos-matrix"));
     const created = await start([program, "up", file], { cwd: old, seconds: 900 }).ended;

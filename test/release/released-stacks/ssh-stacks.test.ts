@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, renameSync } from "node:fs";
 import * as path from "node:path";
-import { root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { clusterText, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { everythingIn } from "../../helpers/team";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
@@ -46,10 +46,7 @@ for (const release of releases) {
         agents: [{ count: agents }],
         target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }], prepare: true },
       };
-      return scratch.file(
-        `${name}.yaml`,
-        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
-      );
+      return scratch.file(`${name}.yaml`, clusterText(cluster));
     };
     const sshdFiles = (): Promise<string> => lab.host(1).must("ls", "/etc/ssh/sshd_config.d");
     const assertRemoved = async (): Promise<void> => {

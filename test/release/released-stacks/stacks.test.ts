@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { ownerOf, typeAndName } from "../../../core/model/logical-names";
-import { labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { clusterText, labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { needsClusters, needsLab } from "../../helpers/needs";
@@ -51,10 +51,7 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
     const name = uniqueName("components-old");
     const file = (count: number): string => {
       const cluster = { ...settings, timings: "fast", agents: [{ count, ...agent }] };
-      return scratch.file(
-        `${name}.yaml`,
-        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
-      );
+      return scratch.file(`${name}.yaml`, clusterText(cluster));
     };
     try {
       await run(old, ["mesos-matrix", "up", file(1)]);

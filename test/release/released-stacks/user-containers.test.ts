@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
 import { debian, exampleContainers } from "../../helpers/containers-example";
-import { root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { clusterText, root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { checkOut } from "../../helpers/released-tree";
 
 const release = "12696d20";
@@ -48,8 +48,8 @@ describe(`a cluster with the user's containers that ${release} created`, functio
     };
     const file = (count: number): string => {
       const cluster = { mesos: "1.11.0", agents: [{ count }], containers: { db, scheduler, ...others } };
-      const config = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-      return scratch.file("cluster.yaml", JSON.stringify(config));
+      const config = clusterText(cluster, name);
+      return scratch.file("cluster.yaml", config);
     };
     await run(checkOut(release, scratch), "up", file(1));
     const before = await containers();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import type { CellResult, RunReport } from "../../../automation/report/run-report";
-import { labelled, patient, root, start } from "../../helpers/harness";
+import type { CellResult } from "../../../automation/report/run-report";
+import { labelled, patient, reportOf, root, start } from "../../helpers/harness";
 import { succeeds } from "../../helpers/library-project";
 import { Project } from "../../helpers/warm-project";
 import { checkOut } from "../../helpers/released-tree";
@@ -18,11 +18,7 @@ describe("a warm cluster of 459712c7", () => {
       });
     const options = { env: project.env, cwd: project.scratch.path, seconds: 600 };
     const runOld = async (): Promise<CellResult | undefined> =>
-      (
-        JSON.parse(
-          await succeeds(start([old, "run", "matrix.yaml", "--reuse", "--json"], options)),
-        ) as RunReport
-      ).cells[0];
+      reportOf(await succeeds(start([old, "run", "matrix.yaml", "--reuse", "--json"], options))).cells[0];
 
     // Our image of Mesos has changed since that release.
     write("apache");

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
-import type { RunReport } from "../../../automation/report/run-report";
 import { docker } from "../../../core/engine/docker";
-import { cli, quietOptions, root, Scratch, type Ended } from "../../helpers/harness";
+import { cli, quietOptions, reportOf, root, Scratch, type Ended } from "../../helpers/harness";
 import { stockArm64 } from "./images";
 import { VirtualMachine } from "./virtual-machine";
 
@@ -96,7 +95,7 @@ describe("an arm64 engine in a virtual machine", function () {
     const file = scratch.file("matrix.yaml", JSON.stringify(matrix));
     const { code, stdout, stderr } = await mesosMatrix("run", file, "--out", out, "--json");
     assert.equal(code, 0, stdout + stderr);
-    const images = (JSON.parse(stdout) as RunReport).cells[0]?.images ?? [];
+    const images = reportOf(stdout).cells[0]?.images ?? [];
     const architectureOf = (role: string): Promise<string> =>
       docker(
         ["inspect", "--format", "{{.Architecture}}", images.find((one) => one.role === role)?.id ?? ""],

@@ -5,8 +5,7 @@ import * as path from "node:path";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { zookeeperImage } from "../../../core/images/sources/zookeeper";
-import type { RunReport } from "../../../automation/library/automation";
-import { cli, patient, quietOptions, root, Scratch, uniqueName } from "../../helpers/harness";
+import { cli, patient, quietOptions, reportOf, root, Scratch, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { nameSteps, probedCluster } from "../../helpers/task-names";
 import { inOrder } from "../../helpers/in-order";
@@ -186,7 +185,7 @@ needsLab.describe("Docker Engine 29", function () {
         test: { timeout: "8m", drill: { name: "agent-restarts", when: "task", after: "5s" } },
       });
       writeFileSync(machine.file("project/matrix.json"), matrix);
-      const [cell] = (JSON.parse(await asUser("run matrix.json --json")) as RunReport).cells;
+      const [cell] = reportOf(await asUser("run matrix.json --json")).cells;
       assert.equal(cell?.verdict, "passed");
       assert.ok(cell.drill?.claims.some(({ outcome }) => outcome === "passed"));
       await assertNothingLeft();

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { statusIn } from "../../../automation/observation/exchange/fields";
 import { exchangeFile, readExchange } from "../../../automation/observation/exchange/message";
-import type { CellResult, RunReport } from "../../../automation/report/run-report";
+import type { CellResult } from "../../../automation/report/run-report";
 import { isActive } from "../../../core/observation/operator-state";
-import { cli, root, Scratch } from "../../helpers/harness";
+import { cli, reportOf, root, Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 
 /** Drills a scheduler that is an app, and has its task before the test begins. Marathon is simulated, and Mesos is real. */
@@ -31,7 +31,7 @@ async function drilled(
   const test = { drill: { recovery: "30s", ...drill }, timeout: "3m" };
   const file = scratch.file("matrix.yaml", matrixFile({ command, cluster, test }));
   const run = await cli(["run", file, "--json", "--out", scratch.path], { seconds: 300 });
-  const { out, cells } = JSON.parse(run.stdout) as RunReport;
+  const { out, cells } = reportOf(run.stdout);
   const endsOfApp = readExchange(path.join(out, cells[0]!.name, exchangeFile))!
     .messages.flatMap((message) => statusIn(message) ?? [])
     .flatMap(({ task, state }) => (task.startsWith("resident") && !isActive(state) ? state : []));

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import type { RunReport } from "../../../automation/report/run-report";
-import { cli, Scratch } from "../../helpers/harness";
+import { cli, reportOf, Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { marksOn } from "../../helpers/drills/marks";
 import { shortTimeouts } from "../../helpers/drills/scenes";
@@ -48,7 +47,7 @@ describe("a matrix cell with a drill", function () {
       const cluster = { masters: { flags: shortTimeouts } };
       const file = scratch.file("drills.yaml", matrixFile({ command, test, cluster }));
       const run = await cli(["run", file, "--json", "--keep", "always", "--out", scratch.path]);
-      const [cell] = (JSON.parse(run.stdout) as RunReport).cells;
+      const [cell] = reportOf(run.stdout).cells;
       assert.ok(cell !== undefined);
       try {
         assert.equal(run.code, 5, run.stderr);

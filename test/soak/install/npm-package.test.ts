@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { pathToFileURL } from "node:url";
 import { githubLines, read } from "../../helpers/ci-examples";
 import { CiRunner } from "../../helpers/ci-runner";
-import { labelled, root, uniqueName } from "../../helpers/harness";
+import { clusterText, labelled, root, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { installTools, nodePackage, pack } from "./packages";
 
@@ -109,8 +109,8 @@ describe("mesos-matrix installed in CI as an npm package", () => {
         mesos: { version: "1.11.0", image: "apache" },
         agents: [{ count, containerizers: "docker,mesos" }],
       };
-      const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
-      writeFileSync(path.join(runner.project, "cluster.yaml"), JSON.stringify(file));
+      const file = clusterText(cluster, name);
+      writeFileSync(path.join(runner.project, "cluster.yaml"), file);
       return runner.shell("npx --no -- mesos-matrix up cluster.yaml --yes", env);
     };
     writeFileSync(path.join(runner.project, "package.json"), '{ "private": true }');

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync } from "node:fs";
 import { greeter } from "../../helpers/containers-example";
-import { cli, type Ended, patient, Scratch, uniqueName } from "../../helpers/harness";
+import { cli, clusterText, type Ended, patient, Scratch, uniqueName } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { needsLab } from "../../helpers/needs";
 import { clusterFile, everythingIn } from "../../helpers/team";
@@ -148,10 +148,7 @@ needsLab.describe("a forgotten host of a cluster with firewall: unmanaged", func
         target: { ...login, hosts },
         agents: [{ count: 2 }],
       };
-      return scratch.file(
-        "cluster.yaml",
-        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
-      );
+      return scratch.file("cluster.yaml", clusterText(cluster, name));
     };
     await succeeds(cli(["up", file(first.address, second.address)]));
     try {

@@ -8,10 +8,9 @@ import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { simulatorImage } from "../../../core/images/sources/simulator";
 import { mesosDnsImage } from "../../../core/images/sources/mesos-dns";
 import { packagedZookeeper } from "../../../core/images/sources/zookeeper";
-import type { RunReport } from "../../../automation/library/automation";
 import { docker } from "../../../core/engine/docker";
 import type { PlanInputs } from "../../../core/model/inputs";
-import { quietOptions, root, Scratch, uniqueName } from "../../helpers/harness";
+import { clusterText, quietOptions, reportOf, root, Scratch, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { LocalRegistry, tinyImage } from "../../helpers/registry";
 import type { CurrentMachine } from "../../lab/current-machine";
@@ -19,8 +18,6 @@ import { inProject, startWithProject } from "../../lab/project";
 import { needsLab } from "../../helpers/needs";
 
 const cli = `${inProject} node dist/automation/cli/main.js`;
-const clusterFile = (cluster: object): string =>
-  JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
 
 for (const release of ["stable", "testing"] as const) {
   needsLab.describe(`mesos-matrix with schema 1 images on Debian ${release}'s Docker`, function () {
@@ -56,7 +53,7 @@ for (const release of ["stable", "testing"] as const) {
         mesos: { version: "0.22.1", image },
         zookeeper: { image },
       };
-      writeFileSync(machine.file("project/tiny.json"), clusterFile(cluster));
+      writeFileSync(machine.file("project/tiny.json"), clusterText(cluster));
       writeFileSync(machine.file("project/kept.json"), kept);
       return machine.shell(
         `${inProject} node dist/test/soak/old-images/resolve-main.js tiny.json "$(cat kept.json)"`,
@@ -125,8 +122,7 @@ for (const release of ["stable", "testing"] as const) {
           test: { timeout: "3m" },
         });
         writeFileSync(machine.file("project/matrix.json"), matrix);
-        const [cell] = (JSON.parse(await machine.must(`${cli} run matrix.json --json`, 900)) as RunReport)
-          .cells;
+        const [cell] = reportOf(await machine.must(`${cli} run matrix.json --json`, 900)).cells;
         const agent = cell?.images.find(({ role }) => role === "agents[0]");
         assert.equal(cell?.verdict, "passed");
         assert.ok(agent?.reference.startsWith(`${registry.address}/`));
@@ -166,10 +162,10 @@ for (const release of ["stable", "testing"] as const) {
         agents: [{ ...cluster.agents[0], count: 1 }],
       };
       const whole = { ...cluster, ...small, target: "local", registry: registry.address };
-      writeFileSync(machine.file("project/whole.json"), clusterFile(whole));
+      writeFileSync(machine.file("project/whole.json"), clusterText(whole));
       await machine.must(`${cli} check whole.json`);
       const withoutMarathon = { ...whole, marathon: undefined, loadBalancer: undefined, apps: undefined };
-      writeFileSync(machine.file("project/old.json"), clusterFile(withoutMarathon));
+      writeFileSync(machine.file("project/old.json"), clusterText(withoutMarathon));
       const { code, stderr } = await machine.shell(`${cli} up old.json --name old`, 1200);
       assert.equal(code, 0, stderr);
       for (const name of Object.keys(dockerfiles))

@@ -3,11 +3,11 @@ import { chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from "nod
 import * as path from "node:path";
 import type { DoctorFinding } from "../../../automation/doctor/finding";
 import { localBase } from "../../../core/images/debian-base";
-import type { CellResult, RunReport } from "../../../automation/report/run-report";
+import type { CellResult } from "../../../automation/report/run-report";
 import { drillCluster } from "../../helpers/drills/scenes";
 import { composeProgram, restartedOnce, shopFiles } from "../../helpers/compose-project";
 import { exampleContainers } from "../../helpers/containers-example";
-import { patient } from "../../helpers/harness";
+import { patient, reportOf } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import type { CurrentMachine } from "../../lab/current-machine";
 import { podmanHosts } from "../../lab/podman";
@@ -68,7 +68,7 @@ needsLab.describe("Podman", function () {
     ): Promise<readonly CellResult[]> => {
       const { code, stdout, stderr } = await run(matrix, `--strict --json ${flags}`);
       assert.notEqual(stdout, "", stderr);
-      const { cells } = JSON.parse(stdout) as RunReport;
+      const { cells } = reportOf(stdout);
       assert.equal(code, 0, `${cells.map(({ reason }) => reason).join("\n")}\n${stderr}`);
       return cells;
     };
