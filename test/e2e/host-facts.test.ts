@@ -1,17 +1,14 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { cli, labelled, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { run } from "../lab/run";
 import { matrixFile } from "../helpers/matrix-file";
 
 /** Wraps the docker client so that its engine reports cgroup v2. */
 function engineWithCgroup2(scratch: Scratch): Readonly<Record<string, string>> {
-  const real = (process.env.PATH ?? "")
-    .split(":")
-    .map((folder) => path.join(folder, "docker"))
-    .find((file) => existsSync(file));
+  const real = run("which", "docker").trim();
   const answer = '{"CgroupVersion":"2","ServerVersion":"28.2.1","NCPU":2,"MemTotal":8589934592}';
-  const script = `#!/bin/sh\n[ "$*" = "info --format {{json .}}" ] && echo '${answer}' && exit 0\nexec ${real ?? ""} "$@"\n`;
+  const script = `#!/bin/sh\n[ "$*" = "info --format {{json .}}" ] && echo '${answer}' && exit 0\nexec ${real} "$@"\n`;
   scratch.program("docker", script);
   return { PATH: scratch.searchPath() };
 }

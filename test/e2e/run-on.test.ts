@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
@@ -65,7 +65,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
   it("copies the project and the mounts, sends only what has changed, and fetches the results @long", async () => {
     project.file("conf/motd", "for the agent\n");
     project.file("old", "");
-    writeFileSync(project.at("large"), Buffer.alloc(5e6));
+    project.file("large", Buffer.alloc(5e6));
     const script = [
       'ls >"$MESOS_MATRIX_OUT/seen"; touch written; mkdir -p reports',
       `echo '<testsuite><testcase name="one"/></testsuite>' >reports/a.xml`,

@@ -13,6 +13,7 @@ import { HostError } from "../../core/ssh/link";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { Scratch } from "../helpers/harness";
+import { withEnv } from "../helpers/with-env";
 import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { eventually } from "../helpers/mesos";
@@ -87,8 +88,7 @@ needsLab.describe("the SSH host check", () => {
   it("logs in with a key from ssh-agent if no key file is configured", async () => {
     const socket = scratch.at("agent");
     const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
-    const before = process.env.SSH_AUTH_SOCK;
-    process.env.SSH_AUTH_SOCK = socket;
+    using _ = withEnv({ SSH_AUTH_SOCK: socket });
     try {
       await eventually("a listening ssh-agent", 30, () =>
         Promise.resolve(existsSync(socket) ? true : undefined),
@@ -98,8 +98,6 @@ needsLab.describe("the SSH host check", () => {
       const remote = await site(host(1, { identity: undefined }));
       assert.equal(remote.hosts[0]?.ip, lab.host(1).address);
     } finally {
-      if (before === undefined) delete process.env.SSH_AUTH_SOCK;
-      else process.env.SSH_AUTH_SOCK = before;
       agent.kill();
     }
   });

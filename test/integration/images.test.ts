@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { resolveImages, type ResolveOptions } from "../../core/images/resolve";
 import { loadClusterFile } from "../../core/config/files/load";
@@ -7,6 +7,7 @@ import type { ClusterSpec, ImageSource, RegistrySpec } from "../../core/model/sp
 import type { PlanInputs } from "../../core/model/inputs";
 import { docker } from "../../core/engine/docker";
 import { clusterText, Scratch, uniqueName } from "../helpers/harness";
+import { run } from "../lab/run";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { LocalRegistry, robot, tinyImage } from "../helpers/registry";
 
@@ -253,11 +254,8 @@ describe("resolveImages with a registry that requires a login", function () {
   it("pulls an image without leaking the credentials", async () => {
     using scratch = new Scratch();
     const log = scratch.at("words");
-    const real = (process.env.PATH ?? "")
-      .split(":")
-      .map((folder) => path.join(folder, "docker"))
-      .find((file) => existsSync(file));
-    scratch.program("docker", `#!/bin/sh\necho "$@" >>${log}\nenv >>${log}\nexec ${real ?? ""} "$@"\n`);
+    const real = run("which", "docker").trim();
+    scratch.program("docker", `#!/bin/sh\necho "$@" >>${log}\nenv >>${log}\nexec ${real} "$@"\n`);
     const before = process.env.PATH;
     const progress: string[] = [];
     let images: PlanInputs["images"];

@@ -4,7 +4,8 @@ import { chmodSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { installTreeImage } from "../../core/images/sources/install-tree/install-tree";
 import { docker } from "../../core/engine/docker";
-import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { forbidDocker, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { withEnv } from "../helpers/with-env";
 
 /**
  * A fixture that imitates the output of `make install DESTDIR=...` for Mesos. Its programs link to one
@@ -40,14 +41,8 @@ int main(void) { printf("${this.marker} says %d\\n", own() + borrowed()); return
     options = quietOptions,
   ): ReturnType<typeof installTreeImage> {
     const source = { kind: "installTree", folder: this.folder, base: undefined } as const;
-    const before = process.env.LD_LIBRARY_PATH;
-    process.env.LD_LIBRARY_PATH = this.borrowed;
-    try {
-      return await installTreeImage(source, role, "1.11.0", options);
-    } finally {
-      if (before === undefined) Reflect.deleteProperty(process.env, "LD_LIBRARY_PATH");
-      else process.env.LD_LIBRARY_PATH = before;
-    }
+    using _ = withEnv({ LD_LIBRARY_PATH: this.borrowed });
+    return await installTreeImage(source, role, "1.11.0", options);
   }
 
   private library(name: string, folder: string, text: string): void {
@@ -117,27 +112,21 @@ describe("an image built from a `make install` tree", function () {
     using tree = new SmallTree();
     rmSync(path.join(tree.folder, "usr/local/lib/libown.so.1"));
     rmSync(path.join(tree.borrowed, "libborrowed.so.1"));
-    const called = tree.at("called");
-    tree.program("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`);
-    const before = process.env.PATH;
-    process.env.PATH = `${tree.path}:${before ?? ""}`;
-    try {
-      await assert.rejects(tree.image(), (error: Error) => {
-        assert.match(
-          error.message,
-          /libborrowed\.so\.1 \(usr\/local\/sbin\/mesos-agent, usr\/local\/sbin\/mesos-master\)/,
-        );
-        assert.match(error.message, /libown\.so\.1 \(/);
-        assert.match(error.message, /install the packages that provide them/);
-        return true;
-      });
-      await assert.rejects(docker(["version"]), "the stand-in for docker is asked");
-      rmSync(called);
-      await assert.rejects(tree.image());
-      assert.throws(() => execFileSync("ls", [called], { stdio: "ignore" }));
-    } finally {
-      process.env.PATH = before;
-    }
+    const { env, called } = forbidDocker(tree);
+    using _ = withEnv(env);
+    await assert.rejects(tree.image(), (error: Error) => {
+      assert.match(
+        error.message,
+        /libborrowed\.so\.1 \(usr\/local\/sbin\/mesos-agent, usr\/local\/sbin\/mesos-master\)/,
+      );
+      assert.match(error.message, /libown\.so\.1 \(/);
+      assert.match(error.message, /install the packages that provide them/);
+      return true;
+    });
+    await assert.rejects(docker(["version"]), "the stand-in for docker is asked");
+    rmSync(tree.at("called"));
+    await assert.rejects(tree.image());
+    assert.equal(called(), false);
   });
 
   it("fails if the folder is missing or contains no Mesos", async () => {

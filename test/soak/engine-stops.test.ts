@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { eventually } from "../helpers/mesos";
 import "../lab/images";
@@ -31,7 +31,7 @@ needsLab.describe("a Docker engine that stops under a run", function () {
         Promise.resolve(isOver || existsSync(scratch.at(`started-${n}`)) ? true : undefined),
       );
       await act();
-      writeFileSync(scratch.at(`go-${n}`), "");
+      scratch.file(`go-${n}`, "");
     };
     await duringTest(1, async () => {
       await engine.stopDocker();
