@@ -14,7 +14,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["kind"],
       at: "value",
       message: "this file describes one cluster, and a matrix is needed here",
-      remedy: `use \`${advise("up", file)}\` for one cluster, or write kind: Matrix and add axes: and test:`,
+      remedy: `pass a file with kind: Matrix, use \`${advise("up", file)}\` for one cluster, or write kind: Matrix and add axes: and test:`,
     };
   }
   if (wanted === "Cluster" && documentKind(value) === "Matrix") {
@@ -22,7 +22,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
       path: ["kind"],
       at: "value",
       message: "this file describes a matrix, and one cluster is needed here",
-      remedy: `use \`${advise("run", file)}\` for a matrix, or write kind: Cluster${versionEdit(value)} and remove axes: and test:`,
+      remedy: `pass a file with kind: Cluster, use \`${advise("run", file)}\` for a matrix, or write kind: Cluster${versionEdit(value)} and remove axes: and test:`,
     };
   }
   if (isMapping(value.services) && !("kind" in value) && !("cluster" in value)) {

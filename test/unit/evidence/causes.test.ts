@@ -485,6 +485,12 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     }),
     /the test cannot resolve the host name mesos-master-1/,
   ],
+  [
+    "hostname",
+    "a test that builds its URL from a variable that is not set",
+    evidence({ test: { ...test, lines: logLines("Error: getaddrinfo ENOTFOUND undefined") } }),
+    /a variable that is not set\n {2}read MESOS_MATRIX_MASTER/,
+  ],
 ];
 
 /** Logs and cluster states that resemble a known failure, but for which `likelyCause` must report no cause. */

@@ -152,6 +152,9 @@ export const startCauses: readonly Cause[] = [
       );
       if (name === undefined) return undefined;
       const host = name[1]?.replace(/[:,;'")]+$/, "");
+      // JavaScript, the JVM and Python put these words into a URL for a variable that is not set.
+      if (host !== undefined && /^(?:undefined|null|None)$/i.test(host))
+        return `the test connects to a host called ${host}, so it reads a variable that is not set\n  read MESOS_MATRIX_MASTER, or pass it under your variable's name: test.env: { NAME: "\${MESOS_MATRIX_MASTER}" }`;
       return `the test cannot resolve the host name${host === undefined ? "" : ` ${host}`}\n  use the addresses in MESOS_MATRIX_* (host:port, with http:// only if a URL is needed), or add the name to this machine's resolver`;
     },
   },
