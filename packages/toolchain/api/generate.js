@@ -8,11 +8,10 @@ const os = require("node:os");
 const path = require("node:path");
 const { CompilerState, Extractor, ExtractorConfig } = require("@microsoft/api-extractor");
 const { addMentionedTypes, hideBases, keepInputTypes, shortenDeprecated } = require("./adjustments");
+const { arrangePages } = require("./layout");
 
 const root = path.resolve(__dirname, "../../..");
 const published = path.join(root, "docs", "api");
-/** The name of each entry point's module. @type {Record<string, string>} */
-const modules = { components: "mesos-matrix", "automation/library/automation": "mesos-matrix/automation" };
 /** The declarations of each entry point, by the name of its report. */
 const entries = { program: "components/index", automation: "automation/library/automation" };
 
@@ -27,11 +26,7 @@ async function writeReference(out) {
     adjust(td, typedoc.converter);
   const project = await typedoc.convert();
   if (project === undefined) throw new Error("TypeDoc could not read the declarations");
-  // A Pulumi program starts with a component, and a script with a function.
-  project.children
-    ?.find(({ name }) => name === "components")
-    ?.groups?.sort((a, b) => Number(b.title === "Classes") - Number(a.title === "Classes"));
-  for (const module of project.children ?? []) module.name = modules[module.name] ?? module.name;
+  arrangePages(td, project);
   await typedoc.generateOutputs(project);
 }
 
