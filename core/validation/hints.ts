@@ -22,7 +22,7 @@ export interface Hint {
 
 /** A key's documentation, which is used in the JSON Schema, the public types and the manual. */
 export interface KeyDoc extends Pick<Hint, "type"> {
-  /** The key's meaning. The manual's table shows the first sentence. */
+  /** The key's meaning. Its first sentence is the key's label in test/helpers/docs/key-sentences.ts. */
   readonly about: string;
   /** The value that applies if the key is left out. The schema itself does not fill it in. */
   readonly default?: string | number | boolean | readonly string[];
