@@ -34,9 +34,11 @@ export class CiRunner implements Disposable {
     this.#git("--work-tree", root, ...author, "commit", "--quiet", "--no-gpg-sign", "--message", "all");
   }
 
-  /** Returns the first shell block under a heading in docs/ci.md, with its placeholders filled in. */
-  documented(heading: string): string {
-    const section = read("docs/ci.md").split(`### ${heading}\n`)[1] ?? "";
+  /** Returns the first shell block under a heading, with its placeholders filled in. */
+  documented(heading: "As a clone" | "As an npm package"): string {
+    // docs/ci.md has its own lines for a clone, but links to the README for the package.
+    const page = heading === "As a clone" ? "docs/ci.md" : "README.md";
+    const section = read(page).split(`### ${heading}\n`)[1] ?? "";
     const [, lines] = /```sh\n(.*?)```/s.exec(section) ?? [];
     assert.ok(lines !== undefined, heading);
     return this.filledIn(lines);
