@@ -81,7 +81,13 @@ export default defineConfig({
   jsPlugins: ["./packages/toolchain/lint/boundaries.js"],
   categories: { correctness: "off" },
   options: { typeAware: true, reportUnusedDisableDirectives: "error", maxWarnings: 0 },
-  ignorePatterns: ["dist/**", "**/*.mjs", "examples/frameworks/*/{.venv,.env,target}/**"],
+  // The walkthrough is a package of its own, so its import of mesos-matrix resolves only after `npm install`.
+  ignorePatterns: [
+    "dist/**",
+    "examples/walkthrough/**",
+    "**/*.mjs",
+    "examples/frameworks/*/{.venv,.env,target}/**",
+  ],
   rules: on(
     "",
     `constructor-super for-direction getter-return no-async-promise-executor no-case-declarations no-class-assign

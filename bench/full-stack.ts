@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../core/system/paths";
 import { execute, limits, progress } from "./common";
@@ -59,14 +59,10 @@ export async function measureFullStack(bench: Bench): Promise<void> {
   await alternate("pulumi", bench, [() => measure("pulumi"), () => measure("plain")]);
 }
 
-/** Installs the packages that docs/walkthrough.md names, and saves its files. */
+/** Copies the walkthrough's project, and installs its packages and ours. */
 async function installWalkthrough(project: string): Promise<void> {
   progress("pulumi: installing the package from its tarball");
-  const page = readFileSync(path.join(packageRoot, "docs", "walkthrough.md"), "utf8");
-  const packages = /^npm install "git\+\S+" (.+)$/m.exec(page)?.[1]?.split(" ") ?? [];
+  cpSync(path.join(packageRoot, "examples", "walkthrough"), project, { recursive: true });
   const packed = await execute("npm", ["pack", "--silent", "--pack-destination", project], limits);
-  writeFileSync(path.join(project, "package.json"), "{}\n");
-  await execute("npm", ["install", `./${packed.stdout.trim()}`, ...packages], { ...limits, cwd: project });
-  for (const [, file = "", text = ""] of page.matchAll(/Save\sthis\sas\s`(\S+)`:\n\n```\w+\n([^]*?)^```$/gm))
-    writeFileSync(path.join(project, file), text);
+  await execute("npm", ["install", `./${packed.stdout.trim()}`], { ...limits, cwd: project });
 }

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
 import { read } from "../helpers/docs/pages";
 import { root, Scratch, uniqueName } from "../helpers/harness";
 import { outside } from "../helpers/outside";
@@ -13,33 +12,37 @@ function scriptOf(page: string): string {
 }
 
 describe("docs/walkthrough.md", () => {
-  it("deploys the full cluster, fails its script with a test, and previews and applies an upgrade", async () => {
+  it("deploys a small cluster, grows it, fails its script with a test, and previews and applies an upgrade", async () => {
     using scratch = new Scratch();
     const project = scratch.at("project");
-    mkdirSync(project);
     // A tarball is quicker than the git URL, which test/soak/install covers.
     const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
     assert.equal(packed.code, 0, packed.stderr);
-    const stack = uniqueName("full");
+    const stack = uniqueName("dev");
     const steps = scriptOf(read("docs/walkthrough.md"))
-      .replaceAll(/\bfull\b/g, stack)
-      .replace(`/Pulumi.${stack}.yaml >`, "/Pulumi.full.yaml >")
+      .replaceAll(/\bdev\b/g, stack)
+      .replace("cd ~/my-cluster", `$& && mv Pulumi.dev.yaml Pulumi.${stack}.yaml`)
+      .replaceAll("~/my-cluster", project)
       .replace("git+<repository>#<commit>", scratch.at(packed.stdout.trim()))
-      .replace("$HOME", scratch.path)
       // Fail on one version, so that a single run shows both verdicts.
       .replace(
         "node matrix.mjs",
         `echo '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.11.0 ]' >> test.sh\n$& || echo "exit code $?"`,
       );
     const script = `trap 'pulumi destroy --yes --skip-preview --stack ${stack}' ERR
-      git init --quiet
-      git config user.name t && git config user.email t@localhost && git config commit.gpgsign false
+      export PATH="$PWD/bin:$PATH"
       ${steps}`;
 
-    const env = { PULUMI_HOME: process.env.PULUMI_HOME ?? "", PULUMI_SKIP_UPDATE_CHECK: "true" };
-    const { code, stdout, stderr } = await outside(project, ["bash", "-ec", script], env, 1800);
+    const gitConfig = "[user]\nname = t\nemail = t@localhost\n";
+    const env = {
+      PULUMI_HOME: process.env.PULUMI_HOME ?? "",
+      PULUMI_BACKEND_URL: `file://${scratch.path}`,
+      GIT_CONFIG_GLOBAL: scratch.file("gitconfig", gitConfig),
+    };
+    const { code, stdout, stderr } = await outside(root, ["bash", "-ec", script], env, 1800);
     assert.equal(code, 0, stdout + stderr);
     for (const expected of [
+      /with 1 master and 2 agents$[^]*\+ 24 created$[^]*: 8 changes; 1 ends tasks$[^]*\+ 33 created$/m,
       /^Hello from web\./m,
       /^master-\d was killed; master-\d leads after/m,
       /mesos=1\.11\.0-rc1 +failed/,

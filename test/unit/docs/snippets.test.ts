@@ -19,6 +19,14 @@ describe("examples/ci/gitlab-docker.yml", () => {
   });
 });
 
+describe("examples/walkthrough", () => {
+  it("has the program and the config that the walkthrough shows", () => {
+    const page = read("docs/walkthrough.md");
+    assert.equal(codeBlocks(page, "ts")[0], read("examples/walkthrough/index.ts"));
+    assert.equal(codeBlocks(page, "yaml")[0], read("examples/walkthrough/Pulumi.dev.yaml"));
+  });
+});
+
 describe("the example CI jobs that run a matrix", () => {
   for (const file of ["github-matrix.yml", "gitlab-docker.yml", "gitlab-matrix.yml"]) {
     const text = read(`examples/ci/${file}`);

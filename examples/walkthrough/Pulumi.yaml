@@ -1,0 +1,2 @@
+name: my-mesos
+runtime: nodejs
