@@ -139,7 +139,8 @@ export const keySentences: Readonly<Record<string, string>> = {
   "The project's id": "Creates the machines in the project with this id.",
   "The region, such as `europe-west1`": "Creates the machines in this region, such as `europe-west1`.",
   "The zones over which the machines are spread": "Spreads the machines over these zones of the region.",
-  "The number of machines": "Sets the number of machines.",
+  "The number of machines":
+    "Sets the number of machines. Under `runOn`, it defaults to enough for all cells to run at once, but at most eight.",
   "The machines' type": "Sets the type of every machine.",
   "A project and its family of Debian images":
     "Boots the machines from this family of Debian images, written as `project/family`.",
@@ -240,4 +241,22 @@ export const keySentences: Readonly<Record<string, string>> = {
   "The path in the container": "Sets the path at which it appears in the container.",
   "`false` lets the container write":
     "Keeps the container from writing to the mount, unless you set it to `false`.",
+};
+
+/**
+ * Defaults that depend on where a key is used, or that a schema describes only vaguely, by the key's name in the table. These never replace
+ * a schema's literal `default`.
+ */
+export const conditionalDefaults: Readonly<Record<string, string>> = {
+  axes: "required in a matrix file",
+  test: "required in a matrix file",
+  mesos: "required, unless it is an axis",
+  ttl: "unlimited, or a day for a temporary cluster",
+  "target.project": "the stack's `gcp:project`, or `GOOGLE_PROJECT`",
+  "target.count": "the number of masters, agents or ZooKeeper servers, whichever is largest",
+  "test.command": "required, unless you set `service`",
+  "image.clusterd.key": "the key of Clusterd's publisher",
+  "image.clusterd.packages": "the publisher's repository",
+  "image.clusterd.base": "`ubuntu:22.04` or `ubuntu:24.04`, depending on the release",
+  "image.build.context": "required, but `.` under `test.image`",
 };

@@ -6,7 +6,7 @@ import { matrixFileSchema } from "../../../core/config/files/file-schema";
 import { docOf, type KeyDoc } from "../../../core/validation/hints";
 import { alternativesOf } from "../../../core/validation/schema-walk";
 import { gcpFields } from "../../../core/config/targets/gcp-schema";
-import { keySentences } from "./key-sentences";
+import { conditionalDefaults, keySentences } from "./key-sentences";
 
 export interface Key {
   /** Such as `cluster.agents[].count`. */
@@ -105,7 +105,10 @@ function meaningOf({ path, schema, doc }: Key): string {
   return sentence;
 }
 
-function defaultOf({ schema, doc }: Key): string {
+function defaultOf(key: Key): string {
+  const { schema, doc } = key;
+  const conditional = conditionalDefaults[nameOf(key)];
+  if (conditional !== undefined && doc.default === undefined) return conditional;
   if (isNeeded(schema)) return "required";
   if (typeof doc.default === "object") return `\`[${doc.default.join(", ")}]\``;
   if (doc.default !== undefined) return `\`${doc.default}\``;
