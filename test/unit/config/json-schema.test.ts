@@ -31,7 +31,7 @@ describe("the JSON Schema for config files", () => {
   it("accepts every example file", () => {
     const examples = readdirSync(join(packageRoot, "examples"), { recursive: true, encoding: "utf8" }).filter(
       // Skip Pulumi's and Compose's files, because they do not follow this project's schema.
-      (name) => name.endsWith(".yaml") && !/\/(?:Pulumi|compose)\.yaml$/.test(name),
+      (name) => name.endsWith(".yaml") && !/\/(?:Pulumi|Pulumi\.dev|compose)\.yaml$/.test(name),
     );
     assert.ok(examples.length >= 3);
     for (const name of examples) {
