@@ -1,5 +1,6 @@
 // The sizes of Google's machine types follow from their names.
-// Source: https://cloud.google.com/compute/docs/general-purpose-machines Pure.
+// Source: https://cloud.google.com/compute/docs/general-purpose-machines
+// Pure.
 
 export interface MachineSize {
   readonly cpus: number;

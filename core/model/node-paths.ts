@@ -1,4 +1,4 @@
-// Where things are inside our containers. The plan puts them there, and images, checks and updates rely on it.
+// The paths and program names inside our containers, which the planner shares with images, checks and updates.
 import { atLeast } from "../mesos/versions";
 import type { ResolvedImage } from "./inputs";
 

@@ -393,7 +393,7 @@ export interface FirewallPlan {
   readonly barred?: readonly BarredHost[];
 }
 
-/** What a cluster requires of every host, besides ssh. */
+/** A cluster's requirements for every host, apart from ssh access. */
 export interface HostNeeds {
   /** Whether any part of the cluster requires cgroup v1. */
   readonly cgroupV1: boolean;

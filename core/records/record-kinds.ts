@@ -1,4 +1,4 @@
-// What a cluster's record contains, and what follows from that alone. Pure.
+// The type of a cluster's record, and the functions that need only the record. Pure.
 import type { ClusterSpec, RegistrySpec } from "../model/spec/spec";
 import type { Ownership } from "../model/inputs";
 import type { RemoteMachine } from "../system/machine-selection";

@@ -59,9 +59,9 @@ export function shrinkingAgents(before: ClusterPlan, after: ClusterPlan): Contai
 }
 
 /**
- * Makes the agents whose ids Mesos would refuse forget them. A container keeps the file that did so for as long as it
- * stays, since dropping the file would replace the container. So the agent gets yet another id if Pulumi recreates the
- * container by itself, as after a refresh.
+ * Adds a file that resets an agent's id if Mesos would refuse that id. The file stays until the container is replaced,
+ * because removing it would itself replace the container. The id is therefore reset again if Pulumi recreates the
+ * container without a change to the plan, for example after a refresh.
  * @param before the newest plan of the cluster
  * @param applied the last plan that was applied. After an unfinished update, an agent may have the settings of either.
  */

@@ -1,8 +1,8 @@
-// What users of Docker, Kubernetes, Pulumi, CI systems and test runners call our keys, options and values.
+// Synonyms for our keys, options and values, taken from Docker, Kubernetes, Pulumi, CI systems and test runners.
 import { sum } from "../base/collections";
 import { nearest } from "../base/nearest";
 
-/** No spelling check would find these. A word counts only where the name on its left is valid. */
+/** Maps our names to synonyms that a spelling check would miss. A name is suggested only if it is valid there. */
 const otherWords: Readonly<Record<string, string>> = {
   address: "host hostname ip url",
   after: "delay wait",

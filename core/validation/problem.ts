@@ -36,7 +36,7 @@ export class ConfigError extends Error {
   }
 }
 
-/** Renames `remedy` to `cure`, its released name in a `Problem`. */
+/** Renames the field `remedy` to `cure`, which is its name in the public type `Problem`. */
 export function withCure<T extends { readonly remedy: string }>({
   remedy,
   ...rest

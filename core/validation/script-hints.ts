@@ -17,7 +17,7 @@ export function inJavaScript(problem: Problem): Problem {
   };
 }
 
-/** What the command line takes as an option, `runMatrix` takes in its second argument. */
+/** Rewrites advice to pass a command-line option, because `runMatrix` takes its options in the second argument. */
 function runOptionRemedy({ cure }: Problem): string | undefined {
   const [, option, value = "true"] = /^remove it, and pass --([\w-]+)(?: (\S+))? to run$/.exec(cure) ?? [];
   const name = option?.replace(/-(\w)/, (_, letter: string) => letter.toUpperCase());

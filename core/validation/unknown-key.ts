@@ -85,7 +85,7 @@ function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
     asRunOption(stray) ??
     (near === undefined ? (moved(stray, [key], "anyhow") ?? asFlag(stray)) : undefined) ??
     (similar === undefined ? undefined : withOtherValue(stray, similar, schemas)) ??
-    // Of `appsTimeout` and `readyTimeout`, only the latter applies to every cluster.
+    // The reversed order suggests `readyTimeout` before `appsTimeout`, which only some clusters use.
     renamed(sharingWords(key, free.toReversed())) ??
     moved(stray, meantBy(key, keysIn(stray.home)), "fitting") ??
     wrapped(stray, schemas) ??
@@ -164,7 +164,7 @@ function moved(stray: Stray, names: readonly string[], how: "up" | "fitting" | "
   // Moving the name of a list's item would rename something else.
   if (key === "name" && parent.at(-1) === 0) return undefined;
   const depth = (path: Path): number => path.filter((part) => part !== 0).length;
-  // Of the sections below, an empty one is the likeliest, and then one that the file has.
+  // Prefer an empty subsection, then a subsection that has keys, and last a missing one.
   const absence = (path: Path): number => {
     const section = path.length > parent.length ? siblings[String(path[parent.length])] : null;
     return section === null ? 0 : section === undefined ? 0.5 : 0.25;
@@ -189,7 +189,7 @@ function moved(stray: Stray, names: readonly string[], how: "up" | "fitting" | "
   const { path, fitting = value } = first;
   const name = String(path.at(-1));
   const fills = found.map((one) => one.path).filter((one) => distance(one) === distance(path));
-  // The section may be missing, have its short form, or need a key that goes with this one.
+  // Suggest the whole section if it is written in its short form, or is missing and needs a `kind`.
   const [section = "", ...below] = path.slice(parent.length);
   const present = siblings[section];
   if (

@@ -12,7 +12,7 @@ export interface Registered {
   /** The resource name without its cluster or host pool prefix. The full name is part of `urn`. */
   readonly name: string;
   readonly inputs: Readonly<Record<string, unknown>>;
-  /** What the mocks answered, or what a component has registered. */
+  /** The outputs that the mocks returned, or a component's registered outputs. */
   readonly outputs: unknown;
   readonly urn: string;
   readonly options: pulumi.ResourceOptions;

@@ -1,4 +1,4 @@
-// Pure functions that decide when warm clusters are reset, removed or evicted. Pure.
+// Decides when warm clusters are reset, removed or evicted. Pure.
 import type { WarmRecord } from "../../../core/records/warm-record";
 import { isBusy } from "../../../core/records/record-kinds";
 

@@ -8,7 +8,7 @@ const prefix = "## mesos-matrix: ";
 /** Only these endings of `previewHeadline` in automation/preview/formats/summary.ts rule out a loss and a danger. */
 const harmless = /(?:: no change|(?<!dangerous); nothing is lost)$/;
 
-/** The words of `harmSummary` in core/update/rows/harm.ts, the worst first. */
+/** Patterns that match the text of `harmSummary` in core/update/rows/harm.ts, from most to least severe. */
 const worstFirst = [/(?<!may) deletes? data|loses all/, /delete data|tasks or data|ruled out/, /⚠️/, /^/];
 
 /** GitHub refuses a comment of more than 65,536 characters. The rest is for the first line and the notices. */

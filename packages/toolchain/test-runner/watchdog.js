@@ -10,7 +10,7 @@ const { isMainThread, parentPort, Worker } = require("node:worker_threads");
 /** How long a test, a hook or the loading of a file may take. The variable is for the tests of this file. */
 const limitSeconds = Number(process.env.MM_TEST_HANG_SECONDS ?? 25);
 
-/** The load per core that a run of the unit tests causes by itself. */
+/** The load average per core if only the unit tests are running. */
 const ownLoad = 2;
 
 /** Tells the thread what Mocha is running. */

@@ -125,8 +125,8 @@ describe("a wrong path", () => {
   });
 });
 
-describe("a matrix file in place of a cluster's", () => {
-  it("is told which of its versions to keep", () =>
+describe("the remedy for a matrix file that is used as a cluster file", () => {
+  it("suggests a version from the matrix's axis", () =>
     assert.match(
       remedies(() => cluster(matrixFile("timings: fast", `axes: { mesos: ["1.4.3"] }\n${TEST}`))).join(),
       /kind: Cluster, set cluster\.mesos\.version to "1\.4\.3", and remove axes/,

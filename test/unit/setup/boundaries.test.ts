@@ -11,7 +11,7 @@ const { rules } = load("./boundaries") as {
 };
 const { folders, open } = load("./folders") as { folders: Record<string, string>; open: string };
 
-/** What a rule says about one import in a file. */
+/** Runs a lint rule on one import. Returns the rule's message, or an empty string. */
 function complaint(rule: string, file: string, value: string, importKind = "value"): string {
   let said = "";
   const report = ({ message }: { message: string }): string => (said = message);
