@@ -15,7 +15,7 @@ import (
 )
 
 // npmPackage is where the project's dependencies are installed.
-const npmPackage = "../../../node_modules/@pulumi/command"
+const npmPackage = "../../../../node_modules/@pulumi/command"
 
 func npmFile(t *testing.T, name string) string {
 	t.Helper()
