@@ -21,7 +21,7 @@ export const versionOptions: Readonly<Record<string, string>> = {
 };
 
 export const looksLikeVersion = (word: string): boolean => /^v?\d+\.[\w.,*-]+$/.test(word);
-const looksLikeFile = (word: string): boolean => /\.(?:ya?ml|json)$/.test(word);
+export const looksLikeFile = (word: string): boolean => /\.(?:ya?ml|json)$/.test(word);
 
 /**
  * Returns the closest line that parses, or undefined.
@@ -60,7 +60,10 @@ function refusalOf(line: Line, root: Command): Refusal | undefined {
   let refused = root;
   const ignore = (): void => undefined;
   for (const command of [root, ...root.commands]) {
-    const outputError = (text: string): void => void ([error, refused] = [text, command]);
+    const outputError = (text: string): void => {
+      error = text;
+      refused = command;
+    };
     command.configureOutput({ writeOut: ignore, writeErr: ignore, outputError });
   }
   try {

@@ -3,7 +3,7 @@ import { parseDuration } from "../validation/duration";
 import { formatPath, type Path, show } from "../validation/fault";
 import { meantBy, sharingWords } from "../validation/other-words";
 import { asBoolean, asNumber } from "../validation/scalars";
-import { ConfigError, type Problem } from "../validation/problem";
+import { ConfigError, type Problem, problemIn } from "../validation/problem";
 import { oneOf } from "../base/text";
 import { inJavaScript, literal } from "../validation/script-hints";
 import { isMapping } from "../base/json";
@@ -180,7 +180,7 @@ export function mustAwait<T>(
 }
 
 export function argumentProblem(call: string, path: Path, message: string, remedy: string): Problem {
-  return { place: { file: call, line: 0, column: 0 }, path: formatPath(path), message, cure: remedy };
+  return problemIn(call, formatPath(path), message, remedy);
 }
 
 function suggestion(

@@ -68,7 +68,7 @@ function* blocksOf(descriptor: number, size: number): Generator<Buffer> {
     if (read === 0) return;
     const end = read < wanted || wanted >= longestLine ? read : buffer.lastIndexOf(10) + 1;
     if (end > 0) yield buffer.subarray(0, end);
-    at = at + end;
+    at += end;
     wanted = end > 0 ? size : wanted * 4;
   }
 }

@@ -15,6 +15,11 @@ export function parseDuration(text: string): number | undefined {
   return (hours ?? 0) * 3600 + (minutes ?? 0) * 60 + (seconds ?? 0);
 }
 
+/** Converts a number to seconds if it looks like milliseconds, as times in JavaScript usually are. */
+export function fromMilliseconds(time: number): number | undefined {
+  return time >= 1000 && time % 500 === 0 ? Math.ceil(time / 1000) : undefined;
+}
+
 /** Checks that a timeout has a unit and is between one second and one day. */
 export const durationRule: Rule<string> = (text) => {
   const { fault, seconds } = read(text);

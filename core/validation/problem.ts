@@ -44,6 +44,11 @@ export function withCure<T extends { readonly remedy: string }>({
   return { ...rest, cure: remedy };
 }
 
+/** Builds a problem that has no line. @param source a file, a function's name or "command line" */
+export function problemIn(source: string, path: string, message: string, remedy: string): Problem {
+  return { place: { file: source, line: 0, column: 0 }, path, message, cure: remedy };
+}
+
 /** Builds the error for a file or folder that cannot be used at all. */
 export function fileError(
   file: string,
@@ -51,14 +56,12 @@ export function fileError(
   remedy: string,
   options?: ErrorOptions,
 ): ConfigError {
-  return new ConfigError([{ place: { file, line: 0, column: 0 }, path: "", message, cure: remedy }], options);
+  return new ConfigError([problemIn(file, "", message, remedy)], options);
 }
 
 /** Builds the error for an invalid command-line argument or API option. */
 export function optionError(path: string, message: string, remedy: string): ConfigError {
-  return new ConfigError([
-    { place: { file: "command line", line: 0, column: 0 }, path, message, cure: remedy },
-  ]);
+  return new ConfigError([problemIn("command line", path, message, remedy)]);
 }
 
 /**

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { orUndefined } from "../base/errors";
 import { isMapping, type Mapping, valueAt } from "../base/json";
 import { enumValuesOf, withCoercedValues } from "./coercion";
+import { fromMilliseconds } from "./duration";
 import { type Path, yamlText } from "./fault";
 import { hintOf } from "./hints";
 import { meantBy } from "./other-words";
@@ -79,7 +80,7 @@ function ruleCorrections(text: string, schema: z.ZodType): string[] {
 }
 
 function asDuration(time: number): string {
-  return `${time >= 1000 && time % 500 === 0 ? Math.ceil(time / 1000) : time}s`;
+  return `${fromMilliseconds(time) ?? time}s`;
 }
 
 function listShapes(items: readonly unknown[]): readonly unknown[] {

@@ -2,6 +2,7 @@
 import { parseDocument } from "yaml";
 import { isMapping } from "../base/json";
 import { findVersion } from "../mesos/versions";
+import { fromMilliseconds } from "./duration";
 import type { Problem } from "./problem";
 import { printable } from "../base/text";
 
@@ -24,13 +25,13 @@ function runOptionRemedy({ cure }: Problem): string | undefined {
   return name && withLiterals(`move it to the second argument, as { ${name}: ${value} }`);
 }
 
-/** Times in JavaScript are usually milliseconds. */
 function durationRemedy({ message }: Problem): string | undefined {
   const given = Number(/^(\d+) is a number, but .* with its unit/.exec(message)?.[1] ?? 0);
   if (given === 0) return undefined;
-  return given >= 1000 && given % 500 === 0
-    ? `write "${Math.ceil(given / 1000)}s" if you meant milliseconds`
-    : `write "${given}s" for seconds or "${given}m" for minutes`;
+  const seconds = fromMilliseconds(given);
+  return seconds === undefined
+    ? `write "${given}s" for seconds or "${given}m" for minutes`
+    : `write "${seconds}s" if you meant milliseconds`;
 }
 
 /** JavaScript has dropped the zero of 1.10 before we see it, and so has Pulumi if it saved a stack's file. */

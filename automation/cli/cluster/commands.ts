@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { looksLikeVersion } from "../corrections";
+import { looksLikeFile, looksLikeVersion } from "../corrections";
 import { currentCommandLine } from "../typed";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { claimIds, drillMoments, drillNames } from "../../../core/model/spec/drill-spec";
@@ -337,7 +337,7 @@ function split(words: readonly string[]): { file: string | undefined; command: r
   const theirs = dashes < 0 ? 0 : given.length - dashes - 1;
   const ours = words.slice(0, words.length - theirs);
   const [first = ""] = ours;
-  const isFile = /\.(?:ya?ml|json)$/.test(first) || existsSync(first);
+  const isFile = looksLikeFile(first) || existsSync(first);
   const before = (word: string, option: string): string =>
     currentCommandLine("up", [], given.toSpliced(given.indexOf(word, given.indexOf("up") + 1), 0, option));
   if (ours.length > 1) {

@@ -67,7 +67,7 @@ export class CrashLoops {
     streak.tasks.push(task);
     streak.latest = latest;
     if (launch.id < streak.roundEnded) return undefined;
-    streak.rounds = streak.rounds + 1;
+    streak.rounds += 1;
     streak.roundEnded = id;
     return streak.rounds < loopRounds ? undefined : loopOf(streak);
   }

@@ -1,4 +1,4 @@
-import { ConfigError, type Problem } from "../../../core/validation/problem";
+import { ConfigError, type Problem, problemIn } from "../../../core/validation/problem";
 import { amongKnownVersions, versionInName } from "../../../core/model/spec/version-order";
 import { findVersion, isVersion, tagKind, nearestVersions } from "../../../core/mesos/versions";
 import { show } from "../../../core/validation/fault";
@@ -84,5 +84,5 @@ function sameCommit(good: string, bad: string): Problem {
 }
 
 function problem(path: string, message: string, remedy: string): Problem {
-  return { place: { file: "command line", line: 0, column: 0 }, path, message, cure: remedy };
+  return problemIn("command line", path, message, remedy);
 }

@@ -1,4 +1,4 @@
-import { ConfigError, type Problem } from "../../../core/validation/problem";
+import { ConfigError, type Problem, problemIn } from "../../../core/validation/problem";
 import { printable } from "../../../core/base/text";
 import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
@@ -118,7 +118,7 @@ function twice(shards: readonly ShardReport[], isRenumbered: boolean): ConfigErr
 }
 
 function problem(file: string, message: string, remedy: string): Problem {
-  return { place: { file, line: 0, column: 0 }, path: "", message, cure: remedy };
+  return problemIn(file, "", message, remedy);
 }
 
 function distinct(values: readonly string[]): string[] {

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import * as path from "node:path";
 import { errorMessage, orUndefined, PreconditionError } from "../../../core/base/errors";
-import { ConfigError, type Problem } from "../../../core/validation/problem";
+import { ConfigError, type Problem, problemIn } from "../../../core/validation/problem";
 import { show } from "../../../core/validation/fault";
 import { printable } from "../../../core/base/text";
 import { exchangeFile, readExchange, type Records } from "../../observation/exchange/message";
@@ -184,10 +184,5 @@ function broken(file: string, message: string, remedy: string): ConfigError {
 }
 
 function problem(file: string, message: string, remedy: string, at = ""): Problem {
-  return {
-    place: { file, line: 0, column: 0 },
-    path: printable(at),
-    message: printable(message),
-    cure: remedy,
-  };
+  return problemIn(file, printable(at), printable(message), remedy);
 }

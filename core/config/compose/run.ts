@@ -11,7 +11,7 @@ import {
   unescaped,
 } from "../../model/spec/container-variables";
 import { locatorFor, type Locate } from "../files/files-beside";
-import { ConfigError, type Problem } from "../../validation/problem";
+import { ConfigError, type Problem, problemIn } from "../../validation/problem";
 import { printable } from "../../base/text";
 import {
   filesNamedIn,
@@ -282,7 +282,7 @@ function missingFile(file: string): Problem {
 }
 
 function problem(file: string, message: string, remedy: string): Problem {
-  return { place: { file, line: 0, column: 0 }, path: "", message: printable(message), cure: remedy };
+  return problemIn(file, "", printable(message), remedy);
 }
 
 function unsetVariables(warnings: string): string[] {

@@ -114,7 +114,7 @@ class Direction {
     const sequence = (flags & syn) === 0 ? start : (start + 1) >>> 0;
     if ((flags & syn) !== 0) {
       this.first = start;
-      this.#next = this.#next ?? sequence;
+      this.#next ??= sequence;
     }
     if (bytes.length === 0 && (flags & fin) === 0) return;
     if (this.#next === undefined && this.#fromStart) this.#reader.lost();
