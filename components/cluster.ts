@@ -1,6 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type * as settings from "./program/from-settings";
+import type { ClusterSettingsAdvice } from "./advice.generated";
 import type { ClusterArgs } from "./settings/args";
 import type { ClusterSpec } from "../core/model/spec/spec";
 import { mastersVersion, zookeeperUrl } from "../core/plan/cluster";
@@ -31,6 +32,8 @@ import { ZookeeperEnsemble } from "./nodes/zookeeper-ensemble";
 import { Readiness } from "./readiness";
 import { beginUpdate } from "./update-start";
 import { withPlanHidden } from "./stored-plan";
+
+type GivenSpec = Omit<ClusterSpec, "confirm">;
 
 /**
  * An Apache Mesos cluster in Docker containers. A resource that depends on it is created once the cluster is ready.
@@ -81,22 +84,23 @@ export class Cluster extends pulumi.ComponentResource {
   readonly #declared: Declaration;
 
   /**
-   * Accepts a spec. This form keeps the compiler's messages about wrong settings precise (types.test.ts).
-   * @hidden
-   */
-  constructor(
-    name: string,
-    args: ClusterArgs | Omit<ClusterSpec, "confirm">,
-    opts?: pulumi.ComponentResourceOptions,
-  );
-  /**
    * @param name the resource's name, from which the cluster's default name is derived
    * @param args the cluster's settings, of which only `mesos` is required. The result of `readClusterFile` works too.
    * @throws ConfigError with every problem. Arguments with an output or a Compose file are checked later, and then fail
    * the preview or update.
    */
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- see above
   constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions);
+  /* eslint-disable @typescript-eslint/unified-signatures -- of four overloads, the compiler reports only on the last */
+  /** @hidden */
+  constructor(name: string, args: GivenSpec, opts?: pulumi.ComponentResourceOptions);
+  /** @hidden */
+  constructor(name: string, args: ClusterArgs | GivenSpec, opts?: pulumi.ComponentResourceOptions);
+  /**
+   * Accepts nothing more, but makes the compiler print our advice (automation/declarations/compiler-advice.ts).
+   * @hidden
+   */
+  constructor(name: string, args: ClusterSettingsAdvice, opts?: pulumi.ComponentResourceOptions);
+  /* eslint-enable @typescript-eslint/unified-signatures */
   /**
    * Accepts a cluster that the CLI or a matrix has planned before it started Pulumi.
    * @internal

@@ -10,6 +10,7 @@ import { clusterSchema, upgradeBuildSchema } from "../../core/config/cluster/clu
 import { containerSettingsSchema } from "../../core/config/containers/container-settings";
 import { matrixFileSchema } from "../../core/config/files/file-schema";
 import { clusterTypes } from "./cluster-names";
+import { adviceDeclarations } from "./compiler-advice";
 import { inferredTypes } from "./inferred";
 import { matrixTypes } from "./matrix-names";
 import { reportTypes } from "./report-names";
@@ -31,6 +32,8 @@ export const cluster = file(
   'import type { App, ServiceChanges } from "./open-keys";',
   ...declarations(clusterTypes, { types: clusterTypes, unions: {} }),
 );
+
+export const advice = file(...adviceDeclarations());
 
 export const matrix = file(
   `import type { ${Object.keys(unions).join(", ")} } from "../../core/model/spec/drill-spec";`,

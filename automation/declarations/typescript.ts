@@ -52,7 +52,7 @@ function body(type: Omit<PublicType, "about">, scope: TypeScope): string {
   return `{\n${members.join("\n").replaceAll(/^/gm, "  ")}\n}`;
 }
 
-function keysOf({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.ZodType][] {
+export function keysOf({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.ZodType][] {
   return Object.entries(shapeOf(of)).filter(([key]) => (only?.includes(key) ?? true) && !omit.includes(key));
 }
 
@@ -72,8 +72,17 @@ function member(
     ...(fallback === undefined ? [] : [`@default ${fallback}`]),
     ...(doc.samples ?? []).map((sample) => `@example ${literal(sample)}`),
   ];
-  const type = doc.type ?? (doc.oneKey ? oneKeyOf(schema, scope) : typeOf(schema, scope));
+  const type = memberType(schema, changes, scope);
   return `${comment(lines)}\nreadonly ${key}${isNeeded(schema, doc) ? "" : "?"}: ${type};`;
+}
+
+export function memberType(
+  schema: z.ZodType,
+  changes: Partial<KeyDoc> | undefined,
+  scope: TypeScope,
+): string {
+  const doc = { ...docOf(schema), ...changes };
+  return doc.type ?? (doc.oneKey ? oneKeyOf(schema, scope) : typeOf(schema, scope));
 }
 
 function oneKeyOf(of: z.ZodType, scope: TypeScope): string {
@@ -129,7 +138,7 @@ function unionOf(choices: readonly string[], { types, unions }: TypeScope): stri
   return [...new Set(parts)].join(" | ");
 }
 
-function literal(value: unknown): string {
+export function literal(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const entries = Object.entries(value).map(([key, one]) => `${key}: ${literal(one)}`);

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isMapping } from "../../core/base/json";
 import { formatPath, type Path, show } from "../../core/validation/fault";
 import { ConfigError } from "../../core/validation/problem";
+import { resourceOptions } from "../../core/validation/resource-options";
 import { isClusterSpec } from "../../core/config/cluster/settings";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { noteProblems } from "./preview-notes";
@@ -66,26 +67,6 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   };
   return { hasInputs: visit(args, [], []) };
 }
-
-const resourceOptions: readonly (keyof pulumi.ComponentResourceOptions)[] = [
-  ...([
-    "aliases",
-    "customTimeouts",
-    "deletedWith",
-    "dependsOn",
-    "ignoreChanges",
-    "parent",
-    "protect",
-  ] as const),
-  ...([
-    "provider",
-    "providers",
-    "replaceOnChanges",
-    "retainOnDelete",
-    "transformations",
-    "transforms",
-  ] as const),
-];
 
 const dataTypes = ["String", "Number", "Boolean", "Array", "Object", "Null", "Undefined"];
 

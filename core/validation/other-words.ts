@@ -3,7 +3,7 @@ import { sum } from "../base/collections";
 import { nearest } from "../base/nearest";
 
 /** Maps our names to synonyms that a spelling check would miss. A name is suggested only if it is valid there. */
-const otherWords: Readonly<Record<string, string>> = {
+export const otherWords: Readonly<Record<string, string>> = {
   address: "host hostname ip url",
   after: "delay wait",
   against: "base since",

@@ -151,7 +151,7 @@ export const mesosImageSchema = field(
   z.union([withRule(z.string(), imageNameRule).meta({ enum: IMAGES }), ownMesosImage]),
   {
     wanted: "an image source such as simulator or mesosphere",
-    example: "simulator",
+    example: "apache",
     type: "MesosImage",
   },
 );
