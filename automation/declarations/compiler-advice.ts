@@ -53,7 +53,7 @@ const preamble = [
   "type Item<List> = Extract<List, readonly unknown[]>[number];",
   // Without it, an object in place of an array is blamed for its first key, and the example is not printed. It takes only
   // lower-case keys, so that the compiler still compares an array with the array's type.
-  "interface NoObject extends Promise<never> { readonly [key: Lowercase<string>]: unknown; }",
+  "type NoObject = Promise<never> & Record<Lowercase<string>, never>;",
 ];
 
 export function adviceDeclarations(): string[] {

@@ -33,7 +33,8 @@ const mistakes: readonly (readonly [code: string, advice: string])[] = [
   [withMesos('containers: { db: { image: "postgres:16", env: {} } }'), "write environment instead"],
 ];
 
-const cursor = "/* cursor */";
+// With a key half typed, the arguments match no overload, and the editor considers them all.
+const cursor = "x/* cursor */";
 const completions: readonly (readonly [code: string, real: string, wrong: string])[] = [
   [program(cursor), "masters", "version"],
   [withMesos(`masters: { ${cursor} }`), "count", "replicas"],
@@ -78,7 +79,7 @@ describe("the compiler's advice on a cluster's settings", () => {
 
   for (const [code, real, wrong] of completions)
     it(`lets an editor offer ${real}, but not ${wrong}`, () => {
-      const { entries } = editor.getCompletionsAtPosition(fileOf(code), code.indexOf(cursor), {})!;
+      const { entries } = editor.getCompletionsAtPosition(fileOf(code), code.indexOf(cursor) + 1, {})!;
       assert.deepEqual(
         [real, wrong].filter((key) => entries.some(({ name }) => name === key)),
         [real],
