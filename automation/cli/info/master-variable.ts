@@ -1,3 +1,4 @@
+import { printable } from "../../../core/base/text";
 import { Project } from "./build-tools/project";
 
 /** An environment variable from which a project reads the master's address. */
@@ -62,4 +63,18 @@ export function masterVariable(folder: string): MasterVariable | undefined {
  */
 function isUrl(name: string, after: string): boolean {
   return /["'`]https?:/.test(after) || (/_UR[LI]$/.test(name) && !/["'`](?:[\w.-]+:\d|zk:)/.test(after));
+}
+
+/**
+ * Returns advice for a test that missed its cluster, if the project reads the address from a variable that is not set.
+ * @param env the test's environment
+ */
+export function unsetVariableAdvice(folder: string, env: object): string[] {
+  const variable = masterVariable(folder);
+  if (variable === undefined || variable.name in env) return [];
+  const { name, file, url } = variable;
+  const value = `${url ? "http://" : ""}\${MESOS_MATRIX_MASTER}`;
+  return [
+    `${printable(file)} reads ${name}, which the test does not get\n  write env: { ${name}: "${value}" } under test:`,
+  ];
 }

@@ -54,6 +54,11 @@ export function suggestedCommand(
   ].slice(0, 1);
 }
 
+/** Whether a cell's test may have failed for lack of the master's address, and its cause names no variable. */
+export function missedCluster({ verdict, cause, contact }: CellResult): boolean {
+  return verdict === "failed" && contact === "none" && cause?.id !== "unset-variable";
+}
+
 /** Whether a cell's cause already names the release that `bisect` would find. */
 function namesRelease({ difference }: CellResult): boolean {
   return difference !== undefined && tiedFindings(difference).some(({ change }) => change !== undefined);

@@ -10,7 +10,8 @@ import { leftoverLines } from "../../terminal/summary";
 import type { ViewOptions } from "../../terminal/view";
 import type { Interruption } from "../../terminal/interruption";
 import { answer, info, warn } from "../messages";
-import { confirmCommand, suggestedCommand, warmNote } from "./next-steps";
+import { unsetVariableAdvice } from "../info/master-variable";
+import { confirmCommand, missedCluster, suggestedCommand, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "../../terminal/run-with-progress";
 import { parseOnOption } from "../../../core/config/targets/run-on";
@@ -92,6 +93,8 @@ export async function runCommand(
   if (options.logFormat !== "json") info("");
   printReport(report, options);
   if (interruption.giveUp.aborted) (await leftoverLines(report)).forEach(warn);
+  if (report.cells.every(missedCluster) && matrix.test.service === undefined)
+    unsetVariableAdvice(process.cwd(), { ...process.env, ...matrix.test.env }).forEach(warn);
   const earlier = matrix.test.record === false ? [] : (work.select?.failedIn?.cells ?? []);
   warmNote(report.cells).forEach(info);
   suggestedCommand(report.cells, { ...options, file, earlier }).forEach(info);

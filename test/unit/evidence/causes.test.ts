@@ -161,6 +161,24 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /needs the file \/app\/tests\/test\.js, which does not exist\n {2}correct its path/,
   ],
   [
+    "unset-variable",
+    "a test that looks up a variable that it does not get",
+    evidence({ test: { ...test, lines: logLines("KeyError: 'MESOS_URL'") } }),
+    /write env: \{ MESOS_URL: "http:\/\/\$\{MESOS_MATRIX_MASTER\}" \}/,
+  ],
+  [
+    "missing-program",
+    "a shell that lacks a program",
+    evidence({
+      test: {
+        ...test,
+        outcome: { code: 127, signal: undefined, timedOut: false },
+        lines: logLines("sh: 1: pytst: not found"),
+      },
+    }),
+    /runs pytst, which is not on its PATH/,
+  ],
+  [
     "short-session",
     "masters with fast timings on a busy machine",
     evidence({

@@ -126,6 +126,32 @@ export const testCauses: readonly Cause[] = [
     },
   },
   {
+    id: "unset-variable",
+    title: "a test that reads the master's address from a variable that is not set",
+    source: "messages of Python, Ruby and shells",
+    find: ({ test }) => {
+      const variable =
+        /\b(?!MESOS_MATRIX_)(?:[A-Z]+_)*(?:MASTER|MESOS)(?:_(?:UR[LI]|ADDR|ADDRESS|ENDPOINT))?\b/.source;
+      const complaint = /^(?=.*(?:KeyError|unbound variable|not set|must be set)).*?/.source;
+      const [, name] = firstMatch(test?.lines ?? [], new RegExp(`${complaint}(${variable})`)) ?? [];
+      if (name === undefined) return undefined;
+      const value = `${/UR[LI]$/.test(name) ? "http://" : ""}\${MESOS_MATRIX_MASTER}`;
+      return `the test reads ${name}, which is not set\n  write env: { ${name}: "${value}" } under test:`;
+    },
+  },
+  {
+    id: "missing-program",
+    title: "a test whose shell cannot find a program",
+    source: "POSIX: a shell exits with 127 if it cannot find a command",
+    find: ({ test }) => {
+      const lines = test?.outcome?.code === 127 ? test.lines : [];
+      const [, name] = firstMatch(lines, /: ([\w./-]{1,80}): (?:command )?not found$/) ?? [];
+      return (
+        name && `the test runs ${name}, which is not on its PATH\n  correct the name, or install that program`
+      );
+    },
+  },
+  {
     id: "missing-module",
     title: "a test whose program lacks a module",
     source: "messages of Python and Node.js",
