@@ -20,6 +20,16 @@ export const versionOptions: Readonly<Record<string, string>> = {
   versions: "--since ",
 };
 
+/** Our options for those of other tools that take another value. A pattern matches an option's name and the next argument. */
+const idioms: readonly (readonly [theirs: RegExp, ours: Line])[] = [
+  [/^(?:p|ports?|publish) (?:5050|8080)\b/, ["--fixed-ports"]],
+  [/^(?:serial|sequential|runInBand|no-parallel) /, ["--concurrency", "1"]],
+  [/^log-?level (?:debug|trace|verbose)/i, ["--verbose"]],
+  [/^(?:format|reporter) json$/, ["--json"]],
+  [/^simulat(?:or|ed?) /, ["--image", "simulator"]],
+  [/^ha /, ["--masters", "3"]],
+];
+
 export const looksLikeVersion = (word: string): boolean => /^v?\d+\.[\w.,*-]+$/.test(word);
 export const looksLikeFile = (word: string): boolean => /\.(?:ya?ml|json)$/.test(word);
 
@@ -91,10 +101,15 @@ function editsOf(
     /(?:argument|value) '(.*?)' is invalid.* choices are (.*)\./.exec(error) ?? [];
   if (choices !== undefined) return choiceEdits(line, line.lastIndexOf(value), choices.split(", "));
   const [, swallowed = ""] = /<n>' argument '(.*?)' is invalid/.exec(error) ?? [];
-  if (looksLikeFile(swallowed)) return [line.toSpliced(line.indexOf(swallowed), 0, "1")];
+  if (looksLikeFile(swallowed))
+    return [line.toSpliced(line.indexOf(swallowed), 0, error.includes("--concurrency") ? "auto" : "1")];
   const bare = options.find(({ flags }) => error.includes(`option '${flags}' argument missing`));
   const usual =
-    bare?.flags.endsWith("<n>") === true ? "1" : bare?.argChoices?.length === 1 && bare.argChoices[0];
+    bare?.long === "--concurrency"
+      ? "auto"
+      : bare?.flags.endsWith("<n>") === true
+        ? "1"
+        : bare?.argChoices?.length === 1 && bare.argChoices[0];
   if (typeof usual === "string") return [[...line, usual]];
   return /^error: (?:too many arguments|required option)/.test(error) ? valueEdits(own, command) : [];
 }
@@ -114,7 +129,14 @@ function commandEdits(
   const verbFor = (one: string): string[] => [ourCommandFor(one) ?? meantBy(one, verbs)[0] ?? []].flat();
   // As in `cluster create`, `get clusters` and `stack rm`.
   const isGroup = /^(?:clusters?|matrix|stack|get|compose|mesos)$/.test(word);
+  const asRun = root.commands
+    .find((one) => one.name() === "run")
+    ?.options.some(({ long }) => long === `--${word}`);
   return [
+    ...(asRun === true ? [[...line.with(at, "run"), `--${word}`]] : []),
+    ...(/^(?:list|show|get)$/.test(word) && /^(?:versions|logs|report|env|status)$/.test(next)
+      ? [line.toSpliced(at, 1)]
+      : []),
     ...(isGroup ? verbFor(next).map((verb) => line.toSpliced(at, 2, verb)) : []),
     ...verbFor(word).flatMap((verb) => [
       ...(/^clusters?$/.test(next) ? [line.toSpliced(at, 2, verb)] : []),
@@ -137,6 +159,13 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
     return [verb === "start" ? without.with(without.indexOf(verb), "up") : without];
   if (verb === "up" && /^(?:dry(?:.?run)?|plan|preview|check|diff)$/.test(name))
     return [without.with(without.indexOf(verb), "preview")];
+  if (/^(?:agent|master|zookeeper)$/.test(name) && /^\d+$/.test(next) && /^(?:kill|logs|start)$/.test(verb))
+    return [line.toSpliced(at, 2, `${name}-${next}`)];
+  const [, ours] =
+    idioms.find(
+      ([theirs, [option = ""]]) => theirs.test(`${name} ${next}`) && names.includes(option.slice(2)),
+    ) ?? [];
+  if (ours !== undefined) return [line.toSpliced(at, hasValue && !looksLikeFile(next) ? 2 : 1, ...ours)];
   const place = command.registeredArguments.findIndex((one) => meantBy(name, [one.name()]).length > 0);
   const rest = line.toSpliced(at, 2);
   const asArgument = rest.toSpliced(place === 0 ? rest.indexOf(verb) + 1 : rest.length, 0, next);

@@ -49,12 +49,11 @@ function withAdvice(error: string, command: Command): string {
   const remedy = usageRemedy(error, command, process.argv.slice(2), localCandidates, parser);
   if (remedy === undefined) return withOurCommand(error);
   // The remedy replaces Commander's guess, which goes by spelling alone.
-  const said = remedy.startsWith("you may mean") ? withOurCommand(error) : error;
+  const { kind, text } = remedy;
+  const said = kind === "correction" ? withOurCommand(error) : error;
   const guess = /^\(Did you mean (?:one of )?(.*)\?\)\n/m.exec(said);
-  const fits =
-    remedy.startsWith("leave it out;") ||
-    (remedy.startsWith("you may mean") && remedy.includes(` ${guess?.[1] ?? ""}`));
+  const fits = kind === "options" || (kind === "correction" && text.includes(` ${guess?.[1] ?? ""}`));
   const names = command.name() === "schema" ? "$&" : `$&; to see the names: ${advise("ls")}`;
   const shown = guess === null || fits ? said : said.replace(guess[0], "");
-  return forThisShell(`${shown.replace(/missing required argument 'name'/, names)}${remedy}\n`);
+  return forThisShell(`${shown.replace(/missing required argument 'name'/, names)}${text}\n`);
 }

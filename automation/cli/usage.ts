@@ -6,19 +6,26 @@ import { oneOf, printable } from "../../core/base/text";
 import { show, yamlText } from "../../core/validation/fault";
 import { meantBy } from "../../core/validation/other-words";
 import { withoutPassword } from "../../core/pulumi/backend-url";
-import { corrected, looksLikeVersion, versionOptions } from "./corrections";
+import { corrected, looksLikeFile, looksLikeVersion, versionOptions } from "./corrections";
 import { exampleOf } from "./help";
 
 /** What the user may have meant by an argument that they left out. */
 export interface Candidates {
   /** The clusters that this machine knows. */
-  clusters(): readonly string[];
+  readonly clusters: () => readonly string[];
   /** The matrix and cluster files in the working directory. */
   files(): readonly { readonly name: string; readonly kind: string }[];
   /** The folders of the runs in the working directory, newest first. */
   runs(): readonly string[];
   /** The file from which a cluster was created. */
   readonly fileOf: (cluster: string) => string | undefined;
+}
+
+/** The advice to print below a usage error. */
+export interface UsageRemedy {
+  /** Whether the text has corrected command lines, the command's options, or something else. */
+  readonly kind: "correction" | "options" | "other";
+  readonly text: string;
 }
 
 /**
@@ -32,43 +39,67 @@ export function usageRemedy(
   given: readonly string[],
   candidates: Candidates,
   parser: () => Command,
-): string | undefined {
+): UsageRemedy | undefined {
+  const other = (text: string): UsageRemedy => ({ kind: "other", text });
   const verb = command.name();
   const kindOf = (file: string): string | undefined =>
     candidates.files().find(({ name }) => name === file)?.kind;
-  const own = elsewhere(error, verb, given, candidates);
-  if (own !== undefined) return own;
+  const own = elsewhere(error, command, given, candidates);
+  if (own !== undefined) return other(own);
   const firstOf = (one: Command): string | undefined => {
     const [first, ...others] = mustNotGuess(one.name()) ? [] : leftOut(one, candidates);
     return others.length === 0 ? first : undefined;
   };
   const line = corrected(given, parser, kindOf, firstOf);
-  if (line !== undefined) return `you may mean: ${commandLine(line)}`;
+  if (line !== undefined) return correction([withClusterName(line, parser(), candidates)]);
   const bare = command.options.find(({ flags }) =>
     error.startsWith(`error: option '${flags}' argument missing`),
   );
   if (bare !== undefined)
-    return bare.argChoices === undefined
-      ? `add its value: ${bare.description}`
-      : `add ${oneOf(bare.argChoices)} after it`;
-  if (/^error: unknown option '--(?:dry|plan|preview)/.test(error)) return `${verb} has no dry run`;
+    return other(
+      bare.argChoices === undefined
+        ? `add its value: ${bare.description}`
+        : `add ${oneOf(bare.argChoices)} after it`,
+    );
+  if (/^error: unknown option '--(?:dry|plan|preview)/.test(error)) return other(`${verb} has no dry run`);
   if (error.startsWith("error: unknown option") && command.parent !== null) {
     const names = command.options.map(({ long = "" }) => long);
-    return `leave it out; ${verb} takes ${names.length === 0 ? "no options" : names.join(", ")}`;
+    return {
+      kind: "options",
+      text: `leave it out; ${verb} takes ${names.length === 0 ? "no options" : names.join(", ")}`,
+    };
   }
-  if (error.includes("cannot be used with option")) return "leave out one of the two";
+  if (error.includes("cannot be used with option")) return other("leave out one of the two");
   if (!/^error: (?:missing required argument|too many arguments|required option)/.test(error))
     return undefined;
   const rest = given.toSpliced(given.indexOf(verb), 1);
-  if (error.includes("too many") && command.registeredArguments.length === 1 && !given.includes("--"))
-    return `${verb} takes one at a time, as in: ${commandLine(given.filter((word) => !command.args.slice(1).includes(word)))}`;
+  const most = command.registeredArguments.length;
+  if (error.includes("too many") && most > 0 && !given.includes("--"))
+    return other(
+      `${verb} takes ${most === 1 ? "one at a time" : "no more"}, as in: ${commandLine(given.filter((word) => !command.args.slice(most).includes(word)))}`,
+    );
   const values = error.includes("missing required argument") ? leftOut(command, candidates) : [];
-  if (values.length === 0) return `for example: ${completed(error, command, given) ?? exampleOf(verb)}`;
-  if (mustNotGuess(verb)) return `add the cluster's name: ${oneOf(values)}`;
-  return values
-    .slice(0, 3)
-    .map((first, i) => `${i === 0 ? "you may mean" : "or"}: ${commandLine([verb, first, ...rest])}`)
-    .join("\n");
+  if (values.length === 0)
+    return other(`for example: ${completed(error, command, given) ?? exampleOf(verb)}`);
+  if (mustNotGuess(verb)) return other(`add the cluster's name: ${oneOf(values)}`);
+  return correction(values.slice(0, 3).map((first) => [verb, first, ...rest]));
+}
+
+function correction(lines: readonly (readonly string[])[]): UsageRemedy {
+  return { kind: "correction", text: `you may mean: ${lines.map(commandLine).join("\nor: ")}` };
+}
+
+/** Replaces a file with the name of its cluster if the command takes a name, as after Compose's `down -f FILE`. */
+function withClusterName(
+  line: readonly string[],
+  root: Command,
+  { clusters, fileOf }: Candidates,
+): readonly string[] {
+  const command = root.commands.find((one) => line.includes(one.name()));
+  if (command?.registeredArguments[0]?.name() !== "name") return line;
+  const nameOf = (file: string): string | undefined =>
+    clusters().find((one) => fileOf(one) === path.resolve(file));
+  return line.map((word) => (looksLikeFile(word) ? (nameOf(word) ?? word) : word));
 }
 
 /** These commands refuse some clusters, and must not act on a guess. */
@@ -89,10 +120,12 @@ function commandLine(line: readonly string[]): string {
 /** Answers a request that no command line can express. */
 function elsewhere(
   error: string,
-  verb: string,
+  command: Command,
   given: readonly string[],
   candidates: Candidates,
 ): string | undefined {
+  const verb = command.name();
+  const ownOptions = command.options.map(({ long = "" }) => long);
   const [, word = ""] = /^error: unknown (?:option|command) '([^'=]*)/.exec(error) ?? [];
   const at = given.findIndex((one) => one.startsWith(`${word}=`) || one === word);
   const next = given[at]?.split(/=(.*)/s)[1] ?? given[at + 1];
@@ -114,11 +147,18 @@ function elsewhere(
     return `kill stops a node and starts it again: ${commandLine(["kill", next ?? "NAME", given[at + 2] ?? "leader"])}`;
   if (/^(?:scale|resize)$/.test(word))
     return `change count under agents in the cluster's file, and run: ${advise("up", candidates.fileOf(next ?? "") ?? "FILE")}`;
-  if (verb === "run" && error.includes("too many") && given.includes("--")) {
-    const command = given.slice(given.indexOf("--") + 1).map(yamlText);
-    return `leave out -- and what follows, and write this under test in the file: command: [${command.join(", ")}]`;
-  }
-  if (verb === "run" && /^--(?:format|junit|html|reporter)$/.test(word))
+  const ofCommand = verb === "run" ? testCommandRemedy(error, given, candidates) : undefined;
+  if (ofCommand !== undefined) return ofCommand;
+  const versions = (next ?? "")
+    .replace(/^mesos=/, "")
+    .split(",")
+    .filter(looksLikeVersion)
+    .map(show);
+  if (verb === "run" && /^--(?:exclude|skip|except|ignore)$/.test(word) && versions.length > 0)
+    return `leave it out, and write this at the top of the file: exclude: [${versions.map((one) => `{ mesos: ${one} }`).join(", ")}]`;
+  if (verb === "init" && word !== "" && versions.length > 0)
+    return `leave it out, and then write this under axes in the new file: mesos: [${versions.join(", ")}]`;
+  if (verb === "run" && /^--(?:format|junit|html|reporter)$/.test(word) && next !== "json")
     return `leave it out: every run writes junit.xml and report.html to its folder, which is in --out`;
   const settings: Readonly<Record<string, readonly [section: string, entry: string]>> = {
     "--timeout": verb === "run" ? ["test", `timeout: ${value}`] : ["cluster", `readyTimeout: ${value}`],
@@ -135,22 +175,55 @@ function elsewhere(
         `target: { kind: ssh, hosts: [${(next ?? "HOST").split(",").map(yamlText).join(", ")}] }`,
       ],
     }),
+    "--resources": ["cluster", `agents: [{ resources: ${value} }]`],
     "--tls": ["cluster", "tls: true"],
+    "--authentication": ["cluster", "authentication: true"],
     "--drill": ["test", `drill: ${value}`],
     "--env": ["test", `env: { ${printable(next?.split("=")[0] ?? "NAME")}: ... }`],
   };
-  const [section, entry] =
-    settings[
-      word
-        .replace(/^-e$/, "--env")
-        .replace(/^--(?:on|ssh|host)$/, "--hosts")
-        .replace("--memory", "--mem")
-    ] ?? [];
+  const written = word
+    .replace(/^-e$/, "--env")
+    .replace(/^--(?:on|ssh|host)$/, "--hosts")
+    .replace(/^--wait$/, /^\d/.test(next ?? "") ? "--timeout" : "");
+  // Other names are tried only if they cannot mean one of the command's own options.
+  const [name = ""] =
+    written in settings
+      ? [written]
+      : meantBy(written, ownOptions).length > 0
+        ? []
+        : meantBy(written, Object.keys(settings));
+  const [section, entry] = settings[name] ?? [];
   if (section === undefined || !(verb === "run" || (verb === "up" && section === "cluster")))
     return undefined;
   const hasFile = given.some((one) => /\.ya?ml$/.test(one));
   const create = hasFile ? "" : `\nto create a file: ${advise("init", "cluster.yaml")}`;
   return `leave it out, and write this under ${section} in the file: ${entry}${create}`;
+}
+
+/** Answers a `run` that has the test's command on the command line. */
+function testCommandRemedy(
+  error: string,
+  given: readonly string[],
+  candidates: Candidates,
+): string | undefined {
+  const args = given.slice(given.indexOf("run") + 1);
+  const file = args.find(looksLikeFile);
+  const isBare = file === undefined && error.includes("too many") && !args[0]?.startsWith("-");
+  const start = args.includes("--") ? args.indexOf("--") + 1 : isBare ? 0 : args.length;
+  if (start === args.length) return undefined;
+  const files = candidates.files();
+  const isOneCluster =
+    file === undefined
+      ? args.includes("--mesos")
+      : files.some(({ name, kind }) => name === file && kind === "Cluster");
+  if (isOneCluster && start > 0) return `for one cluster, use: ${commandLine(["up", ...args])}`;
+  if (!error.includes("too many")) return undefined;
+  const entry = `command: [${args.slice(start).map(yamlText).join(", ")}]`;
+  if (file !== undefined)
+    return `leave out -- and what follows, and write this under test in the file: ${entry}`;
+  const matrix = files.find(({ kind }) => kind === "Matrix")?.name;
+  const create = matrix === undefined ? `\nto create that file: ${advise("init", "matrix.yaml")}` : "";
+  return `write ${entry} under test in a matrix file, and run: ${commandLine(["run", matrix ?? "matrix.yaml"])}${create}`;
 }
 
 /** Adds what is missing at the end of the user's line, with the value that the command's example has. */

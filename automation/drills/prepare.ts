@@ -25,7 +25,9 @@ export async function prepareSite(
   options: ImageOptions & { readonly beforeTest?: boolean | undefined },
 ): Promise<FaultSite> {
   const { cluster } = plan;
-  const obstacle = drillObstacle(drill, factsOfPlan(plan));
+  const mastersRemedy =
+    "write masters: { count: 3 } in its settings, or pass --masters 3 to up if it has no file";
+  const obstacle = drillObstacle(drill, factsOfPlan(plan), mastersRemedy);
   if (obstacle !== undefined) throw new PreconditionError(`${obstacle.message}\n${obstacle.remedy}`);
   if (plan.network !== undefined) await requirePausable(drill);
   for (const line of await clearDrills(cluster)) options.onProgress(`after a drill was killed, ${line}`);

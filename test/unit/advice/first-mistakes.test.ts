@@ -44,7 +44,7 @@ describe("the advice for an incomplete command line", () => {
       clusters: () => clusters,
       files: () => files,
       runs: () => ["runs/new", "runs/old"],
-      fileOf: () => "c.yaml",
+      fileOf: () => path.resolve("c.yaml"),
     };
     const parser = (): Command => program(() => Promise.resolve());
     const root = parser();
@@ -52,7 +52,7 @@ describe("the advice for an incomplete command line", () => {
     for (const command of [root, ...root.commands])
       command.configureOutput({
         writeErr: () => undefined,
-        outputError: (error) => (found = usageRemedy(error, command, given, candidates, parser)),
+        outputError: (error) => (found = usageRemedy(error, command, given, candidates, parser)?.text),
       });
     assert.throws(() => root.parse(given, { from: "user" }));
     return found;
@@ -71,6 +71,29 @@ describe("the advice for an incomplete command line", () => {
     ["down --all", ["a", "b"], "remove each cluster by its name: a, b"],
     ["run m.yaml --keep", [], "add never, on-failure or always after it"],
     ["run m.yaml --timeout=5m", [], "leave it out, and write this under test in the file: timeout: 5m"],
+    [
+      "up c.yaml --zk 3",
+      [],
+      "leave it out, and write this under cluster in the file: zookeeper: { count: 3 }",
+    ],
+    ["up c.yaml --wait 5m", [], "leave it out, and write this under cluster in the file: readyTimeout: 5m"],
+    [
+      "run m.yaml --skip 1.4.3",
+      [],
+      'leave it out, and write this at the top of the file: exclude: [{ mesos: "1.4.3" }]',
+    ],
+    [
+      "init --mesos 1.4.3",
+      [],
+      'leave it out, and then write this under axes in the new file: mesos: ["1.4.3"]',
+    ],
+    ["run cluster.yaml -- npm test", [], "for one cluster, use: mesos-matrix up cluster.yaml -- npm test"],
+    [
+      "run npm test",
+      [],
+      "write command: [npm, test] under test in a matrix file, and run: mesos-matrix run 'my matrix.yaml'",
+    ],
+    ["drill a agent-lost agent-1", [], "drill takes no more, as in: mesos-matrix drill a agent-lost"],
     ["status a --colour", ["a"], "leave it out; status takes --task, --json"],
     ["down a --dry-run", ["a"], "down has no dry run; to see what the cluster has: mesos-matrix status a"],
   ] as const)
@@ -100,6 +123,14 @@ describe("the advice for an incomplete command line", () => {
     ["ls -o json", "ls --json"],
     ["status a --tsk", "status a --task"],
     ["drill leader-dies a", "drill a leader-dies"],
+    ["watch m.yaml", "run m.yaml --watch"],
+    ["list versions", "versions"],
+    ["up -p 5050:5050", "up --fixed-ports"],
+    ["run m.yaml --parallel", "run m.yaml --concurrency auto"],
+    ["run --serial m.yaml", "run --concurrency 1 m.yaml"],
+    ["run m.yaml --reporter json", "run m.yaml --json"],
+    ["kill a --agent 1", "kill a agent-1"],
+    ["down -f c.yaml", "down a"],
     ["upgrade a 1.8.1", "upgrade a --to 1.8.1"],
     ["bisect m.yaml 1.4.3 1.8.1", "bisect m.yaml --good 1.4.3 --bad 1.8.1"],
   ] as const)
