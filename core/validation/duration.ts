@@ -48,9 +48,13 @@ function read(text: string): { readonly fault: ReturnType<Rule<string>>; readonl
   const seconds = parseDuration(text);
   if (seconds !== undefined) return { fault: undefined, seconds };
   if (/^\d{1,6}$/.test(text)) {
+    const meant = fromMilliseconds(Number(text));
     const fault = {
       message: `${show(text)} has no unit`,
-      remedy: `write ${text}s for seconds or ${text}m for minutes`,
+      remedy:
+        meant === undefined
+          ? `write ${text}s for seconds or ${text}m for minutes`
+          : `write ${meant}s if you meant milliseconds`,
     };
     return { fault, seconds: 0 };
   }
@@ -71,7 +75,7 @@ function guessed(text: string): string | undefined {
   const short = text
     .slice(0, 100)
     .toLowerCase()
-    .replace(/\s+|,|and/g, "")
+    .replace(/\s+|,|and|^\+/g, "")
     .replace(/(\d)(?:hours?|hrs?)/g, "$1h")
     .replace(/(\d)(?:minutes?|mins?)/g, "$1m")
     .replace(/(\d)(?:seconds?|secs?)/g, "$1s");

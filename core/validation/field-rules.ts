@@ -31,6 +31,16 @@ export const mesosVersionRule: Rule<string> = (version) => {
   // A new candidate is near no known version, so correct its spelling: 1.12-RC1, 1.12.0.rc1.
   const [, line, patch = ".0", candidate] = /^(\d+\.\d+)(\.\d+)?[-._ ]?rc[-._ ]?(\d+)$/i.exec(bare) ?? [];
   const meant = `${line ?? ""}${patch}-rc${Number(candidate)}`;
+  const named = (version.match(/\d+\.\d+\.\d+(?:-rc\d+)?/g) ?? []).filter(
+    (one) => findVersion(one) !== undefined,
+  );
+  if (named.length > 1)
+    return {
+      message: `${show(version)} names several versions`,
+      remedy: `write one of them, such as "${named[0] ?? ""}", or list them on an axis of a matrix`,
+    };
+  if (named.length === 1 && version.endsWith(named.join()) && /^[a-z]/i.test(bare))
+    return { message: `${show(version)} is more than a version`, remedy: `write "${named.join()}"` };
   return {
     message: `${show(version)} was never a release or a release candidate of Mesos`,
     remedy: isVersion(meant) ? `write "${meant}"` : `the nearest are ${oneOf(nearestVersions(full))}`,
@@ -89,6 +99,12 @@ export function imageSourceFinding(
   if (names.includes(name)) return undefined;
   const [, repository = example, tag = "{version}"] =
     (/[/:]/.test(name) ? /^([\w.:/-]{1,100}?)(?::([\w.{}-]{1,60}))?$/.exec(name) : null) ?? [];
+  const short = repository.replace(/^apache\/mesos$/, "apache");
+  if (names.includes(short))
+    return {
+      message: `${show(name)} is not an image source, which has neither repository nor tag`,
+      remedy: `write ${short}`,
+    };
   const custom = `image: { custom: { repository: ${yamlText(repository)}, tag: "${tag}" } }`;
   if (/[/:]/.test(name) || nearest(name, [...names, "custom"]) === "custom") {
     return {

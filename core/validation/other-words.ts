@@ -7,7 +7,7 @@ export const otherWords: Readonly<Record<string, string>> = {
   address: "host hostname ip url",
   after: "delay wait",
   against: "base since",
-  agents: "slaves workers nodes",
+  agents: "slaves workers nodes slave worker",
   attributes: "labels tags",
   authentication: "auth login",
   axes: "matrix strategy",
@@ -31,6 +31,7 @@ export const otherWords: Readonly<Record<string, string>> = {
   hosts: "machines servers nodes",
   identity: "key key-file private-key ssh-key",
   image: "docker container source",
+  install: "packages apt",
   instances: "replicas count scale",
   mem: "memory",
   junit: "report reports results",
@@ -43,13 +44,15 @@ export const otherWords: Readonly<Record<string, string>> = {
   name: "type id stack cluster n",
   node: "container service agent",
   only: "filter grep cell select k",
-  out: "output o",
+  out: "output o results",
   plan: "dry-run preview",
   rc: "all candidates",
   retry: "attempts retries",
   runOn: "machines hosts on",
   on: "hosts host target machines",
   source: "src from host host-path",
+  spot: "preemptible",
+  subnet: "cidr network",
   tail: "n lines",
   target: "run-on dest destination to container container-path mount-path",
   tls: "ssl https",
@@ -62,6 +65,8 @@ export const otherWords: Readonly<Record<string, string>> = {
   zookeeper: "zk",
   // Values.
   always: "true yes all",
+  apache: "real official",
+  fast: "quick short",
   never: "false no none",
   "on-failure": "failed fail failure failures error",
   terminal: "console stdout text spec",
@@ -69,7 +74,9 @@ export const otherWords: Readonly<Record<string, string>> = {
 
 /** Returns the candidates that `word` is a misspelling of, or another word for. The likeliest is first. */
 export function meantBy(word: string, candidates: readonly string[]): string[] {
-  const written = wordsOf(word).join("-");
+  const written = wordsOf(word)
+    .join("-")
+    .replace(/(?<=^out(?:put)?|^reports?|^results)-(?:dir|directory|folder|path)$/, "");
   const synonyms = candidates.filter((one) =>
     Object.entries(otherWords).some(
       ([ours, others]) => wordsOf(ours).join() === wordsOf(one).join() && others.split(" ").includes(written),
@@ -88,7 +95,7 @@ export function sharingWords(word: string, candidates: readonly string[]): strin
   return candidates.filter((one) => shared(one) > 0).toSorted((a, b) => shared(b) - shared(a));
 }
 
-function wordsOf(text: string): string[] {
+export function wordsOf(text: string): string[] {
   return text
     .slice(0, 64)
     .split(/[-_\s.]+|(?<=[a-z])(?=[A-Z])/)

@@ -33,6 +33,17 @@ export class ConfigError extends Error {
     options?: ErrorOptions,
   ) {
     super(problems.map(formatProblem).join("\n"), options);
+    Object.defineProperties(this, {
+      // Node prints the fields of an uncaught error, which would repeat the message. It does not call a getter.
+      problems: {
+        get: () => problems,
+        set: (other: readonly Problem[]) => {
+          problems = other;
+        },
+      },
+      // Pulumi's SDK prints an error with this field without its stack trace.
+      __pulumiRunError: { value: true },
+    });
   }
 }
 

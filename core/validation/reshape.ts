@@ -99,7 +99,10 @@ function asPairs(items: readonly unknown[]): Mapping | undefined {
   const entries = items.flatMap((item): Mapping[] => {
     const [, key, flag, value] =
       /^(?:(?:--)?([\w.-]+)[=:] ?|--([\w-]+)$)(.*)$/s.exec(typeof item === "string" ? item : "") ?? [];
-    return value === undefined ? [] : [{ [key ?? flag ?? ""]: key === undefined || value }];
+    if (value === undefined) return [];
+    return [
+      flag === undefined ? { [key ?? ""]: value } : { [flag.replace(/^no-/, "")]: !flag.startsWith("no-") },
+    ];
   });
   return entries.length === items.length ? merged(entries) : undefined;
 }
@@ -113,11 +116,14 @@ function merged(parts: readonly Mapping[]): Mapping | undefined {
 function mappingShapes(value: Mapping): unknown[] {
   const entries = Object.entries(value);
   const byId = entries.flatMap(([id, inner]) => (isMapping(inner) ? { id, ...inner } : []));
-  const isSwitch = entries.length === 1 && "enabled" in value;
+  const wrapped =
+    entries.length === 1
+      ? entries.filter(([key]) => /^(?:enabled|paths?|files?|pattern|value)$/.test(key))
+      : [];
   return [
     [value],
     ...(byId.length === entries.length ? [byId, Object.values(value)] : []),
-    ...(isSwitch ? [value.enabled] : []),
+    ...wrapped.map(([, inner]) => inner),
   ];
 }
 
@@ -146,7 +152,8 @@ function mayBeSecret(key: string | number): boolean {
 
 function flow(value: unknown, isPrivate: boolean, depth: number): string {
   if (typeof value !== "object" || value === null) {
-    if (isPrivate || /:\S*@/.test(String(value))) return "...";
+    const isReference = /^(?:https?:\/\/)?\$\{MESOS_MATRIX_\w+\}$/.test(String(value));
+    if ((isPrivate && !isReference) || /:\S*@/.test(String(value))) return "...";
     return typeof value === "string" ? yamlText(value) : String(value);
   }
   if (depth === 0) return "...";

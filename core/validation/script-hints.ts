@@ -68,7 +68,7 @@ const parts = new RegExp(
 );
 
 /** Quotes the strings in each piece of YAML that a sentence contains. */
-function withLiterals(text: string): string {
+export function withLiterals(text: string): string {
   return text.replaceAll(parts, (whole, collection?: string, afterKey?: string, scalar?: string) => {
     if (collection !== undefined) return leadingCollection(collection);
     if (scalar !== undefined) return /^(?:true|false|\d+(?:\.\d+)?)$/.test(scalar) ? scalar : literal(scalar);

@@ -6,9 +6,10 @@ import { everyFlagName } from "../mesos/flags/flags";
 import { type Fault, formatPath, type Path, show, startsWith, type View, yamlText } from "./fault";
 import { hintOf } from "./hints";
 import { nearest } from "../base/nearest";
-import { meantBy, sharingWords } from "./other-words";
+import { enumValuesOf } from "./coercion";
+import { meantBy, sharingWords, wordsOf } from "./other-words";
 import { inlineYaml, reshaped } from "./reshape";
-import { keysOf, pathsIn, schemasAt } from "./schema-walk";
+import { alternativesOf, keysOf, pathsIn, schemasAt } from "./schema-walk";
 
 /** An unknown key. Its paths are those of `home`, the schema of the whole document, and have 0 for every index. */
 interface Stray {
@@ -53,6 +54,16 @@ export function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.Zo
   };
 }
 
+/** Returns `name: value` for the key of `schema` that has the same meaning, and accepts the value in some shape. */
+export function entryFor(key: string, value: unknown, schema: z.ZodType): string | undefined {
+  const known = keysOf(schema);
+  const [entry] = [...meantBy(key, known), ...sharingWords(key, known.toReversed())].flatMap((name) => {
+    const fitting = reshaped(value, schemasAt(schema, [name]));
+    return fitting === undefined ? [] : `${name}: ${inlineYaml(fitting, [name])}`;
+  });
+  return entry;
+}
+
 function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
   const { key, value, known, siblings } = stray;
   if (key === "secure" && typeof value === "string") {
@@ -78,8 +89,10 @@ function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
   const meant = meantBy(key, free);
   const [similar = near] = meant;
   return (
+    asCompound(stray, schemas) ??
+    asClusterWish(stray) ??
     renamed(meant.filter((name) => name === near)) ??
-    (near === undefined ? (moved(stray, [key], "up") ?? unwrapped(stray)) : undefined) ??
+    (near === undefined ? (moved(stray, [key], "up") ?? unwrapped(stray, schemas)) : undefined) ??
     renamed(meant) ??
     asAxis(stray) ??
     asRunOption(stray) ??
@@ -89,6 +102,8 @@ function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
     renamed(sharingWords(key, free.toReversed())) ??
     moved(stray, meantBy(key, keysIn(stray.home)), "fitting") ??
     wrapped(stray, schemas) ??
+    asValue(stray, schemas) ??
+    inAgents(stray, schemas) ??
     removed(stray)
   );
 }
@@ -98,15 +113,99 @@ function withOtherValue({ value, parent }: Stray, name: string, schemas: readonl
   const [example] = schemas
     .flatMap((one) => schemasAt(one, [name]))
     .flatMap((one) => hintOf(one)?.example ?? []);
-  const isSwitch = value === true && example !== undefined;
+  const isSwitch = example !== undefined && (value === true || (example === "true" && value !== false));
   return {
     remedy: isSwitch ? `write ${name}: ${example} instead` : `did you mean ${name}?`,
     fills: [[...parent, name]],
   };
 }
 
+/** Recognises a section and its key in one name, such as `mesosVersion` or `numAgents`, and a `kind` used as a key. */
+function asCompound(stray: Stray, schemas: readonly z.ZodType[]): Remedy | undefined {
+  const { key, value, known, siblings, parent } = stray;
+  const below = (...path: Path): z.ZodType[] => schemas.flatMap((one) => schemasAt(one, path));
+  const words = wordsOf(key);
+  const parts = (words.length === 2 ? [words, words.toReversed()] : []).flatMap(([first = "", second = ""]) =>
+    meantBy(first, known).flatMap((section) => {
+      const [name] = meantBy(second, [...below(section), ...below(section, 0)].flatMap(keysOf));
+      return name === undefined ? [] : { section, inner: { [name]: value } };
+    }),
+  );
+  const kinds = known
+    .filter((section) => isMapping(value) && below(section, "kind").flatMap(enumValuesOf).includes(key))
+    .map((section) => ({ section, inner: { kind: key, ...(value as Mapping) } }));
+  const [remedy] = [...parts, ...kinds].flatMap(({ section, inner }) => {
+    const written = shortForm(siblings, section);
+    const [present = {}, ...others] = [written].flat();
+    const whole = isMapping(present) && others.length === 0 ? { ...present, ...inner } : undefined;
+    const fitting = reshaped(whole, below(section));
+    if (fitting === undefined) return [];
+    return {
+      remedy: `remove it, and write ${section}: ${inlineYaml(fitting, [section])}`,
+      fills: [[...parent, section]],
+    };
+  });
+  return remedy;
+}
+
+/** Recognises a value that is used as a switch, as in `simulator: true`. */
+function asValue({ key, value, known }: Stray, schemas: readonly z.ZodType[]): Remedy | undefined {
+  const takesKey = (name: string): boolean =>
+    schemas
+      .flatMap((one) => schemasAt(one, [name]))
+      .flatMap(alternativesOf)
+      .flatMap(enumValuesOf)
+      .includes(key);
+  const name = value === true ? known.find(takesKey) : undefined;
+  return name === undefined ? undefined : { remedy: `write ${name}: ${key} instead` };
+}
+
+/** Recognises the agents' settings at the level of the cluster, such as `cpus`. All of them get the same remedy. */
+function inAgents({ key, known, siblings }: Stray, schemas: readonly z.ZodType[]): Remedy | undefined {
+  const agents = schemas.flatMap((one) => schemasAt(one, ["agents"]));
+  const groups = [siblings.agents ?? {}].flat().filter(isMapping);
+  const withEntries = (entries: [string, unknown][]): unknown =>
+    reshaped(
+      groups.map((group) => ({ ...group, ...Object.fromEntries(entries) })),
+      agents,
+    );
+  const own = Object.entries(siblings).filter(
+    (entry) => !known.includes(entry[0]) && withEntries([entry]) !== undefined,
+  );
+  const fitting = own.some(([name]) => name === key) ? withEntries(own) : undefined;
+  return fitting === undefined
+    ? undefined
+    : { remedy: `remove it, and write agents: ${inlineYaml(fitting, [])}` };
+}
+
+/** Returns a section's value with a lone version spelt out. A misplaced `version` counts as that of Mesos. */
+function shortForm(siblings: Mapping, section: string): unknown {
+  const own =
+    siblings[section] ?? (section === "mesos" ? (siblings.version ?? siblings.mesosVersion) : undefined);
+  return typeof own === "string" && section !== "target" ? { version: own } : own;
+}
+
+/** Recognises what users ask of a cluster with a key, and get in another way. */
+function asClusterWish({ key, value, known, parent, siblings }: Stray): Remedy | undefined {
+  const isCluster = known.includes("masters");
+  if (/^(?:host|published|fixed)?.?ports?$/i.test(key) && (isCluster || parent.at(-1) === "masters"))
+    return { remedy: "remove it: each cluster gets free ports, unless you pass --fixed-ports to up" };
+  const [, region] =
+    /^([a-z]+-[a-z]+\d+)(?:-[a-z])?$/.exec(key === "zone" && typeof value === "string" ? value : "") ?? [];
+  if (region !== undefined && known.includes("zones") && siblings.region === undefined) {
+    const zones = region === value ? "" : ` and zones: [${String(value)}]`;
+    return { remedy: `remove it, and write region: ${region}${zones}`, fills: [[...parent, "region"]] };
+  }
+  if (!isCluster) return undefined;
+  if (/^(?:ha|high.?availability)$/i.test(key) && value === true)
+    return { remedy: "remove it, and write masters: { count: 3 }" };
+  return [value].flat().includes("marathon")
+    ? { remedy: 'remove it, and write marathon: "1.8.244"' }
+    : undefined;
+}
+
 /** Recognises a level too many, as in `security: { tls: true }`. */
-function unwrapped({ key, value, known, parent }: Stray): Remedy | undefined {
+function unwrapped({ key, value, known, parent }: Stray, schemas: readonly z.ZodType[]): Remedy | undefined {
   const inner = Object.keys(isMapping(value) ? value : {});
   if (inner.length === 0 || !inner.every((one) => known.includes(one))) return undefined;
   if (parent.at(-1) === "services")
@@ -116,10 +215,22 @@ function unwrapped({ key, value, known, parent }: Stray): Remedy | undefined {
     ["runOn", "kind"],
     ["drill", "name"],
   ]).get(String(parent.at(-1)));
+  const fills = [...inner, tag ?? []].flat().map((one) => [...parent, one]);
+  const entries = inner.map((name) => {
+    const own = valueAt(value, [name]);
+    const fitting =
+      reshaped(
+        own,
+        schemas.flatMap((one) => schemasAt(one, [name])),
+      ) ?? own;
+    return { isSame: fitting === own, text: `${name}: ${inlineYaml(fitting, [name])}` };
+  });
+  if (tag === undefined && entries.some(({ isSame }) => !isSame))
+    return { remedy: `remove it, and write ${list(entries.map(({ text }) => text))}`, fills };
   const rest = tag === undefined ? "remove it" : `write ${tag}: ${yamlText(key)} instead`;
   return {
     remedy: `move ${list(inner)} up one level, next to ${yamlText(key)}, and ${rest}`,
-    fills: [...inner, tag ?? []].flat().map((one) => [...parent, one]),
+    fills,
   };
 }
 
@@ -147,10 +258,12 @@ function withName({ value, parent }: Stray, name: string, schemas: readonly z.Zo
 }
 
 /** Recognises a matrix's list of versions or drills outside `axes`. */
-function asAxis({ key, value, known, siblings }: Stray): Remedy | undefined {
+function asAxis({ key, value, known, siblings, home }: Stray): Remedy | undefined {
   const axis = /^(?:mesos|(?:mesos.?)?versions?)$/i.test(key) ? "mesos" : /^drill(?=s?$)/.exec(key)?.[0];
-  if (axis === undefined || !Array.isArray(value) || !known.includes("axes")) return undefined;
+  if (axis === undefined || !Array.isArray(value) || !keysOf(home).includes("axes")) return undefined;
   const entry = `${axis}: ${inlineYaml(value, [])}`;
+  if (!known.includes("axes"))
+    return { remedy: `remove it, and write axes: { ${entry} } at the top of the file`, fills: [["axes"]] };
   const remedy = "axes" in siblings ? `move it below axes, as ${entry}` : `write axes: { ${entry} } instead`;
   return { remedy, fills: [["axes"]] };
 }
@@ -199,9 +312,9 @@ function moved(stray: Stray, names: readonly string[], how: "up" | "fitting" | "
     !Array.isArray(present) &&
     !known.includes("apiVersion")
   ) {
-    const short = typeof present === "string" && section !== "target" ? { version: present } : {};
+    const short = [shortForm(siblings, String(section))].find(isMapping);
     const whole = reshaped({ ...short, [name]: fitting }, schemasAt(home, [...parent, section]));
-    if (whole !== undefined && (present !== undefined || "kind" in (whole as Mapping)))
+    if (whole !== undefined && (present !== undefined || short !== undefined || "kind" in (whole as Mapping)))
       return { remedy: `remove it, and write ${section}: ${inlineYaml(whole, [section])}`, fills };
   }
   const homes = new Set(fills.map((one) => formatPath(one.slice(0, -1)) || "the top of the file"));

@@ -269,6 +269,8 @@ function meantValues(written: unknown, takesRanges: boolean): string {
   const text = isMapping(written) ? inner.map(String).join("..") : String(written);
   const [, from, to] = /^(\d+(?:\.\d+)+) ?(?:\.{2,3}|-|to) ?(\d+(?:\.\d+)+)$/.exec(text) ?? [];
   if (takesRanges && to !== undefined) return `">=${from ?? ""} <=${to} latest-patch"`;
+  const [, least] = /^(?:\^(?=\d)|(?=[\d.]+\+$))(\d+(?:\.\d+)+)\+?$/.exec(text) ?? [];
+  if (takesRanges && least !== undefined) return `">=${least} latest-patch"`;
   if (takesRanges && /^(?:all|\*)$/.test(text)) return '">=1.4 latest-patch"';
   if (takesRanges && /^\d+\.\d+$/.test(text)) return `["${text}.0"]`;
   return `[${typeof written === "object" ? '"1.11.0"' : show(text)}]`;

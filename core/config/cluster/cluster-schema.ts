@@ -263,7 +263,7 @@ export const clusterSchema = field(
                 see: "configuration.md#your-own-software-on-agents",
                 wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
-                remedyFor: (value) => (Array.isArray(value) ? inlineYaml(value.join(" && "), []) : undefined),
+                remedyFor: installRemedy,
               }),
               containerizers: optional(withRule(z.string(), containerizersRule), {
                 about: "`docker,mesos` enables Docker tasks.",
@@ -282,6 +282,7 @@ export const clusterSchema = field(
               example: "{ count: 1 }",
 
               otherKeyRemedy: groupKeyRemedy,
+              remedyFor: withAmountsInResources,
             },
           ),
         ),
@@ -434,11 +435,32 @@ function groupKeyRemedy(key: string, group: Mapping): string | undefined {
   if (key === "docker") return 'write containerizers: "docker,mesos" instead';
   if (["rack", "zone", "region"].includes(key))
     return `write attributes: ${inlineYaml({ [key]: group[key] }, [])} instead`;
+  if (key === "ports" && Array.isArray(group.ports) && /^\d+:\d+$/.test(String(group.ports[0])))
+    return "remove it: each cluster gets free ports, unless you pass --fixed-ports to up";
   const amounts = Object.entries(group).filter(([name]) => isStandardResource(name));
   if (!isStandardResource(key)) return undefined;
   const present = typeof group.resources === "string" ? `${group.resources};` : "";
   const text = correctedResources(present + pairsText(amounts)) ?? "cpus:1;mem:512";
   return `remove it, and write resources: ${yamlText(text)}`;
+}
+
+/** Moves a group's amounts, such as `cpus: 2`, into its `resources`. */
+function withAmountsInResources(group: unknown): string | undefined {
+  const entries = Object.entries(isMapping(group) && !("resources" in group) ? group : {});
+  const amounts = entries.filter(([name]) => isStandardResource(name));
+  const resources = amounts.length === 0 ? undefined : correctedResources(pairsText(amounts));
+  const others = entries.filter((entry) => !amounts.includes(entry));
+  return resources && JSON.stringify({ ...Object.fromEntries(others), resources });
+}
+
+/** A list of single words names packages, and any other list has commands. */
+function installRemedy(value: unknown): string | undefined {
+  if (!Array.isArray(value)) return undefined;
+  const arePackages = value.every((item) => /^\w[\w.+-]*$/.test(String(item)));
+  return inlineYaml(
+    arePackages ? `apt-get update && apt-get install -y ${value.join(" ")}` : value.join(" && "),
+    [],
+  );
 }
 
 /** Checks a list of resources, and recognises one such as `[cpus:1, mem: 512]`. */

@@ -73,7 +73,9 @@ export const appRules: readonly ClusterRule[] = [
           const [meant] = meantBy(key, COMMON_FIELDS);
           if (meant === undefined || meant in app || key === "gpus") return [];
           const why = `the app ${id} has ${show(key)}, which is not a field of Marathon`;
-          return [{ path: [...path, key], why, remedy: `rename it to ${meant}` }];
+          const needsList = isMapping(app[key]) && ["healthChecks", "portDefinitions"].includes(meant);
+          const remedy = `rename it to ${meant}${needsList ? " and put its value in a list" : ""}`;
+          return [{ path: [...path, key], why, remedy }];
         }),
       ),
   },

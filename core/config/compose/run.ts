@@ -3,7 +3,7 @@ import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { similarFileRemedy } from "../files/similar-files";
+import { similarYamlFile } from "../files/similar-files";
 import {
   givenVariables,
   isAddressVariable,
@@ -274,10 +274,11 @@ function problemsOf(
 }
 
 function missingFile(file: string): Problem {
+  const meant = similarYamlFile(file);
   return problem(
     file,
     "there is no such Compose file, or it cannot be read",
-    `correct its path under containers${/^did you.*/.exec(similarFileRemedy(file))?.[0].replace(/^/, ": ") ?? ""}`,
+    `correct its path under containers${meant === undefined ? "" : `: did you mean ${printable(meant)}?`}`,
   );
 }
 

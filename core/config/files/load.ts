@@ -11,6 +11,7 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { advise } from "../../base/advice";
 import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
 import { composeOnDisk } from "../compose/run";
 import { withResourceFiles } from "../fields/resource-files";
@@ -74,6 +75,10 @@ export interface StackFile extends Omit<StackOptions, "key" | "project"> {
 
 /** Reads and validates a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function loadMatrixFile(path: string): MatrixSpec {
+  if (/\.(?:[cm]?[jt]s|py|sh|go|rb)$/.test(path) && !/^\W*apiVersion\b/m.test(readText(path))) {
+    const remedy = `pass a matrix file that has this program in its test.command; to write one: ${advise("init", "matrix.yaml")}`;
+    throw fileError(path, "this is a program, and a matrix file is needed here", remedy);
+  }
   return withDiskFiles(parseMatrix(readText(path), path, { readCluster: clusterReader(path) }), path);
 }
 

@@ -20,11 +20,17 @@ export function similarPath(file: string, beside = folderListing(dirname(file)))
     .find((one) => existsSync(one));
 }
 
+/** Returns the YAML file that a wrong path probably means. */
+export function similarYamlFile(file: string): string | undefined {
+  const beside = neighbours(dirname(file));
+  const related = beside.find((one) => sharingWords(stemOf(file), [stemOf(one)]).length > 0);
+  return similarPath(file, beside) ?? (related && join(dirname(file), related));
+}
+
 /** Builds the remedy for a YAML file that is missing. */
 export function similarFileRemedy(file: string): string {
   const beside = neighbours(dirname(file));
-  const related = beside.find((one) => sharingWords(stemOf(file), [stemOf(one)]).length > 0);
-  const meant = similarPath(file, beside) ?? (related && join(dirname(file), related));
+  const meant = similarYamlFile(file);
   if (meant !== undefined) return `did you mean ${printable(meant)}?`;
   const isStarter = /^(?:matrix|cluster)\.ya?ml$/.test(file);
   const create = isStarter ? `; to create it: ${advise("init", file)}` : "";

@@ -48,9 +48,24 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix", source:
 function versionEdit(matrix: Mapping): string {
   const mesos = valueAt(matrix, ["cluster", "mesos"]);
   if (typeof mesos === "string" || valueAt(mesos, ["version"]) !== undefined) return "";
-  const axis = [valueAt(matrix, ["axes", "mesos"])].flat();
-  const version = show(axis.findLast((one) => typeof one === "string" && isVersion(one)) ?? "1.11.0");
-  return `, set cluster.mesos.version to ${version},`;
+  return `, set cluster.mesos.version to ${show(versionIn(matrix))},`;
+}
+
+/** Returns the last version on a file's axis, or else that of its cluster. */
+export function versionIn(document: unknown): string {
+  const paths = [
+    ["cluster", "mesos"],
+    ["cluster", "mesos", "version"],
+    ["axes", "mesos"],
+  ];
+  const written = paths.flatMap((path) => valueAt(document, path));
+  return written.filter((one) => typeof one === "string").findLast(isVersion) ?? "1.11.0";
+}
+
+/** Returns the settings of one of a matrix's clusters. */
+export function oneCluster(matrix: unknown): Mapping {
+  const mappingAt = (...path: string[]): Mapping => [valueAt(matrix, path)].find(isMapping) ?? {};
+  return { ...mappingAt("cluster"), mesos: { ...mappingAt("cluster", "mesos"), version: versionIn(matrix) } };
 }
 
 /** Returns a document's `kind`, ignoring letter case, or undefined if it is neither Cluster nor Matrix. */

@@ -1,4 +1,7 @@
 // Impure.
+import { isVersion } from "../../mesos/versions";
+import { inlineYaml } from "../../validation/reshape";
+import { IMAGES } from "../../validation/field-rules";
 import { versionRemedy } from "../containers/container-schema";
 import { advise } from "../../base/advice";
 import { mergeSimilar } from "../../validation/repeated-faults";
@@ -25,7 +28,7 @@ import { ConfigError } from "../../validation/problem";
 import { readSource } from "../yaml/source";
 import type { CellSpec, MatrixSpec, TestSpec, UpgradeTarget } from "../../model/spec/spec";
 import { buildEnv } from "../flags/spec-values";
-import { isMapping } from "../../base/json";
+import { isMapping, valueAt } from "../../base/json";
 import {
   afterUpgrade,
   buildUpgradeTarget,
@@ -80,7 +83,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const name = frame.output?.name ?? nearestName(stemOf(file));
   const faults = [
     ...source.faults,
-    ...frame.faults.map(inTestImage),
+    ...frame.faults.map(inTestImage).map((fault) => withOwnVersions(fault, source.value)),
     ...axisFaults,
     ...cellFaults,
     ...runOnFaults(viewAt(source, ["runOn"])),
@@ -143,6 +146,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
     test: settings,
     notes: [
       ...notes,
+      ...imageAsVersionWarnings(cluster.value),
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
       ...unexpandedVariables(frame.output.test.env),
@@ -228,4 +232,22 @@ function gradleWarnings([program = "", ...args]: readonly string[]): string[] {
 function inTestImage(fault: Fault): Fault {
   const isCircular = fault.remedy === versionRemedy && startsWith(fault.path, ["test", "image"]);
   return isCircular ? { ...fault, remedy: imagePerVersionRemedy } : fault;
+}
+
+/** An axis replaces the short form of `mesos`, so an image's name there would go unnoticed. */
+function imageAsVersionWarnings(cluster: unknown): string[] {
+  return IMAGES.filter((image) => isMapping(cluster) && cluster.mesos === image).map(
+    (image) =>
+      `cluster.mesos: "${image}" is ignored, because it is read as a version\n  write mesos: { image: ${image} }`,
+  );
+}
+
+/** Suggests the versions that are written under `cluster` for a missing `axes`. */
+function withOwnVersions(fault: Fault, matrix: unknown): Fault {
+  const mesos = valueAt(matrix, ["cluster", "mesos"]);
+  const versions = [valueAt(mesos, ["version"]) ?? mesos].flat();
+  const isMissing = fault.path.join() === "axes" && valueAt(matrix, ["axes"]) === undefined;
+  return isMissing && versions.every((one) => typeof one === "string" && isVersion(one))
+    ? { ...fault, remedy: `add axes: ${inlineYaml({ mesos: versions }, [])}` }
+    : fault;
 }

@@ -20,10 +20,21 @@ export function unexpandedVariables(env: Readonly<Record<string, unknown>> = {})
   return Object.entries(env).flatMap(([key, value]) => {
     if (typeof value === "string" && /^MESOS_MATRIX_\w+$/.test(value))
       return `test.env.${key}: ${show(value)} reaches the test as text\n  write "\${${value}}"`;
+    const foreign = typeof value === "string" ? placeholderWarnings(`env.${key}`, value) : [];
+    if (foreign.length > 0) return foreign;
     const [, name] = /^\$\{?(?!MESOS_)([A-Z]\w*)\}?$/.exec(typeof value === "string" ? value : "") ?? [];
     if (name === undefined) return [];
     return `test.env.${key}: ${show(value)} reaches the test unchanged, because no shell reads it\n  write { secret: { env: ${name} } }`;
   });
+}
+
+/** Warns of another tool's placeholder for the master or the version, such as `${{ matrix.mesos }}`. */
+function placeholderWarnings(key: string, text: string): string[] {
+  const [written, name] =
+    /(?:\$?\{\{ ?|\$\{)(?:matrix\.|cluster\.)?(master|mesos|version) ?\}\}?/.exec(text) ?? [];
+  if (written === undefined || key === "build") return [];
+  const ours = name === "master" ? "MASTER" : "MESOS_VERSION";
+  return [`test.${key}: ${show(written)} reaches the test unchanged\n  write \${MESOS_MATRIX_${ours}}`];
 }
 
 /** We do not replace the password in a command, so only the script after a shell's `-c` can refer to it. */
@@ -43,7 +54,9 @@ function syntaxWarnings(key: string, command: readonly string[]): string[] {
   if (shells.test(program)) return [];
   const variables = command.flatMap((word) => {
     const finding = testValueRule(key === "command" ? word.replaceAll(password, "") : word);
-    return finding === undefined ? [] : [`test.${key}: ${finding.message}\n  ${finding.remedy}`];
+    return finding === undefined
+      ? placeholderWarnings(key, word)
+      : [`test.${key}: ${finding.message}\n  ${finding.remedy}`];
   });
   const word = command.find((one) => shellOperators.includes(one));
   if (word !== undefined) {

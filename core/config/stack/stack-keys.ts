@@ -1,6 +1,9 @@
 import { clusterSchema } from "../cluster/cluster-schema";
 import { keysOf } from "../../validation/schema-walk";
 import { type Fault, type Path, show } from "../../validation/fault";
+import { advise } from "../../base/advice";
+import { findVersion } from "../../mesos/versions";
+import { IMAGES } from "../../validation/field-rules";
 import { nearest } from "../../base/nearest";
 import { isMapping, parseJson, valueAt } from "../../base/json";
 import { oneOf, printable, withRemedy } from "../../base/text";
@@ -61,7 +64,7 @@ export function strayKeys(document: unknown, key: string): Fault[] {
   return Object.keys(isMapping(config) ? config : {}).flatMap((name) => {
     const own = name.slice(namespace.length + 1);
     const isStray = name.startsWith(`${namespace}:`) && !known.includes(own);
-    return isStray ? [unread(name, nearest(own, known), key)] : [];
+    return isStray ? [unread(name, nearest(own, known), key, valueAt(config, [name]))] : [];
   });
 }
 
@@ -126,7 +129,11 @@ export function noCluster(
         message,
         remedy: `join the two keys ${key.replace(":", " and ")} into one, ${key}:`,
       };
-    return { ...place, message, remedy: `${copy}add "${key}": { mesos: "1.11.0" } below config:` };
+    const version =
+      Object.entries(config).find(
+        ([name, value]) => /mesos|version/i.test(name) && isKnownVersion(value),
+      )?.[1] ?? "1.11.0";
+    return { ...place, message, remedy: `${copy}add "${key}": { mesos: ${show(version)} } below config:` };
   }
   if (typeof written === "string" && written.trimStart().startsWith("{")) {
     return {
@@ -142,13 +149,38 @@ export function noCluster(
   };
 }
 
-function unread(name: string, meant: string | undefined, key: string): Fault {
+function unread(name: string, meant: string | undefined, key: string, value?: unknown): Fault {
   const right = meant === undefined ? undefined : `${key.split(":")[0] ?? ""}:${meant}`;
   return {
     path: ["config", name],
     at: "key",
     belongsAt: [["config", key]],
     message: `${show(name)} is not a config key of this project`,
-    remedy: right === undefined ? `the cluster's settings go under ${key}:` : `did you mean ${right}?`,
+    remedy: right === undefined ? movingRemedy(name, key, value) : `did you mean ${right}?`,
   };
+}
+
+/** For a setting that is a config key of its own, usually because `pulumi config set` ran without `--path`. */
+function movingRemedy(name: string, key: string, value: unknown): string {
+  const rule = `the cluster's settings go under ${key}:`;
+  const setting = name
+    .slice(name.indexOf(":") + 1)
+    .replace(/^cluster\./, "")
+    .replace(/^(?:mesos.?)?version$/i, "mesos.version");
+  if (!/^[\w.[\]]+$/.test(setting) || !keysOf(clusterSchema).includes(setting.split(/[.[]/)[0] ?? ""))
+    return rule;
+  // Any other value may be a secret.
+  const text = ["string", "number", "boolean"].includes(typeof value) ? String(value) : "";
+  const isPlain = isKnownVersion(text) || IMAGES.includes(text) || /^(?:\d{1,3}|true|false)$/.test(text);
+  const path = setting
+    .replace(/^mesos$/, "mesos.version")
+    .replace(/^agents(?:\.count)?$/, "agents[0].count")
+    .replace(/^masters$/, "masters.count");
+  if (!isPlain && path !== setting) return rule;
+  const set = advise("pulumi", "config", "set", "--path", `${key}.${path}`, isPlain ? text : "VALUE");
+  return `${rule}\n  run: ${advise("pulumi", "config", "rm", name)} && ${set}`;
+}
+
+function isKnownVersion(value: unknown): boolean {
+  return typeof value === "string" && findVersion(value) !== undefined;
 }

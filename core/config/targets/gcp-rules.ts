@@ -170,9 +170,13 @@ interface Places {
 /** Checks that a gcp target's zones are consistent with its region. */
 export function placesFinding({ region, zones = [] }: Places): Finding | undefined {
   if (region === undefined) {
+    const [, meant] = /^([a-z]+-[a-z]+\d+)-[a-z]$/.exec(zones[0] ?? "") ?? [];
     return {
       message: "target gcp names no region",
-      remedy: "write it like target: { kind: gcp, region: europe-west1 }",
+      remedy:
+        meant === undefined
+          ? "write it like target: { kind: gcp, region: europe-west1 }"
+          : `add region: ${meant}`,
     };
   }
   const outside = zones.find((zone) => !zone.startsWith(`${region}-`));

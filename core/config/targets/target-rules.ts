@@ -26,7 +26,7 @@ export const targetRule: Rule<string> = (kind) => {
 /** Checks the short form of `target`, which is just the kind: `target: local`. */
 export const bareTargetRule: Rule<string> = (kind) => {
   const finding = targetRule(kind);
-  const hosts = kind.split(/, */);
+  const hosts = kind.replaceAll("ssh://", "").split(/, */);
   if (finding?.remedy.startsWith("write") !== true || hosts.some((host) => addressRule(host) !== undefined))
     return finding ?? locationFinding({ kind });
   const overSsh = `{ kind: ssh, hosts: [${hosts.map(yamlText).join(", ")}] }`;

@@ -59,11 +59,13 @@ export function readSource(text: string, file: string, read?: (text: string) => 
   const [first] = errors;
   if (first !== undefined) {
     const { line } = placeOf(first.pos[0]);
+    const short = shortFormWithKeys(plain, file, (other) => faultsIn(other, read));
+    if (short !== undefined) throw new ConfigError([short]);
     const moved = indentationErrors.includes(first.code)
       ? movedLine(plain, line, (other) => faultsIn(other, read))
       : undefined;
     if (moved !== undefined) throw new ConfigError([indented(moved, file)]);
-    const bare = bareBraces(plain.split("\n")[line - 1] ?? "");
+    const bare = needsQuotes(plain.split("\n")[line - 1] ?? "");
     if (bare !== undefined)
       throw new ConfigError([{ place: { file, line, column: bare.column }, path: "", ...withCure(bare) }]);
     throw new ConfigError(
@@ -117,8 +119,33 @@ function faultsIn(text: string, read: (text: string) => unknown = () => undefine
   }
 }
 
-/** Detects an unquoted `${VAR}`, whose brace YAML reads as the start of a mapping. */
-function bareBraces(line: string): { column: number; message: string; remedy: string } | undefined {
+/** Detects keys below a section that is written in its short form, such as `image:` below `mesos: 1.11.0`. */
+function shortFormWithKeys(
+  text: string,
+  file: string,
+  faults: (text: string) => number | undefined,
+): Problem | undefined {
+  const pattern = /^( *)(\w+): +(["']?\d[\w.-]{1,30}["']?) *\r?\n(?=(\1 +)\w+:)/m;
+  const found = pattern.exec(text);
+  if (found === null || faults(text.replace(pattern, "$1$2:\n$4version: $3\n")) !== 0) return undefined;
+  const [, indent = "", key = "", version = ""] = found;
+  return {
+    place: { file, line: text.slice(0, found.index).split("\n").length, column: indent.length + 1 },
+    path: "",
+    message: `${key} has both a value and keys below it`,
+    cure: `move the value to a line of its own below ${key}:, as version: ${version}`,
+  };
+}
+
+/** Detects an unquoted range, whose `>` starts a block in YAML, or `${VAR}`, whose brace starts a mapping. */
+function needsQuotes(line: string): { column: number; message: string; remedy: string } | undefined {
+  const range = /(?<=: )>=? ?\d[\w.<>= -]*\w/.exec(line);
+  if (range !== null)
+    return {
+      column: range.index + 1,
+      message: "this is not YAML: the range is not in quotes",
+      remedy: `write "${range[0]}"`,
+    };
   const found = /(?<=[:,[{]\s*)(?!["'{[])[^\s"',]*\$\{\w+\}[^\s"',}\]]*/.exec(line);
   return found === null
     ? undefined
