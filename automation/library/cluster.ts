@@ -22,7 +22,7 @@ import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
-import { clusterFrom, type ClusterSource } from "./spec-from-argument";
+import { asSetting, clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 
 /** The options of {@link startCluster} and {@link withCluster}. */
@@ -70,7 +70,16 @@ const startOptions = objectOf<StartClusterOptions>(
     evidence: text,
     useCell: flag,
   },
-  { timeout: 'write readyTimeout: "5m" in the settings, or pass a signal', onEvent: "pass onProgress" },
+  {
+    ...Object.fromEntries(
+      ["onEvent", "verbose", "debug", "log", "logger", "reporter"].map((key) => [
+        key,
+        "write onProgress: console.error instead",
+      ]),
+    ),
+    keep: "remove it, and call upCluster with a name in the settings, whose cluster outlives the script",
+  },
+  asSetting,
 );
 
 /**
@@ -137,6 +146,15 @@ export async function withCluster<Result>(
         "write withCluster(settings, fn)",
       ),
     ]);
+  if (callback.accepts(options))
+    throw new ConfigError([
+      argumentProblem(
+        "withCluster",
+        ["fn"],
+        "the function was given last",
+        "write withCluster(settings, fn, options)",
+      ),
+    ]);
   checkArgument("withCluster", "fn", fn, callback);
   const started = await start("withCluster", cluster, options).catch(rethrowForThisShell);
   try {
@@ -157,6 +175,10 @@ async function start(
   options: StartClusterOptions,
 ): Promise<StartedCluster> {
   const spec = clusterFrom(call, cluster, startOptions);
+  if (callback.accepts(options))
+    throw new ConfigError([
+      argumentProblem(call, ["options"], "a function was given", "write withCluster(settings, fn)"),
+    ]);
   checkArgument(call, "options", options, startOptions, isClusterSpec(cluster) ? "warn" : "refuse");
   setPulumiEnvironment();
   const caller = scriptCaller(options);

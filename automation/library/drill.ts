@@ -5,10 +5,12 @@ import { ConfigError } from "../../core/validation/problem";
 import { checkSchema } from "../../core/validation/schema-check";
 import { readSource } from "../../core/config/yaml/source";
 import type { ClusterPlan } from "../../core/model/plan";
+import { momentTexts } from "../drills/moment";
 import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import type { DrillResult } from "../report/report-types.generated";
 import type { DrillOutcome } from "../observation/evidence/facts";
+import { longWaits } from "./progress";
 import { requirePlain, withoutLines } from "../../core/system/argument-checks";
 import type { DrillSettings } from "./matrix-settings.generated";
 
@@ -44,18 +46,18 @@ export class DrillError extends Error {
 export async function drillInProgram(
   plan: ClusterPlan,
   words: DrillConfig,
-  { strict = false, ...options }: SiteOptions & DrillOptions,
+  { strict = false, isSilent, ...options }: SiteOptions & DrillOptions & { readonly isSilent: boolean },
 ): Promise<DrillResult> {
-  const { onProgress } = options;
-  const outcome = await drillCluster(
-    plan,
-    withoutLines("drill", () => checked(words)),
-    {
-      ...options,
-      onStep: onProgress,
-      onWaiting: onProgress,
-    },
-  );
+  const drill = withoutLines("drill", () => checked(words));
+  using waits = longWaits(`drill ${drill.name}`);
+  const onWaiting = isSilent ? waits.begin : options.onProgress;
+  const forTask = `waiting until ${momentTexts.task.awaited}`;
+  const remedy = `start your framework first, or pass { name: "${drill.name}", when: "now" }`;
+  const outcome = await drillCluster(plan, drill, {
+    ...options,
+    onStep: isSilent ? waits.end : options.onProgress,
+    onWaiting: (text) => onWaiting(text === forTask ? `${text} (${remedy})` : text),
+  });
   return passedDrillResult(outcome, strict);
 }
 

@@ -32,7 +32,7 @@ import { isMapping } from "../../core/base/json";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
-import { clusterFrom, type ClusterSource } from "./spec-from-argument";
+import { asSetting, clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { previewInChild } from "./preview-process";
 
 /** The options of {@link upCluster} and {@link previewCluster}. */
@@ -116,12 +116,16 @@ export class DangerError extends Error {
   }
 }
 
-const upOptions = objectOf<UpOptions>({
-  ...progressKinds,
-  confirm: listOf(choice(allDangers().map(({ id }) => id))),
-  refreshImages: flag,
-  keep: flag,
-});
+const upOptions = objectOf<UpOptions>(
+  {
+    ...progressKinds,
+    confirm: listOf(choice(allDangers().map(({ id }) => id))),
+    refreshImages: flag,
+    keep: flag,
+  },
+  {},
+  asSetting,
+);
 const destroyOptions = objectOf<DestroyOptions>({
   ...progressKinds,
   forgetHosts: listOf(text),

@@ -11,15 +11,20 @@ export interface ProgressOptions {
   readonly signal?: AbortSignal;
   /**
    * Receives progress lines and warnings.
-   * @default nothing is shown
+   * @default only the long waits of a drill are shown, on stderr
    */
   readonly onProgress?: (text: string) => void;
 }
 
 export const progressKinds = { signal: abortSignal, onProgress: callback };
 
+export interface ScriptCaller extends Caller {
+  /** Whether the script has no `onProgress`. */
+  readonly isSilent: boolean;
+}
+
 /** Connects an operation to a script's options. */
-export function scriptCaller({ signal, onProgress }: ProgressOptions): Caller {
+export function scriptCaller({ signal, onProgress }: ProgressOptions): ScriptCaller {
   const never = new AbortController().signal;
   const report = (text: string): void => onProgress?.(forThisShell(text));
   let activity = "";
@@ -30,9 +35,26 @@ export function scriptCaller({ signal, onProgress }: ProgressOptions): Caller {
   return {
     signal: signal ?? never,
     giveUp: never,
+    isSilent: onProgress === undefined,
     onProgress: report,
     warn: report,
     working,
     rest: () => undefined,
   };
+}
+
+/** Prints what `subject` is waiting for at intervals, so that a script without `onProgress` does not seem to hang. */
+export function longWaits(
+  subject: string,
+  print = (line: string): unknown => process.stderr.write(`${line}\n`),
+  seconds = 15,
+): Disposable & { readonly begin: (text: string) => void; readonly end: () => void } {
+  let timer: NodeJS.Timeout | undefined;
+  const end = (): void => clearInterval(timer);
+  const begin = (text: string): void => {
+    end();
+    let waited = 0;
+    timer = setInterval(() => print(`${subject}, after ${(waited += seconds)} s: ${text}`), seconds * 1000);
+  };
+  return { begin, end, [Symbol.dispose]: end };
 }

@@ -15,6 +15,10 @@ import {
   seconds,
   text,
 } from "../../core/system/argument-checks";
+import { matrixFileSchema } from "../../core/config/files/file-schema";
+import { meantBy } from "../../core/validation/other-words";
+import { literal, withLiterals } from "../../core/validation/script-hints";
+import { entryFor } from "../../core/validation/unknown-key";
 import { isMapping } from "../../core/base/json";
 import type { MatrixSettings } from "./matrix-settings.generated";
 
@@ -72,14 +76,19 @@ const writtenReports = "every run writes junit.xml in report.out, and formatRepo
 export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
   {
     reporter: { ...reporter, wanted: `${reporter.wanted}; ${writtenReports}` },
-    select: objectOf<Selection>({
-      only: listOf(text),
-      failedIn: runReport,
-      shard: {
-        wanted: "{ index, count }, with an index from 1 to count",
-        accepts: (value) => isMapping(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
+    select: objectOf<Selection>(
+      {
+        only: listOf(text),
+        failedIn: runReport,
+        shard: {
+          wanted: "{ index, count }, with an index from 1 to count",
+          accepts: (value) =>
+            isMapping(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
+        },
       },
-    }),
+      {},
+      (axis, value) => `write only: ${patterns(axis, value)} instead`,
+    ),
     concurrency: {
       wanted: 'a whole number from 1, or "auto"',
       accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
@@ -117,10 +126,19 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
     only: 'write select: { only: ["mesos=1.11.0"] }',
     shard: "write select: { shard: { index: 1, count: 2 } }",
     rerun: "write select: { failedIn: report }",
-    timeout: "remove it, and write timeout under test in the matrix",
     dryRun: "call readMatrixFile or matrixSpec instead, which return the cells and start nothing",
     junit: writtenReports,
     format: writtenReports,
     onProgress: 'pass onEvent, or reporter: "terminal" to print the progress',
   },
+  (key, value) => {
+    if (meantBy(key, ["mesos"]).length > 0)
+      return `write select: { only: ${patterns("mesos", value)} } instead, which chooses among the matrix's cells`;
+    const entry = entryFor(key, value, matrixFileSchema.shape.test);
+    return entry && withLiterals(`move it below test in the matrix, as ${entry}`);
+  },
 );
+
+function patterns(axis: string, values: unknown): string {
+  return literal([values].flat().map((value) => `${axis}=${typeof value === "string" ? value : "..."}`));
+}

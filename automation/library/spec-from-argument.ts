@@ -3,7 +3,19 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { show } from "../../core/validation/fault";
 import { composeOnDisk } from "../../core/config/compose/run";
-import { loadMatrixFile, loadSettings, readNamedCluster, withDiskFiles } from "../../core/config/files/load";
+import {
+  loadMatrixFile,
+  loadSettings,
+  readConfigText,
+  readNamedCluster,
+  withDiskFiles,
+} from "../../core/config/files/load";
+import { clusterSchema } from "../../core/config/cluster/cluster-schema";
+import { documentKind, oneCluster, versionIn } from "../../core/config/files/wrong-kind";
+import { readSource } from "../../core/config/yaml/source";
+import { inlineYaml } from "../../core/validation/reshape";
+import { inJavaScript, withLiterals } from "../../core/validation/script-hints";
+import { entryFor } from "../../core/validation/unknown-key";
 import { parseMatrix } from "../../core/config/matrix/matrix";
 import { ConfigError } from "../../core/validation/problem";
 import { isClusterSpec } from "../../core/config/cluster/settings";
@@ -48,7 +60,11 @@ export function clusterFrom(call: string, cluster: ClusterSource, options?: Argu
     const remedy = `pass the settings as the first argument, with name: ${show(cluster)} among them`;
     throw new ConfigError([argumentProblem(call, ["cluster"], message, remedy)]);
   }
-  if (typeof cluster === "string") return loadClusterOrStack(cluster);
+  if (typeof cluster === "string") return withScriptRemedy(call, cluster, loadClusterOrStack);
+  if (isMatrixSpec(cluster)) {
+    const remedy = "pass the cluster of one cell, such as matrix.cells[0].cluster";
+    throw new ConfigError([argumentProblem(call, ["cluster"], "a matrix was given", remedy)]);
+  }
   if (isClusterSpec(cluster)) return cluster;
   refuseOptions(call, cluster, options);
   requirePlain(call, cluster);
@@ -72,7 +88,7 @@ export function matrixFrom(call: string, matrix: MatrixSource, options?: Argumen
     matrix,
     (version) => `{ axes: { mesos: [${version}] }, test: { command: [...] } }`,
   );
-  if (typeof matrix === "string") return loadMatrixFile(matrix);
+  if (typeof matrix === "string") return withScriptRemedy(call, matrix, loadMatrixFile);
   if (isMatrixSpec(matrix)) return fromReleased(matrix);
   refuseOptions(call, matrix, options);
   requirePlain(call, matrix);
@@ -88,6 +104,33 @@ export function matrixFrom(call: string, matrix: MatrixSource, options?: Argumen
   );
   const parsing = { compose: composeOnDisk(file), readCluster: () => readNamedCluster(file) };
   return withoutLines(call, () => withDiskFiles(parseMatrix(text, call, parsing), file));
+}
+
+/** Loads a file. If it is of the other kind, the remedy is a call that leaves the file as it is. */
+function withScriptRemedy<Spec>(call: string, file: string, load: (file: string) => Spec): Spec {
+  try {
+    return load(file);
+  } catch (error) {
+    const [problem] = error instanceof ConfigError ? error.problems : [];
+    if (problem?.path !== "kind") throw error;
+    const { value } = readSource(readConfigText(file), file);
+    const kind = documentKind(value);
+    if (kind === undefined) throw error;
+    const version = show(versionIn(value));
+    const settings =
+      kind === "Matrix"
+        ? inlineYaml(oneCluster(value), [])
+        : `{ cluster: ${show(file)}, axes: { mesos: [${version}] }, test: { command: [npm, test] } }`;
+    const other = kind === "Matrix" ? "runMatrix" : "startCluster";
+    const cure = `pass ${settings} to ${call} instead, or pass the file to ${other}`;
+    throw new ConfigError([inJavaScript({ ...problem, cure })]);
+  }
+}
+
+/** Returns the remedy for an option that is one of the cluster's settings. */
+export function asSetting(key: string, value: unknown): string | undefined {
+  const entry = entryFor(key, value, clusterSchema);
+  return entry && withLiterals(`it is a setting, so move it to the first argument or its file, as ${entry}`);
 }
 
 /** Recognises `{ file: "matrix.yaml" }` and the like. */

@@ -3,7 +3,6 @@ import { rethrowForThisShell } from "../../core/system/invocation";
 import { ConfigError } from "../../core/validation/problem";
 import { PreconditionError } from "../../core/base/errors";
 import type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
-import type { Caller } from "../operations/caller";
 import type { DrillResult } from "../report/report-types.generated";
 import {
   argumentProblem,
@@ -17,6 +16,7 @@ import type { DrillConfig, DrillOptions } from "./drill";
 import { ClusterError } from "./lending/cluster-error";
 import type { BorrowedCluster } from "./lending/lend";
 import type { Opened } from "./lending/open";
+import type { ScriptCaller } from "./progress";
 
 /** A cluster that is ready. */
 export interface RunningCluster {
@@ -135,7 +135,7 @@ const logOptions = objectOf<LogOptions>({
 /** The operations are loaded on first use, so that a warm cluster is lent sooner. */
 export function startedCluster(
   { value: loan, close }: Opened<BorrowedCluster>,
-  script: Caller,
+  script: ScriptCaller,
 ): StartedCluster {
   const { name, reused } = loan;
   const stopping = new AbortController();
@@ -222,10 +222,11 @@ export function startedCluster(
       whileRunning(async () => {
         checkArgument("drill", "options", options, drillOptions, "warn");
         const { drillInProgram } = await import("./drill.js");
-        const { signal, onProgress } = caller;
+        const { signal, onProgress, isSilent } = caller;
         return drillInProgram(await loan.plan(), config, {
           signal,
           onProgress,
+          isSilent,
           registry: loan.registry(),
           strict: options.strict === true,
         }).finally(followLeader);

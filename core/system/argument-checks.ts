@@ -17,8 +17,8 @@ export interface ArgumentKind {
   readonly values?: readonly string[];
   /** The kinds of an object's keys, all of which are optional. */
   readonly keys?: Readonly<Record<string, ArgumentKind>>;
-  /** The remedies for keys that users expect, but that do not exist. */
-  readonly instead?: ReadonlyMap<string, string>;
+  /** Returns the remedy for a key that users expect, but that does not exist. */
+  readonly instead?: (key: string, value: unknown) => string | undefined;
   /** Keeps the option out of suggestions. */
   readonly isHidden?: true;
 }
@@ -66,9 +66,12 @@ export function listOf(item: ArgumentKind): ArgumentKind {
 /** The type parameter makes the compiler ask for the kind of each new option. */
 export function objectOf<Options>(
   keys: Readonly<Record<keyof Options, ArgumentKind>>,
-  instead: Readonly<Record<string, string>> = {},
+  remedies: Readonly<Record<string, string>> = {},
+  otherwise?: ArgumentKind["instead"],
 ): ArgumentKind {
-  return { wanted: "an object", accepts: isMapping, keys, instead: new Map(Object.entries(instead)) };
+  const instead: typeof otherwise = (key, value) =>
+    Object.hasOwn(remedies, key) ? remedies[key] : otherwise?.(key, value);
+  return { wanted: "an object", accepts: isMapping, keys, instead };
 }
 
 export function isWhole(value: unknown, least: number): value is number {
@@ -106,7 +109,7 @@ export function checkArgument(
               call,
               [...path, key],
               "there is no such option",
-              suggestion(key, inner, keys, instead?.get(key)),
+              suggestion(key, inner, keys, instead?.(key, inner)),
             ),
           );
       }
@@ -230,7 +233,8 @@ function fitting(value: unknown, kind: ArgumentKind): unknown {
     value,
     [value],
     ...(typeof value === "string" ? [asNumber(value), asBoolean(value)] : []),
-    ...(value === true ? [1] : []),
+    ...(value === true ? [accepts("auto") && accepts(1) ? "auto" : 1] : []),
+    ...(value === false && accepts("auto") ? [1] : []),
     ...meantBy(written, values),
     ...(index === undefined ? [] : [{ index: Number(index), count: Number(count) }]),
     ...exact.map((key) => below(key, value)),

@@ -6,7 +6,7 @@ import { similarFileRemedy, similarPath } from "../../../core/config/files/simil
 import { parseGivenConfig } from "../../../core/config/stack/program-config";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { Scratch } from "../../helpers/harness";
-import { cluster, clusterFile, KEY, matrix, matrixFile, refusals } from "../config/problems";
+import { cluster, clusterFile, KEY, matrix, matrixFile, refusals, stack } from "../config/problems";
 
 const MESOS = 'mesos: "1.11.0"';
 const AXES = 'axes: { mesos: ["1.4.3", "1.11.0"] }';
@@ -41,6 +41,38 @@ describe("the only remedy for a cluster's mistake keeps the user's value", () =>
     ["security: { tls: true }", "move tls up one level, next to security, and remove it"],
     ["containers: [{ name: db, image: redis }]", "write containers: { db: { image: redis } }"],
     ["marathon: simulator", 'write { version: "1.8.244", image: simulator }'],
+    ["numAgents: 2", "remove it, and write agents: [{ count: 2 }]"],
+    ["mesosImage: apache", 'remove it, and write mesos: { version: "1.11.0", image: apache }'],
+    ["ssh: { hosts: [a] }", "remove it, and write target: { kind: ssh, hosts: [a] }"],
+    ["auth: { user: a }", "write authentication: true instead"],
+    ["ha: true", "remove it, and write masters: { count: 3 }"],
+    ["frameworks: [marathon]", 'remove it, and write marathon: "1.8.244"'],
+    [
+      "masters: { port: 5050 }",
+      "remove it: each cluster gets free ports, unless you pass --fixed-ports to up",
+    ],
+    ['agents: [{ flags: "--no-strict" }]', "write flags: { strict: false }"],
+    ["masters: { version: mesos-1.8.1 }", 'write "1.8.1"'],
+    ["readyTimeout: 30000", "write 30s if you meant milliseconds"],
+    ["target: ssh://me@a", "write { kind: ssh, hosts: [me@a] }, or local for this machine"],
+    ["agents: { count: 2, cpus: 2 }", 'write agents: [{ count: 2, resources: "cpus:2" }]'],
+    ["cpus: 2\nmemory: 1G", 'remove it, and write agents: [{ resources: "cpus:2;mem:1024" }]'],
+    [
+      "nodes: { masters: 1, agents: 2 }",
+      "remove it, and write masters: { count: 1 } and agents: [{ count: 2 }]",
+    ],
+    ["agents: [{ packages: [curl] }]", 'write install: "apt-get update && apt-get install -y curl" instead'],
+    ["masters: { simulator: true }", "write image: simulator instead"],
+    ['masters: { image: "apache:1.11.0" }', "write apache"],
+    [
+      "target: { kind: gcp, zone: us-east1-b }",
+      "remove it, and write region: us-east1 and zones: [us-east1-b]",
+    ],
+    ["target: { kind: gcp, zones: [us-east1-b] }", "add region: us-east1"],
+    [
+      "zookeeper: 3.6.4\n  count: 3",
+      "move the value to a line of its own below zookeeper:, as version: 3.6.4",
+    ],
     [app("command: x"), "rename command to cmd"],
     [app("cmd: x, mem: 1G"), "write mem: 1024"],
   ] as const)
@@ -65,6 +97,13 @@ describe("the only remedy for a matrix's mistake keeps the user's value", () => 
     [`axes: { mesos: 1.4.3..1.9.0 }\n${TEST}`, 'write mesos: ">=1.4.3 <=1.9.0 latest-patch"'],
     [`axes: { mesos: ["1.9.0"], masters: [1, 3] }\n${TEST}`, "did you mean masters.count?"],
     [`${AXES}\ntest: { run: make check }`, "write command: [make, check] instead"],
+    [`${AXES}\ntest: { command: [a], junit: { path: a.xml } }`, "write junit: a.xml"],
+    [`axes:\n  mesos: >=1.8\n${TEST}`, 'write ">=1.8"'],
+    [`axes: { mesos: ^1.8.0 }\n${TEST}`, 'write mesos: ">=1.8.0 latest-patch"'],
+    [
+      `${AXES}\ntest: { command: [a], env: ["A=\${MESOS_MATRIX_ZK}"] }`,
+      'write env: { A: "${MESOS_MATRIX_ZK}" }',
+    ],
     [`${AXES}\ncommand: [a]`, "it belongs to test"],
     [`${AXES}\ntest: { command: [a], retries: 2 }`, "remove it, and pass --retry 2 to run"],
     [`${AXES}\ntest: { command: [a], args: [b] }`, "remove it, and write command: [a, b]"],
@@ -84,11 +123,28 @@ describe("the only remedy for a matrix's mistake keeps the user's value", () => 
       "a.xml",
     ));
 
+  it("if the versions are under the cluster", () => {
+    const remedy = (mesos: string): string => remedies(() => matrix(matrixFile(mesos, TEST))).join();
+    assert.equal(remedy('mesos: "1.8.1"'), 'add axes: { mesos: ["1.8.1"] }');
+    assert.match(
+      remedy('mesos: { versions: ["1.8.1", "1.9.0"] }'),
+      /write axes: \{ mesos: \["1\.8\.1", "1\.9\.0"\] \}/,
+    );
+  });
+
   it("in a filter", () =>
     assert.throws(
       () => chooseCells(read(`${AXES}\n${TEST}`), { only: ["mesos=1.4,1.11"] }),
       /write --only mesos=1\.4\.3 --only mesos=1\.11\.0/,
     ));
+
+  it("in a warning about what would be ignored", () => {
+    const text = matrixFile("mesos: apache", `${AXES}\ntest: { command: [a, "\${{ matrix.mesos }}"] }`);
+    assert.match(
+      matrix(text).notes?.join() ?? "",
+      /write mesos: \{ image: apache \}.*MESOS_MATRIX_MESOS_VERSION/s,
+    );
+  });
 
   it("in a warning", () => {
     const { notes = [] } = read(`${AXES}\ntest: { command: [npm ci, npm test], env: { A: $TOKEN } }`);
@@ -99,6 +155,11 @@ describe("the only remedy for a matrix's mistake keeps the user's value", () => 
 describe("the remedy for a script's option keeps the user's value", () => {
   for (const [options, remedy] of [
     [{ parallel: 2 }, "did you mean concurrency?"],
+    [{ parallel: true }, 'write concurrency: "auto" instead'],
+    [{ outputDir: "a" }, "did you mean out?"],
+    [{ versions: ["1.4.3"] }, 'write select: { only: ["mesos=1.4.3"] } instead'],
+    [{ select: { mesos: "1.4.3" } }, 'write only: ["mesos=1.4.3"] instead'],
+    [{ timeout: 60_000 }, 'move it below test in the matrix, as timeout: "60s"'],
     [{ keep: true }, 'pass "always"'],
     [{ verbose: true }, 'write reporter: "verbose" instead'],
     [{ only: "mesos=1.4.3" }, 'write select: { only: ["mesos=1.4.3"] } instead'],
@@ -148,4 +209,15 @@ describe("a setting next to a stack's cluster", () => {
       ["masters"],
     );
   });
+});
+
+describe("the remedy for a stack's config keeps the user's version", () => {
+  it("if it was set without --path", () =>
+    assert.match(
+      remedies(() => stack(`config:\n  ${KEY}.mesos.version: 1.8.1\n`)).join(),
+      /pulumi config set --path mesos-matrix:cluster\.mesos\.version 1\.8\.1$/,
+    ));
+
+  it("if it has a key of its own", () =>
+    assert.match(remedies(() => stack("config:\n  shop:mesosVersion: 1.8.1\n")).join(), /mesos: "1\.8\.1"/));
 });
