@@ -28,11 +28,12 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   if (!isNamed) throw problem([], "the first argument must be the resource's name", nameRemedy);
   if (kind === "Cluster" && typeof args === "function")
     throw problem([], "the second argument is a function", "call it, and pass the settings that it returns");
-  if (kind === "Cluster" && typeof args === "string" && /\.ya?ml$/.test(args))
+  const file = isMapping(args) ? (args.file ?? args.path ?? args.config) : args;
+  if (kind === "Cluster" && typeof file === "string" && /\.ya?ml$/.test(file))
     throw problem(
       [],
-      "the second argument is a path",
-      `pass readClusterFile(${show(args)}), from "mesos-matrix"`,
+      `the second argument ${file === args ? "is" : "has"} a path`,
+      `pass readClusterFile(${show(file)}), from "mesos-matrix"`,
     );
   if (!isMapping(args)) throw problem([], "the second argument must be an object with the settings", usage);
   const option = resourceOptions.find((key) => args[key] !== undefined);

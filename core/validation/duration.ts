@@ -22,6 +22,9 @@ export function fromMilliseconds(time: number): number | undefined {
 
 /** Checks that a timeout has a unit and is between one second and one day. */
 export const durationRule: Rule<string> = (text) => {
+  const meant = /^\d{5,8}$/.test(text) ? fromMilliseconds(Number(text)) : undefined;
+  if (meant !== undefined)
+    return { message: `${show(text)} has no unit`, remedy: `write ${meant}s if you meant milliseconds` };
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;
   if (seconds === 0) return { message: `${show(text)} is too short`, remedy: "write at least 1s" };
@@ -48,13 +51,9 @@ function read(text: string): { readonly fault: ReturnType<Rule<string>>; readonl
   const seconds = parseDuration(text);
   if (seconds !== undefined) return { fault: undefined, seconds };
   if (/^\d{1,6}$/.test(text)) {
-    const meant = fromMilliseconds(Number(text));
     const fault = {
       message: `${show(text)} has no unit`,
-      remedy:
-        meant === undefined
-          ? `write ${text}s for seconds or ${text}m for minutes`
-          : `write ${meant}s if you meant milliseconds`,
+      remedy: `write ${text}s for seconds or ${text}m for minutes`,
     };
     return { fault, seconds: 0 };
   }

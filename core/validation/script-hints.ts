@@ -25,9 +25,10 @@ function runOptionRemedy({ cure }: Problem): string | undefined {
   return name && withLiterals(`move it to the second argument, as { ${name}: ${value} }`);
 }
 
-function durationRemedy({ message }: Problem): string | undefined {
+function durationRemedy({ message, path }: Problem): string | undefined {
   const given = Number(/^(\d+) is a number, but .* with its unit/.exec(message)?.[1] ?? 0);
   if (given === 0) return undefined;
+  if (path.endsWith("ttl") && given < 60) return `write "${given}h" for hours or "${given}m" for minutes`;
   const seconds = fromMilliseconds(given);
   return seconds === undefined
     ? `write "${given}s" for seconds or "${given}m" for minutes`

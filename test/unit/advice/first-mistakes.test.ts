@@ -287,6 +287,7 @@ describe("advice that keeps what the user meant", () => {
   it("uses the file or function that a program passes for the settings", () => {
     const component = { kind: "Cluster", name: "ci" } as const;
     assert.throws(() => checkShape(component, "c.yaml"), /readClusterFile\("c\.yaml"\)/);
+    assert.throws(() => checkShape(component, { file: "c.yaml" }), /readClusterFile\("c\.yaml"\)/);
     assert.throws(() => checkShape(component, () => ({})), /call it/);
   });
 });

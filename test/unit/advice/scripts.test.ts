@@ -47,6 +47,7 @@ describe("a script's misplaced argument", () => {
     [startCluster, [settings, { agents: 2 }], "first argument or its file, as agents: [{ count: 2 }]"],
     [startCluster, [settings, { timeout: 60_000 }], 'as readyTimeout: "60s"'],
     [startCluster, [settings, { verbose: true }], "write onProgress: console.error instead"],
+    [startCluster, [{ ...settings, ttl: 2 }], 'write "2h" for hours'],
     [startCluster, [settings, work], "write withCluster(settings, fn)"],
     [withCluster, [settings, {}, work], "write withCluster(settings, fn, options)"],
     [startCluster, [{ version: "1.8.1", image: "apache" }], 'mesos: { version: "1.8.1", image: "apache" }'],
