@@ -10,7 +10,7 @@ import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import type { DrillResult } from "../report/report-types.generated";
 import type { DrillOutcome } from "../observation/evidence/facts";
-import { longWaits } from "./progress";
+import { longWaits, type ScriptCaller } from "./progress";
 import { requirePlain, withoutLines } from "../../core/system/argument-checks";
 import type { DrillSettings } from "./matrix-settings.generated";
 
@@ -46,7 +46,7 @@ export class DrillError extends Error {
 export async function drillInProgram(
   plan: ClusterPlan,
   words: DrillConfig,
-  { strict = false, isSilent, ...options }: SiteOptions & DrillOptions & { readonly isSilent: boolean },
+  { strict = false, isSilent, ...options }: SiteOptions & DrillOptions & Pick<ScriptCaller, "isSilent">,
 ): Promise<DrillResult> {
   const drill = withoutLines("drill", () => checked(words));
   using waits = longWaits(`drill ${drill.name}`);

@@ -74,12 +74,13 @@ export const otherWords: Readonly<Record<string, string>> = {
 
 /** Returns the candidates that `word` is a misspelling of, or another word for. The likeliest is first. */
 export function meantBy(word: string, candidates: readonly string[]): string[] {
-  const written = wordsOf(word)
+  const written = wordsInName(word)
     .join("-")
     .replace(/(?<=^out(?:put)?|^reports?|^results)-(?:dir|directory|folder|path)$/, "");
   const synonyms = candidates.filter((one) =>
     Object.entries(otherWords).some(
-      ([ours, others]) => wordsOf(ours).join() === wordsOf(one).join() && others.split(" ").includes(written),
+      ([ours, others]) =>
+        wordsInName(ours).join() === wordsInName(one).join() && others.split(" ").includes(written),
     ),
   );
   return [...new Set([...synonyms, nearest(word, candidates) ?? []].flat())];
@@ -87,7 +88,7 @@ export function meantBy(word: string, candidates: readonly string[]): string[] {
 
 /** Returns the candidates that have a word in common with `word`, such as `readyTimeout` for `timeout`. */
 export function sharingWords(word: string, candidates: readonly string[]): string[] {
-  const stems = (text: string): string[] => wordsOf(text).map((one) => one.replace(/(?:s|ed)$/, ""));
+  const stems = (text: string): string[] => wordsInName(text).map((one) => one.replace(/(?:s|ed)$/, ""));
   const own = stems(word);
   // A name's first word is usually its subject, so it counts for a little more.
   const shared = (candidate: string): number =>
@@ -95,7 +96,7 @@ export function sharingWords(word: string, candidates: readonly string[]): strin
   return candidates.filter((one) => shared(one) > 0).toSorted((a, b) => shared(b) - shared(a));
 }
 
-export function wordsOf(text: string): string[] {
+export function wordsInName(text: string): string[] {
   return text
     .slice(0, 64)
     .split(/[-_\s.]+|(?<=[a-z])(?=[A-Z])/)

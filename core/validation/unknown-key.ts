@@ -7,7 +7,7 @@ import { type Fault, formatPath, type Path, show, startsWith, type View, yamlTex
 import { hintOf } from "./hints";
 import { nearest } from "../base/nearest";
 import { enumValuesOf } from "./coercion";
-import { meantBy, sharingWords, wordsOf } from "./other-words";
+import { meantBy, sharingWords, wordsInName } from "./other-words";
 import { inlineYaml, reshaped } from "./reshape";
 import { alternativesOf, keysOf, pathsIn, schemasAt } from "./schema-walk";
 
@@ -124,7 +124,7 @@ function withOtherValue({ value, parent }: Stray, name: string, schemas: readonl
 function asCompound(stray: Stray, schemas: readonly z.ZodType[]): Remedy | undefined {
   const { key, value, known, siblings, parent } = stray;
   const below = (...path: Path): z.ZodType[] => schemas.flatMap((one) => schemasAt(one, path));
-  const words = wordsOf(key);
+  const words = wordsInName(key);
   const parts = (words.length === 2 ? [words, words.toReversed()] : []).flatMap(([first = "", second = ""]) =>
     meantBy(first, known).flatMap((section) => {
       const [name] = meantBy(second, [...below(section), ...below(section, 0)].flatMap(keysOf));
