@@ -15,7 +15,7 @@ import { resourceOptions } from "../../core/validation/resource-options";
 import { pathsIn, schemasAt } from "../../core/validation/schema-walk";
 import { clusterTypes } from "./cluster-names";
 import { innerSchemas, keyAt, type PublicType, shapeOf } from "./public-type";
-import { isNeeded, keysOf, literal, memberType } from "./typescript";
+import { declaredKeys, isNeeded, memberType, sourceText } from "./typescript";
 
 /** The sections whose type in a program is not simply `Inputs<Section>`. */
 const argumentTypes: Readonly<Record<string, string>> = {
@@ -41,7 +41,7 @@ const ownMistakes: Readonly<Record<string, Mapping>> = {
   zone: { zone: "a" },
 };
 
-type Keys = ReturnType<typeof keysOf>;
+type Keys = ReturnType<typeof declaredKeys>;
 type Remedies = (readonly [key: string, remedy: string])[];
 
 const preamble = [
@@ -64,7 +64,7 @@ export function adviceDeclarations(): string[] {
     const type = clusterTypes[name];
     if (type === undefined) throw new Error(`there is no public type ${name}`);
     const own = argumentTypes[name] ?? `Inputs<${name}>`;
-    const members = keysOf(type).map(([key, schema]) => {
+    const members = declaredKeys(type).map(([key, schema]) => {
       const plain = memberType(schema, type.changes?.[key], scope);
       for (const section of sectionsIn(plain)) names.add(section);
       const example = quoted(entry(key, schema));
@@ -118,7 +118,7 @@ function sectionsIn(type: string): string[] {
 
 /** Maps each likely wrong key of a section to its remedy. The first remedy for a key counts. */
 function wrongKeys(name: string, type: PublicType): Map<string, string> {
-  const keys = keysOf(type);
+  const keys = declaredKeys(type);
   const isTop = name === "ClusterSettings";
   const options = isTop ? resourceOptions : [];
   const remedies = [
@@ -193,7 +193,7 @@ function belongingLower(): Remedies {
     return Object.entries(shapeOf(schema)).flatMap(([key, inner]) => {
       const example = reshaped({ ...always, [key]: always[key] ?? exampleOf(inner) }, schemasAt(schema, []));
       if (example === undefined) return [];
-      const remedy = `move it into ${section}, like ${section}: ${literal(example)}`;
+      const remedy = `move it into ${section}, like ${section}: ${sourceText(example)}`;
       const words = [key, `${section}_${key}`, `${section.replace(/(?<=r|t)s$/, "")}_${key}`].map(camelCase);
       return words.map((word) => [word, remedy] as const);
     });
@@ -212,7 +212,7 @@ function entry(key: string, schema: z.ZodType): string {
   // Whoever gets a cluster's target wrong wants another than the default, which is the key's own example.
   if (schema === shapeOf(clusterSchema).target)
     return 'target: { kind: "ssh", hosts: ["192.0.2.10"] } or { kind: "gcp", region: "europe-west1" }';
-  return `${key}: ${literal(exampleOf(schema))}`;
+  return `${key}: ${sourceText(exampleOf(schema))}`;
 }
 
 function exampleOf(key: z.ZodType): unknown {

@@ -34,7 +34,7 @@ export function isNeeded(key: z.ZodType, doc: Partial<KeyDoc> | undefined = docO
 
 function declaration(name: string, type: PublicType, scope: TypeScope): string {
   const choices = choicesOf(type.of);
-  if (choices.length > 0) return `type ${name} = ${choices.map(literal).join(" | ")};`;
+  if (choices.length > 0) return `type ${name} = ${choices.map(sourceText).join(" | ")};`;
   if (!(type.of instanceof z.ZodObject)) return `type ${name} = ${structureOf(type.of, scope)};`;
   if (scope.isResult) return `type ${name} = ${body(type, scope)};`;
   return `interface ${name} ${type.base === undefined ? "" : `extends ${type.base} `}${body(type, scope)}`;
@@ -42,8 +42,8 @@ function declaration(name: string, type: PublicType, scope: TypeScope): string {
 
 function body(type: Omit<PublicType, "about">, scope: TypeScope): string {
   const base = scope.types[type.base ?? ""];
-  const inherited = base === undefined ? [] : keysOf(base).map(([key]) => key);
-  const members = keysOf(type)
+  const inherited = base === undefined ? [] : declaredKeys(base).map(([key]) => key);
+  const members = declaredKeys(type)
     .filter(([key]) => !inherited.includes(key))
     // A reader looks for the required settings first.
     .toSorted(([, a], [, b]) => (scope.isResult ? 0 : Number(isNeeded(b)) - Number(isNeeded(a))))
@@ -52,7 +52,7 @@ function body(type: Omit<PublicType, "about">, scope: TypeScope): string {
   return `{\n${members.join("\n").replaceAll(/^/gm, "  ")}\n}`;
 }
 
-export function keysOf({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.ZodType][] {
+export function declaredKeys({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.ZodType][] {
   return Object.entries(shapeOf(of)).filter(([key]) => (only?.includes(key) ?? true) && !omit.includes(key));
 }
 
@@ -66,11 +66,11 @@ function member(
   const about = scope.isResult ? schema.description : doc.about;
   if (about === undefined)
     throw new Error(`the key ${key} has no description (docs/contributing/extending.md)`);
-  const fallback = doc.default === undefined ? doc.otherwise : literal(doc.default);
+  const fallback = doc.default === undefined ? doc.otherwise : sourceText(doc.default);
   const lines = [
     doc.see === undefined ? about : `${about} See docs/${doc.see}.`,
     ...(fallback === undefined ? [] : [`@default ${fallback}`]),
-    ...(doc.samples ?? []).map((sample) => `@example ${literal(sample)}`),
+    ...(doc.samples ?? []).map((sample) => `@example ${sourceText(sample)}`),
   ];
   const type = memberType(schema, changes, scope);
   return `${comment(lines)}\nreadonly ${key}${isNeeded(schema, doc) ? "" : "?"}: ${type};`;
@@ -101,7 +101,7 @@ function structureOf(schema: z.ZodType, scope: TypeScope): string {
   if (schema instanceof z.ZodOptional) return inner(schema.unwrap()) + (scope.isResult ? " | undefined" : "");
   if (schema instanceof z.ZodNullable) return `${inner(schema.unwrap())} | null`;
   if (schema instanceof z.ZodUnion) return schema.options.map(inner).join(" | ");
-  if (schema instanceof z.ZodLiteral) return literal(schema.value);
+  if (schema instanceof z.ZodLiteral) return sourceText(schema.value);
   if (schema instanceof z.ZodRecord) return `Readonly<Record<string, ${inner(schema.valueType)}>>`;
   if (schema instanceof z.ZodObject) return nameOf(schema, scope) ?? body({ of: schema }, scope);
   if (schema instanceof z.ZodArray) {
@@ -133,15 +133,15 @@ function unionOf(choices: readonly string[], { types, unions }: TypeScope): stri
     ...Object.entries(types).map(([name, { of }]) => [name, choicesOf(of)] as const),
   ].filter(([, values]) => values.every((value) => choices.includes(value)));
   const parts = choices.map(
-    (one) => contained.find(([, values]) => values.includes(one))?.[0] ?? literal(one),
+    (one) => contained.find(([, values]) => values.includes(one))?.[0] ?? sourceText(one),
   );
   return [...new Set(parts)].join(" | ");
 }
 
-export function literal(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
+export function sourceText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(sourceText).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  const entries = Object.entries(value).map(([key, one]) => `${key}: ${literal(one)}`);
+  const entries = Object.entries(value).map(([key, one]) => `${key}: ${sourceText(one)}`);
   return `{ ${entries.join(", ")} }`;
 }
 
