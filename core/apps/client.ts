@@ -3,7 +3,7 @@ import { errorMessage } from "../base/errors";
 import type { ReadinessNode, ReadinessPlan } from "../model/plan";
 import { containerStates } from "../engine/container-state";
 import { type HostLinks, linkOf } from "../connection/host-links";
-import { directAgent, type Route } from "../engine/http-get";
+import { answerTo, directAgent, type Route } from "../engine/http-get";
 import { activeAgentIds } from "../readiness/rollout/gone-agents";
 import { type AppTask, readOutput } from "./stderr";
 import { parseJson } from "../base/json";
@@ -85,32 +85,19 @@ export function marathonOf(
   );
 }
 
-function send(route: Route, method: string, path: string, body: unknown): Promise<MarathonAnswer> {
+async function send(route: Route, method: string, path: string, body: unknown): Promise<MarathonAnswer> {
   const place = "port" in route ? { host: "127.0.0.1", ...route } : route;
   const text = body === undefined ? undefined : JSON.stringify(body);
-  return new Promise((resolve, reject) => {
-    const outgoing = request(
-      {
-        ...place,
-        agent: directAgent,
-        method,
-        path,
-        headers: { "Content-Type": "application/json", Accept: "application/json" },
-        signal: AbortSignal.timeout(timeoutMilliseconds),
-      },
-      (response) => {
-        let received = "";
-        response.setEncoding("utf8");
-        response.on("data", (chunk: string) => (received += chunk));
-        response.once("error", reject);
-        response.once("end", () => {
-          resolve({ status: response.statusCode ?? 0, body: parsed(received) });
-        });
-      },
-    );
-    outgoing.once("error", reject);
-    outgoing.end(text);
+  const outgoing = request({
+    ...place,
+    agent: directAgent,
+    method,
+    path,
+    headers: { "Content-Type": "application/json", Accept: "application/json" },
+    signal: AbortSignal.timeout(timeoutMilliseconds),
   });
+  const answer = await answerTo(outgoing.end(text));
+  return { status: answer.status, body: parsed(answer.body) };
 }
 
 function parsed(text: string): unknown {

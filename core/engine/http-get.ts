@@ -1,4 +1,4 @@
-import { Agent, get, type RequestOptions } from "node:http";
+import { Agent, type ClientRequest, get, type RequestOptions } from "node:http";
 import { ownUserAgent } from "../model/own-requests";
 
 /** A loopback port or a Unix socket on this machine. */
@@ -37,9 +37,14 @@ export function httpGet(
   signal = AbortSignal.timeout(httpTimeout),
 ): Promise<HttpAnswer> {
   const agent = route.tls?.pooled ?? directAgent;
+  const all = { "User-Agent": ownUserAgent, ...headers };
+  return answerTo(get({ ...requestOptionsOf(route), path, headers: all, signal, agent }));
+}
+
+/** Reads the whole answer to a request that has just been sent. */
+export function answerTo(request: ClientRequest): Promise<HttpAnswer> {
   return new Promise((resolve, reject) => {
-    const all = { "User-Agent": ownUserAgent, ...headers };
-    const request = get({ ...requestOptionsOf(route), path, headers: all, signal, agent }, (response) => {
+    request.once("response", (response) => {
       let body = "";
       response.setEncoding("utf8");
       response.on("data", (chunk: string) => (body += chunk));

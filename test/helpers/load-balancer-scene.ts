@@ -1,6 +1,7 @@
 import { createServer, get, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
+import { answerTo } from "../../core/engine/http-get";
 import { loadBalancerImage } from "../../core/images/sources/load-balancer";
 import { docker } from "../../core/engine/docker";
 import { waitFor } from "../../core/base/wait";
@@ -218,16 +219,8 @@ export class Balancer implements AsyncDisposable {
   /** Sends one request to a virtual host on a new connection. */
   ask(host = "web.example", port = 80): Promise<{ status: number; body: string }> {
     const place = { host: this.address, port, agent: false as const };
-    return new Promise((resolve, reject) => {
-      const signal = AbortSignal.timeout(10_000);
-      const request = get({ ...place, headers: { Host: host }, signal }, (response) => {
-        let body = "";
-        response.setEncoding("utf8").on("data", (part: string) => (body += part));
-        response.once("error", reject);
-        response.once("end", () => resolve({ status: response.statusCode ?? 0, body }));
-      });
-      request.once("error", reject);
-    });
+    const signal = AbortSignal.timeout(10_000);
+    return answerTo(get({ ...place, headers: { Host: host }, signal }));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
+import { answerTo } from "../../core/engine/http-get";
 import { Load } from "./load-balancer-scene";
 import { eventually } from "./mesos";
 import { contactSteps } from "./contact-steps";
@@ -60,17 +61,8 @@ export function serviceSteps(
   contactSteps(() => scene().endpoints);
   const ask = (): Promise<{ status: number; body: string }> => {
     const [host, port] = split(scene().balancer);
-    return new Promise((resolve, reject) => {
-      const signal = AbortSignal.timeout(10_000);
-      const options = { host, port, agent: false as const, headers: { Host: "web.example" }, signal };
-      const request = get(options, (response) => {
-        let body = "";
-        response.setEncoding("utf8").on("data", (part: string) => (body += part));
-        response.once("error", reject);
-        response.once("end", () => resolve({ status: response.statusCode ?? 0, body }));
-      });
-      request.once("error", reject);
-    });
+    const signal = AbortSignal.timeout(10_000);
+    return answerTo(get({ host, port, agent: false, headers: { Host: "web.example" }, signal }));
   };
   /** Sends a dozen requests, and returns the addresses of the tasks that responded. */
   const answering = async (): Promise<Set<string>> => {

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { get } from "node:http";
 import { promisify } from "node:util";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
+import { answerTo } from "../../core/engine/http-get";
 import { localBase } from "../../core/images/debian-base";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { docker } from "../../core/engine/docker";
@@ -207,14 +208,8 @@ describe("a Docker task with a containerised executor", () => {
 });
 
 /** Sends a request to a virtual host. Returns the body if the status is 200, or undefined otherwise. */
-function answer(host: string, port: string, virtual: string): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const options = { host, port, headers: { Host: virtual }, signal: AbortSignal.timeout(5_000) };
-    get(options, (response) => {
-      let body = "";
-      response.setEncoding("utf8").on("data", (part: string) => (body += part));
-      response.once("error", () => resolve(undefined));
-      response.once("end", () => resolve(response.statusCode === 200 ? body : undefined));
-    }).once("error", () => resolve(undefined));
-  });
+async function answer(host: string, port: string, virtual: string): Promise<string | undefined> {
+  const options = { host, port, headers: { Host: virtual }, signal: AbortSignal.timeout(5_000) };
+  const reply = await answerTo(get(options)).catch(() => undefined);
+  return reply?.status === 200 ? reply.body : undefined;
 }
