@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { PreconditionError } from "../../core/base/errors";
 import { runProgram } from "../../core/system/program";
-import { parentOf } from "../../core/system/process-name";
+import { parentOf, trySignal } from "../../core/system/process-name";
 
 /** The file in the test's output folder that has the process id of a scheduler without a container. */
 export const pidFile = "scheduler.pid";
@@ -27,8 +27,8 @@ export async function killScheduler(out: string, whileStopped: () => Promise<voi
     );
   // The id may be that of a wrapper such as `go run`.
   const all = [pid, ...[...parents.keys()].filter((other) => isBelow(other, pid, parents))];
-  for (const one of all) signal(one, "SIGSTOP");
-  await whileStopped().finally(() => all.toReversed().forEach((one) => signal(one, "SIGKILL")));
+  for (const one of all) trySignal(one, "SIGSTOP");
+  await whileStopped().finally(() => all.toReversed().forEach((one) => trySignal(one, "SIGKILL")));
 }
 
 function pidIn(out: string): number {
@@ -60,12 +60,4 @@ async function parentsOfAll(): Promise<Map<number, number>> {
   return new Map(
     [...stdout.matchAll(/(\d+) +(\d+)/g)].map(([, pid, parent]) => [Number(pid), Number(parent)]),
   );
-}
-
-function signal(pid: number, name: NodeJS.Signals): void {
-  try {
-    process.kill(pid, name);
-  } catch {
-    // The process has already exited.
-  }
 }

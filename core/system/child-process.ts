@@ -1,6 +1,7 @@
 import { constants } from "node:os";
 import { StringDecoder } from "node:string_decoder";
 import { errorMessage, PreconditionError } from "../base/errors";
+import { trySignal } from "./process-name";
 import { startProgram } from "./program";
 import { Redactor, type Secrets } from "../redaction/redact";
 import { environment } from "./own-environment";
@@ -143,11 +144,7 @@ export function shellCode(end: ChildEnd): number {
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals, group: boolean): void {
   if (pid === undefined) return;
-  try {
-    process.kill(group ? -pid : pid, signal);
-  } catch {
-    // Ignore the error, because it means that the process group has already exited.
-  }
+  trySignal(group ? -pid : pid, signal);
 }
 
 /** Splits streamed text into lines of bounded length. */

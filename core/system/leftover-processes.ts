@@ -1,7 +1,7 @@
 import { readdirSync, readlinkSync } from "node:fs";
 import * as path from "node:path";
 import { ownVariables, stateVariable } from "./child-process";
-import { parentOf } from "./process-name";
+import { parentOf, trySignal } from "./process-name";
 import { stateDir } from "./paths";
 import { orUndefined } from "../base/errors";
 import { tryReadText } from "./try-read";
@@ -107,11 +107,7 @@ export function endSparedProcesses(clusters: readonly string[]): void {
 function end(leftovers: readonly LeftoverProcess[]): void {
   for (const { pid, argv } of leftovers) {
     if (argv.some((word) => buildDaemon.test(word))) continue;
-    try {
-      process.kill(pid, "SIGKILL");
-    } catch {
-      // Ignore the error, because it means that the process has already exited.
-    }
+    trySignal(pid, "SIGKILL");
   }
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import * as os from "node:os";
+import { orUndefined } from "../base/errors";
 import { launchScript } from "./launch";
 
 export const { processExists } = launchScript("lock");
@@ -84,4 +85,9 @@ function statusOf(pid: number): {
   } catch {
     return { start: "0", isZombie: false, parent: 0 };
   }
+}
+
+/** Sends a signal. Ignores the error, which means that the process has already exited, or belongs to another user. */
+export function trySignal(pid: number, signal: NodeJS.Signals): void {
+  orUndefined(() => process.kill(pid, signal));
 }

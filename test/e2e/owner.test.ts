@@ -7,6 +7,7 @@ import { readRecord, recordCluster } from "../../core/records/cluster-record";
 import { holdersOf } from "../../core/records/holds/hold";
 import { selectedEngine } from "../../core/inventory/own-engine";
 import { docker } from "../../core/engine/docker";
+import { trySignal } from "../../core/system/process-name";
 import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { until } from "../helpers/until";
@@ -90,11 +91,7 @@ function descendantsOf(pid: number): number[] {
 function kill({ child }: Running, victim: Turn["victim"]): void {
   if (victim === "none" || child.pid === undefined || child.exitCode !== null) return;
   for (const pid of [child.pid, ...(victim === "tree" ? descendantsOf(child.pid) : [])]) {
-    try {
-      process.kill(pid, "SIGKILL");
-    } catch {
-      // It has already exited.
-    }
+    trySignal(pid, "SIGKILL");
   }
 }
 

@@ -3,7 +3,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { parentOf } from "../../core/system/process-name";
+import { parentOf, trySignal } from "../../core/system/process-name";
 import { until } from "./until";
 import type { Project } from "./warm-project";
 import { root, type Ended } from "./harness";
@@ -45,7 +45,7 @@ export class Borrower implements Disposable {
 
   /** Sends a signal to the process group. */
   signalGroup(signal: NodeJS.Signals): void {
-    send(-this.child.pid!, signal);
+    trySignal(-this.child.pid!, signal);
   }
 
   /** Kills the process and all of its descendants, including those in other process groups. */
@@ -59,15 +59,7 @@ export class Borrower implements Disposable {
 }
 
 export function killTree(top: number): void {
-  for (const pid of treeOf(top)) send(pid, "SIGKILL");
-}
-
-function send(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(pid, signal);
-  } catch {
-    // It has exited already.
-  }
+  for (const pid of treeOf(top)) trySignal(pid, "SIGKILL");
 }
 
 function treeOf(top: number): number[] {

@@ -3,6 +3,7 @@
 // state.
 import { hostname } from "node:os";
 import * as path from "node:path";
+import { trySignal } from "../../../core/system/process-name";
 import { startProgram } from "../../../core/system/program";
 import type { WarmRecord } from "../../../core/records/warm-record";
 import { workerVariable } from "../../../core/system/leftover-processes";
@@ -30,11 +31,7 @@ export const wakeSignal = "SIGURG";
 /** Makes a warm cluster's caretaker read the cluster's record now. It would otherwise do so within a few seconds. */
 export function wakeCaretaker(name: string): void {
   const holder = lockHolderOf(caretakerLock(name));
-  try {
-    if (holder?.host === hostname()) process.kill(holder.pid, wakeSignal);
-  } catch {
-    // It has just exited, or belongs to another user.
-  }
+  if (holder?.host === hostname()) trySignal(holder.pid, wakeSignal);
 }
 
 /** The path of the lock file that a warm cluster's background process holds for as long as it runs. */
