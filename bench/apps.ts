@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { cli, progress, row, text } from "./common";
+import { cli, progress, reportFailure, row, text } from "./common";
 
 /** Measures how an unchanged `mesos-matrix up` grows with the number of apps: `npm run bench -- apps [ROUNDS]`. */
 const rounds = Number(process.argv[2] ?? 5);
@@ -58,7 +58,4 @@ async function seconds(file: string): Promise<number> {
   return (performance.now() - started) / 1000;
 }
 
-void main().catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
-  process.exitCode = 1;
-});
+void main().catch(reportFailure);

@@ -1,4 +1,6 @@
 import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import { packageRoot } from "../core/system/paths";
@@ -32,4 +34,16 @@ export function progress(line: string): void {
 /** Formats a Markdown table row. */
 export function row(...fields: string[]): string {
   return `| ${fields.join(" | ")} |`;
+}
+
+/** Creates a temporary folder that is removed at the end of the scope. */
+export function scratchFolder(): Disposable & { readonly path: string } {
+  const folder = mkdtempSync(path.join(tmpdir(), "mesos-matrix-bench-"));
+  return { path: folder, [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }) };
+}
+
+/** Prints the error that ended a benchmark, and sets the exit code. */
+export function reportFailure(error: unknown): void {
+  progress(error instanceof Error ? (error.stack ?? error.message) : String(error));
+  process.exitCode = 1;
 }

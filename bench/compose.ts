@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import { networkName } from "../core/model/logical-names";
 import type { ClusterPlan } from "../core/model/plan";
+import { scratchFolder } from "./common";
 import { copyUploads, untilReady } from "./docker-baseline";
 import type { Samples } from "./samples";
 
@@ -32,8 +32,8 @@ export async function measureCompose(
   plan: ClusterPlan,
   samples: Samples,
 ): Promise<void> {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  const file = path.join(folder, "compose.json");
+  using folder = scratchFolder();
+  const file = path.join(folder.path, "compose.json");
   writeFileSync(file, JSON.stringify(composeFile(plan)));
   const compose = (...args: string[]): Promise<unknown> =>
     run(command, [...words, "--file", file, "--project-name", plan.cluster, ...args], { timeout: 300_000 });
@@ -47,7 +47,6 @@ export async function measureCompose(
     await samples.time("Compose: no change", () => compose("up", "--detach"));
   } finally {
     await samples.time("Compose: down", () => compose("down", "--volumes", "--timeout", "0"));
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

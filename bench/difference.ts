@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { alignExchanges } from "../automation/report/formats/page/rows";
 import { explainFailure } from "../automation/observation/difference/compare";
 import { readExchange, type Exchange } from "../automation/observation/exchange/message";
+import { scratchFolder } from "./common";
 
 /**
  * `npm run bench -- difference [TASKS ...]` measures the CPU time to read, compare and align two records, in which
@@ -97,18 +97,14 @@ function measure(folder: string, tasks: number, roles: "one" | "each"): string[]
 }
 
 function main(): void {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
+  using folder = scratchFolder();
   const print = (cells: readonly string[]): void => {
     process.stdout.write(`${cells.map((cell) => cell.padStart(10)).join(" ")}\n`);
   };
-  try {
-    process.stdout.write("CPU seconds, with one name for all tasks or one for each:\n");
-    print(["tasks", "names", "record MB", "read", "compare", "align", "peak MB"]);
-    for (const tasks of sizes)
-      for (const roles of ["one", "each"] as const) print(measure(folder, tasks, roles));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  process.stdout.write("CPU seconds, with one name for all tasks or one for each:\n");
+  print(["tasks", "names", "record MB", "read", "compare", "align", "peak MB"]);
+  for (const tasks of sizes)
+    for (const roles of ["one", "each"] as const) print(measure(folder.path, tasks, roles));
 }
 
 main();

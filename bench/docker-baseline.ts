@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { planChange } from "../core/change/change";
 import type { ClusterSpec } from "../core/model/spec/spec";
 import type { ClusterPlan, ContainerPlan } from "../core/model/plan";
 import { docker } from "../core/engine/docker";
 import { proveReady } from "../core/readiness/prove";
+import { scratchFolder } from "./common";
 
 /** Plans the baseline cluster, which the benchmark starts with the plain docker client instead of Pulumi. */
 export async function floorPlan(spec: ClusterSpec): Promise<ClusterPlan> {
@@ -82,15 +82,11 @@ async function startContainer(plan: ClusterPlan, network: string, container: Con
 
 /** Copies the plan's files into a container that has not started yet. */
 export async function copyUploads({ name, uploads }: ContainerPlan): Promise<void> {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  try {
-    for (const upload of uploads) {
-      const file = path.join(folder, path.basename(upload.path));
-      writeFileSync(file, "content" in upload ? upload.content : "");
-      await docker(["cp", file, `${name}:${upload.path}`]);
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = scratchFolder();
+  for (const upload of uploads) {
+    const file = path.join(folder.path, path.basename(upload.path));
+    writeFileSync(file, "content" in upload ? upload.content : "");
+    await docker(["cp", file, `${name}:${upload.path}`]);
   }
 }
 

@@ -3,6 +3,7 @@ import { removeLeftovers } from "../core/inventory/engine-labels";
 import { parseCluster } from "../core/config/cluster/cluster-file";
 import type { ContainerPlan } from "../core/model/plan";
 import { docker } from "../core/engine/docker";
+import { reportFailure } from "./common";
 import { bringUpByDocker, floorPlan } from "./docker-baseline";
 
 /**
@@ -78,7 +79,4 @@ async function metricsOf({ address }: ContainerPlan): Promise<Readonly<Record<st
   }
 }
 
-void main().catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
-  process.exitCode = 1;
-});
+void main().catch(reportFailure);

@@ -3,7 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { planned } from "../automation/cli/info/plan";
 import { privateState } from "../core/pulumi/stack-state";
-import { cli, row, specOf, text } from "./common";
+import { cli, reportFailure, row, specOf, text } from "./common";
 
 /**
  * Measures how time and the state grow with a cluster's size: `npm run bench -- growth [AGENTS]`. Planning is measured
@@ -78,7 +78,4 @@ function kilobytes(content: string): string {
   return (content.length / 1000).toFixed(0);
 }
 
-void main().catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
-  process.exitCode = 1;
-});
+void main().catch(reportFailure);

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { sourceHash } from "../core/images/sources/source-files";
+import { median } from "./samples";
 
 const count = 2000;
 const rounds = 9;
@@ -12,10 +13,6 @@ async function cpuMilliseconds(work: () => unknown): Promise<number> {
   await work();
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
 }
 
 async function measure(context: string): Promise<void> {

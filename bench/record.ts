@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync, statSync } from "node:fs";
-import * as os from "node:os";
+import { statSync } from "node:fs";
 import * as path from "node:path";
 import { Decoder } from "../automation/observation/exchange/capture/decoder";
 import { ExchangeRecord } from "../automation/observation/exchange/capture/record";
-import { execute, row } from "./common";
+import { execute, row, scratchFolder } from "./common";
 import { eventChunk, http, streamHead, TcpPackets } from "./packets";
 
 /**
@@ -122,17 +121,13 @@ function measure(tasks: number, file: string): string {
 
 async function main([tasks, file]: readonly string[]): Promise<void> {
   if (file !== undefined) return void process.stdout.write(`${measure(Number(tasks), file)}\n`);
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  try {
-    process.stdout.write(`${row("Tasks", "Messages", "CPU seconds", "Peak memory, MB", "File, MB")}\n`);
-    process.stdout.write(`${row("---", "---", "---", "---", "---")}\n`);
-    for (const size of sizes)
-      process.stdout.write(
-        (await execute(process.execPath, [__filename, `${size}`, path.join(folder, "record")])).stdout,
-      );
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = scratchFolder();
+  process.stdout.write(`${row("Tasks", "Messages", "CPU seconds", "Peak memory, MB", "File, MB")}\n`);
+  process.stdout.write(`${row("---", "---", "---", "---", "---")}\n`);
+  for (const size of sizes)
+    process.stdout.write(
+      (await execute(process.execPath, [__filename, `${size}`, path.join(folder.path, "record")])).stdout,
+    );
 }
 
 void main(process.argv.slice(2));

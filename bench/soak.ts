@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { parseMatrix } from "../core/config/matrix/matrix";
 import { runMatrixSpec } from "../automation/runs/run";
 import { verdictTable } from "../automation/report/formats/table";
+import { reportFailure, scratchFolder } from "./common";
 import { sample, type Sample } from "./soak-sample";
 
 /**
@@ -22,13 +20,13 @@ const concurrency = Number(process.argv[3] ?? 8);
 const limits = { testing: 150 * 2 ** 20, busy: 700 * 2 ** 20 };
 
 async function main(): Promise<void> {
-  const out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-soak-"));
+  using out = scratchFolder();
   const samples: Sample[] = [];
   const ticker = setInterval(() => samples.push(sample()), 1000);
   try {
     const report = await runMatrixSpec(parseMatrix(matrix(), "soak.yaml"), {
       concurrency,
-      out,
+      out: out.path,
       onEvent: (event) => {
         if (event.kind !== "finished") return;
         const { runner, cells: running } = sample();
@@ -70,7 +68,6 @@ async function main(): Promise<void> {
     process.exitCode = report.exitCode === 0 && !(flat && small) ? 1 : report.exitCode;
   } finally {
     clearInterval(ticker);
-    rmSync(out, { recursive: true, force: true });
   }
 }
 
@@ -104,7 +101,4 @@ function mebibytes(bytes: number): string {
   return `${(bytes / 2 ** 20).toFixed(0)} MiB`;
 }
 
-void main().catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
-  process.exitCode = 1;
-});
+void main().catch(reportFailure);

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { allWarm, type WarmRecord } from "../core/records/warm-record";
 import type { RunReport } from "../automation/report/run-report";
-import { cli, progress, row, text } from "./common";
+import { cli, progress, reportFailure, row, scratchFolder, text } from "./common";
 import { timed } from "./samples";
 
 /**
@@ -45,14 +45,14 @@ async function removeWarm(): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  const file = path.join(out, "matrix.yaml");
+  using out = scratchFolder();
+  const file = path.join(out.path, "matrix.yaml");
   writeFileSync(file, matrix);
   const only = chosen.flatMap((when) => ["--only", `when=${when}`]);
   const sweep = async (reused: number, ...options: string[]): Promise<{ seconds: number; cpu: number }> => {
     const slots = `${reused > 0 ? warmSlots : coldSlots}`;
     const { result, seconds, cpu } = await timed(() =>
-      cli("run", file, "--json", "--out", out, "--concurrency", slots, ...only, ...options),
+      cli("run", file, "--json", "--out", out.path, "--concurrency", slots, ...only, ...options),
     );
     const { cells } = JSON.parse(result.stdout) as RunReport;
     const warm = cells.filter((cell) => cell.reused === true).length;
@@ -76,11 +76,7 @@ async function main(): Promise<void> {
     process.stdout.write(`${[...head, line("seconds"), line("cpu")].join("\n")}\n`);
   } finally {
     await removeWarm();
-    rmSync(out, { recursive: true, force: true });
   }
 }
 
-void main().catch((error: unknown) => {
-  progress(error instanceof Error ? (error.stack ?? error.message) : String(error));
-  process.exitCode = 1;
-});
+void main().catch(reportFailure);

@@ -1,10 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { RunReport } from "../../automation/report/run-report";
 import { packageRoot } from "../../core/system/paths";
-import { cli, cliProgram, execute, limits, progress, row, text } from "../common";
+import { cli, cliProgram, execute, limits, progress, row, scratchFolder, text } from "../common";
 import { allProcesses, cpuOfEndedChildren, family, type Process } from "../processes";
 
 /**
@@ -101,14 +100,10 @@ async function measure(tasks: number, folder: string): Promise<string[]> {
 }
 
 async function main(tasks: number): Promise<void> {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  try {
-    const columns = ["Mesos", "Messages", "Node", "docker", "Perl", "tcpdump", "compare", "Sum"];
-    const lines = [row(...columns), row(...columns.map(() => "---")), ...(await measure(tasks, folder))];
-    process.stdout.write(`CPU seconds for ${tasks} tasks:\n\n${lines.join("\n")}\n`);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = scratchFolder();
+  const columns = ["Mesos", "Messages", "Node", "docker", "Perl", "tcpdump", "compare", "Sum"];
+  const lines = [row(...columns), row(...columns.map(() => "---")), ...(await measure(tasks, folder.path))];
+  process.stdout.write(`CPU seconds for ${tasks} tasks:\n\n${lines.join("\n")}\n`);
 }
 
 void main(Number(process.argv[2] ?? 10_000));
