@@ -1,9 +1,11 @@
 import { advise } from "../base/advice";
 import { PreconditionError, refuseWith } from "../base/errors";
-import { withHosts } from "../connection/host-links";
-import type { ClusterChange } from "../model/cluster-change";
+import { runInWorkDir } from "../checks/work-dir";
+import { linkOf, withHosts } from "../connection/host-links";
+import { newerCheckpoint, readsNewerCheckpoint } from "../mesos/agent-recovery";
+import type { ClusterChange, Deployed } from "../model/cluster-change";
 import { sshHostsOf } from "../model/host-moves";
-import type { ClusterPlan, ReadinessPlan } from "../model/plan";
+import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
 import { changingPrograms } from "../plan/living-containers";
 import { findLeader } from "../observation/ask";
 import { registryRefusal } from "../readiness/rollout/registry-refusal";
@@ -21,7 +23,6 @@ import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readine
 import { downNodes } from "../checks/stopped-nodes";
 import { leavingMasters } from "./relocation";
 import { resumeNodes } from "./resume";
-import { dropStaleCheckpoints } from "./stale-checkpoints";
 import type { RetryOptions } from "./step";
 import { requireNoUnseenApps } from "./unseen-apps";
 import { plural } from "../base/text";
@@ -129,4 +130,34 @@ async function areAnyDown(readiness: ReadinessPlan, keys: ReadonlySet<string>): 
   const nodes = readiness.nodes.filter(({ key }) => keys.has(key));
   if (nodes.length === 0) return false;
   return (await withHosts(readiness.hosts, (links) => downNodes({ ...readiness, nodes }, links))).length > 0;
+}
+
+/**
+ * Before an agent that was rolled back is upgraded again, deletes the list of reservations and persistent volumes that
+ * the newer Mesos had left. It would otherwise prefer that list, and forget all changes since the rollback.
+ * @param running the reachable part of the cluster before the update
+ */
+async function dropStaleCheckpoints(
+  { applied }: Deployed,
+  running: ClusterPlan,
+  after: ClusterPlan,
+  { isRetry, signal }: RetryOptions,
+): Promise<void> {
+  const isOlderIn = (plan: ClusterPlan | undefined, { key }: ReadinessNode): boolean =>
+    plan?.readiness.nodes.some((node) => node.key === key && !readsNewerCheckpoint(node.version)) === true;
+  const wasOlder = (node: ReadinessNode): boolean => isOlderIn(running, node) || isOlderIn(applied, node);
+  // An unfinished update may have rolled an agent back without storing its plan.
+  const nodes = running.readiness.nodes.filter(
+    (node) => node.role === "agent" && !isOlderIn(after, node) && (isRetry || wasOlder(node)),
+  );
+  if (nodes.length === 0) return;
+  const hosts = running.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
+  await withHosts(hosts, async (links) => {
+    for (const { node, version } of await observe({ ...running.readiness, nodes }, links, signal)) {
+      // Deleting a list that is up to date loses no reservation, because Mesos writes both.
+      if (version !== undefined && readsNewerCheckpoint(version)) continue;
+      const script = `rm -f ${newerCheckpoint.paths.join(" ")}`;
+      await runInWorkDir(running.cluster, node.container, script, linkOf(links, node.host).engine);
+    }
+  });
 }

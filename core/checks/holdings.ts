@@ -1,5 +1,8 @@
 // Inspects a running cluster for the things that an update would lose. It asks only about those, so most updates cost nothing.
-import { errorMessage } from "../base/errors";
+import { advise } from "../base/advice";
+import { errorMessage, PreconditionError } from "../base/errors";
+import { linkOf, withHosts } from "../connection/host-links";
+import { resourcesCheckpoint } from "../mesos/agent-recovery";
 import { HostError } from "../ssh/link";
 import { remainingPlan } from "../inventory/deployed";
 import { offeredBy } from "../plan/agent-identity";
@@ -8,17 +11,17 @@ import { fitsIn, type Resource } from "../model/agent-resources";
 import { type Findings, withFindings } from "../update/losses/findings";
 import type { Holding, Loss } from "../model/losses";
 import { type Change, changesMesos } from "../model/changes";
-import { count } from "../base/text";
+import { count, list, plural } from "../base/text";
 import type { Deployed } from "../model/cluster-change";
 import type { ClusterPlan } from "../model/plan";
 import { shrinkingAgents } from "../update/work-dirs";
 import { queryLeader } from "../observation/ask";
 import { emptyAmong } from "./empty-volumes";
-import { requireNoHiddenReservations } from "./hidden-reservations";
 import { withImageVolumes } from "./image-volumes";
 import { whyOf } from "../update/losses/nodes";
 import { isPidOf } from "../observation/operator-state";
 import { shareCgroupRoot } from "../plan/containers/agent-rights";
+import { runInWorkDir } from "./work-dir";
 
 /** An agent in a master's `/slaves`. */
 interface ListedAgent {
@@ -184,4 +187,29 @@ function tasksAtRisk(frameworks: Frameworks, after: ClusterPlan): string[] {
       : `the framework ${name} did not enable checkpointing (checkpoint: true), so it loses ${count(tasks.length, "task")}`,
   );
   return frameworks.length > 0 && shareCgroupRoot(after) ? [...unprotected, sharedRoot] : unprotected;
+}
+
+/**
+ * Checks the agents that are to lose resources although no master lists their reservations. If those did not fit, the
+ * agent could not start again, and emptying its work_dir on a guess would delete data.
+ * @throws PreconditionError if the work_dir of one shows that it has any
+ */
+async function requireNoHiddenReservations(running: ClusterPlan, keys: readonly string[]): Promise<void> {
+  const { cluster, readiness } = running;
+  const script = `[ ! -s ${resourcesCheckpoint.path} ] || echo reserved`;
+  const reserved: string[] = [];
+  for (const { key, container, host } of readiness.nodes.filter((node) => keys.includes(node.key))) {
+    const output = await withHosts(
+      running.hosts.filter((one) => one.key === host),
+      (links) => runInWorkDir(cluster, container, script, linkOf(links, host).engine),
+    );
+    if (output?.includes("reserved") === true) reserved.push(key);
+  }
+  if (reserved.length === 0) return;
+  throw new PreconditionError(
+    [
+      `nothing changed: no master lists the reservations of ${list(reserved)}, so they may not fit in ${plural(reserved.length, "its", "their")} new resources`,
+      `first repair ${cluster} with the old resources (see ${advise("status", cluster)}), then try again`,
+    ].join("\n"),
+  );
 }

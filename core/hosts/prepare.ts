@@ -1,3 +1,4 @@
+import { lookup } from "node:dns/promises";
 import type { ClusterSpec, SshHostSpec } from "../model/spec/spec";
 import { wantedPorts } from "../placement/addresses-and-ports";
 import type { RemoteInputs } from "../model/inputs";
@@ -5,18 +6,19 @@ import { hostNeeds } from "../placement/needs";
 import { sshHostsOf } from "../model/host-moves";
 import { asDeployed, placeNodes } from "../placement/placed-nodes";
 import type { ClusterPlan } from "../model/plan";
+import { recordedHosts } from "../records/host-record";
+import { sshSettings } from "../ssh/settings";
 import { trafficOf } from "./traffic";
 import { defaultLogDriver, listVolumes } from "../engine/docker-queries";
 import { throwCombined, withOpenedLinks } from "../connection/host-links";
 import { engineProblem, forwardingProblem } from "../ssh/forwarding";
 import { HostError, type SshLink } from "../ssh/link";
-import { where } from "../ssh/login";
+import { sshDestination, where } from "../ssh/login";
 import { ownAddress } from "../ssh/own-address";
 import type { WorkOptions } from "../engine/docker";
 import { checkPortsBetweenHosts } from "./between-hosts";
 import { checkHost, type HostCheck } from "./check";
 import { mountProblems } from "./mounts";
-import { hostAddress } from "./host-address";
 import { logIn } from "./log-in";
 import { listedHosts } from "./hosts-of-stack";
 import { hostedNodes } from "./neighbours";
@@ -191,4 +193,39 @@ async function inspectHost(
   const host = { name, roles, ip, login: link.host.login, cgroupV2, logDriver, hostsFile: found.hostsFile };
   const kept = volumes && { volumes: volumes.map(({ Name }) => Name) };
   return { link, listed, host: { ...host, ...kept }, survey: found, check, containers, listening, announced };
+}
+
+/**
+ * Chooses the IPv4 address on which a host's nodes listen, if the file gives no `privateAddress`. The name in the file
+ * may be an alias, resolve only behind a jump host, or lead to a router, so the first candidate that the host really
+ * has is taken. Resources are named after this address, so the order must not change.
+ * @throws HostError if there is no such candidate
+ */
+async function hostAddress(link: SshLink, cluster: string, found: Survey): Promise<string> {
+  const { login } = link.host;
+  const recorded = recordedHosts(cluster).find(
+    (one) => one.login.address === login.address && one.login.port === login.port,
+  );
+  const candidates = [
+    () => resolved(login.address),
+    () => recorded?.ip,
+    async () => resolved((await sshSettings(sshDestination(login))).get("hostname") ?? login.address),
+    () => found.called,
+    async () => /\bsrc (\S+)/.exec((await link.try("ip", "-4", "route", "get", "192.0.2.1")).stdout)?.[1],
+  ];
+  for (const candidate of candidates) {
+    const address = await candidate();
+    if (address !== undefined && (found.addresses.length === 0 || found.addresses.includes(address)))
+      return address;
+  }
+  throw new HostError(
+    `${where(link.host)}: it is not clear which of its IPv4 addresses (${found.addresses.join(", ")}) Mesos should use\n  set privateAddress: to the address that the other hosts use to reach it`,
+  );
+}
+
+function resolved(name: string): Promise<string | undefined> {
+  return lookup(name, { family: 4 }).then(
+    ({ address }) => address,
+    () => undefined,
+  );
 }

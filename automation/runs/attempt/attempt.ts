@@ -1,9 +1,10 @@
 // The runner's side of one attempt at a cell: it plans the cluster, and gives the job to a worker.
 // ../cell/run.ts continues there.
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { aborted } from "../../../core/base/wait";
 import { errorMessage } from "../../../core/base/errors";
+import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { LABEL } from "../../../core/model/labels";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { listenToEngine } from "../../observation/evidence/engine-events";
@@ -18,12 +19,10 @@ import { redactResult } from "../results/redact-results";
 import { CellTimeline, steadyClock } from "../results/timeline";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { LostAttempt, Turn } from "../scheduling/schedule";
-import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
 import { clusterFields, type Ended, resultOf } from "./attempt-result";
 import { planOrCheckOut, type AttemptCluster } from "./cluster";
 import { type Attempt, reportProgress, type RunOnEngine } from "./context";
-import { cellImages } from "./images";
 import { jobOf, policyOf } from "./job";
 import { cellSetup } from "./setup";
 import { VerdictCheck } from "./lost-machine";
@@ -220,4 +219,49 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | L
   if ("lostMachine" in second) return second;
   const warnings: Warning[] = [{ id: "replaced-cluster", text: why }, ...second.outcome.warnings];
   return { ...second, outcome: { ...second.outcome, warnings } };
+}
+
+/** Lists a cell's images, and marks those that contain the simulator instead of Mesos. */
+export function cellImages({ spec, plan }: PreparedCluster): CellResult["images"] {
+  const parts: Readonly<
+    Record<string, { readonly image: { readonly kind: string }; readonly version: string } | undefined>
+  > = {
+    marathon: spec.marathon,
+    masters: spec.masters,
+    ...Object.fromEntries(spec.agents.map((group, g) => [`agents[${g}]`, group])),
+  };
+  return Object.entries(plan.images).map(([role, { reference, id, sameCommitAs }]) => ({
+    role,
+    reference,
+    id,
+    simulated: parts[role]?.image.kind === "simulator",
+    ...(sameCommitAs === undefined
+      ? {}
+      : { sameCommit: { version: parts[role]?.version ?? "", as: sameCommitAs } }),
+  }));
+}
+
+/**
+ * Gives an attempt the cell's folder to itself, by moving the files of earlier attempts next to it. Otherwise, a
+ * pattern such as `test.junit` would find them again. Whole folders are renamed, because we cannot move individual
+ * files that a test's container created as root.
+ * @param attempt counts from 1
+ * @returns a function to call after the attempt, which moves the earlier ones into subfolders named `attempt-N`
+ */
+export function clearForAttempt(folder: string, attempt: number): () => void {
+  const earlier = Array.from({ length: attempt - 1 }, (_, i) => ({
+    inside: path.join(folder, `attempt-${i + 1}`),
+    aside: `${folder}.attempt-${i + 1}`,
+  }));
+  for (const { inside, aside } of earlier.slice(0, -1)) move(inside, aside);
+  for (const { aside } of earlier.slice(-1)) move(folder, aside);
+  return () => {
+    if (earlier.length > 0) mkdirSync(folder, { recursive: true });
+    for (const { inside, aside } of earlier) move(aside, inside);
+  };
+}
+
+/** If the test has created a folder of the same name, the attempt's files stay next to the cell's folder. */
+function move(from: string, to: string): void {
+  if (existsSync(from) && !existsSync(to)) renameSync(from, to);
 }

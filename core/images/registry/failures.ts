@@ -1,7 +1,8 @@
 import { PreconditionError } from "../../base/errors";
+import { editDistance } from "../../base/nearest";
+import { byNumbers } from "../../base/text";
 import { proxySettings } from "../proxy/settings";
 import { registryHost } from "./login";
-import { nearTags } from "./similar-tags";
 import { isFailedDownload, type PullFailure, type PullOptions } from "./pull";
 import { listTags, splitRepository, repositoryOf } from "./tags";
 
@@ -79,4 +80,21 @@ function denied(repository: string, { registry }: PullOptions): string {
     return `${host} refuses the login of ${registry.login.username}\nCheck username and password under registry:.`;
   }
   return `${host} requires a login, or has no such repository\nWrite registry: { address, username, password }, or run docker login ${host}.`;
+}
+
+const maxSuggestions = 5;
+
+/** Finds the tags that are most similar to a missing tag. Tags that share the longest prefix with it come first. */
+export function nearTags(wanted: string, tags: readonly string[]): string[] {
+  const ranked = tags
+    .filter((tag) => tag.length <= 128)
+    .map((tag) => ({ tag, common: commonPrefixLength(wanted, tag), distance: editDistance(wanted, tag) }))
+    .sort((a, b) => b.common - a.common || a.distance - b.distance || byNumbers(b.tag, a.tag));
+  return ranked.slice(0, maxSuggestions).map(({ tag }) => tag);
+}
+
+function commonPrefixLength(a: string, b: string): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return length;
 }

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
+import { nearTags } from "../../../core/images/registry/failures";
 import { withLogin } from "../../../core/images/registry/login";
-import { nearTags } from "../../../core/images/registry/similar-tags";
 import { repositoriesFor } from "../../../core/model/spec/image-references";
 import { refusalOf } from "../../../core/images/registry/pull";
 import { splitRepository } from "../../../core/images/registry/tags";

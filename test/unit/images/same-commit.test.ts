@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { cellImages } from "../../../automation/runs/attempt/attempt";
 import { packageRoot } from "../../../core/system/paths";
-import { cellImages } from "../../../automation/runs/attempt/images";
 import { noImage } from "../../../core/images/sources/vendor";
 import { remarks } from "../../../automation/report/summary";
 import { reviewCluster } from "../../../core/config/compatibility/review";

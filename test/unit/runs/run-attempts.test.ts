@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { clearForAttempt } from "../../../automation/runs/attempt/attempt-folders";
+import { clearForAttempt } from "../../../automation/runs/attempt/attempt";
 
 /** Runs `work` as the user nobody if the tests are running as root. */
 function withoutRoot(work: () => void): void {
