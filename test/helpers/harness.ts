@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -44,6 +45,7 @@ export async function vendorMesos(version: string): Promise<object> {
   return { version, image: await vendorImage([version]) };
 }
 
+/** A process's exit code and output. */
 export interface Ended {
   readonly code: number | null;
   readonly stdout: string;
@@ -78,29 +80,21 @@ export function start(
     env: { ...shellEnvironment(), ...login, ...env },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  let stdout = "";
+  const timer = setTimeout(() => child.kill("SIGKILL"), seconds * 1000);
+  const exited = endOf(child).finally(() => clearTimeout(timer));
   let stderr = "";
   const watchers = new Set<() => void>();
-  child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
-  child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
+  child.stderr.on("data", (chunk: string) => {
     stderr += chunk;
     for (const watcher of watchers) watcher();
-  });
-  const timer = setTimeout(() => child.kill("SIGKILL"), seconds * 1000);
-  const exited = new Promise<Ended>((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code) => {
-      clearTimeout(timer);
-      resolve({ code, stdout, stderr });
-    });
   });
   const ended = exited.then(async (end) => {
     const state =
       env.XDG_STATE_HOME === undefined ? stateDir() : path.join(env.XDG_STATE_HOME, "mesos-matrix");
     // A killed program may have printed half a command.
-    const bad = end.code === null ? [] : await badCommands(`${stdout}\n${stderr}`, state);
+    const bad = end.code === null ? [] : await badCommands(`${end.stdout}\n${stderr}`, state);
     if (bad.length > 0)
-      throw new Error(`${argv.join(" ")} recommends\n${bad.join("\n")}\n\n${stdout}${stderr}`);
+      throw new Error(`${argv.join(" ")} recommends\n${bad.join("\n")}\n\n${end.stdout}${stderr}`);
     return end;
   });
   const sees = (pattern: RegExp): Promise<void> =>
@@ -115,6 +109,16 @@ export function start(
       });
     });
   return { child, ended, sees };
+}
+
+/** Collects a child's output until it exits. Rejects if it cannot start. */
+export async function endOf(child: ChildProcess): Promise<Ended> {
+  let stdout = "";
+  let stderr = "";
+  child.stdout?.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
+  child.stderr?.setEncoding("utf8").on("data", (chunk: string) => (stderr += chunk));
+  const [code] = (await once(child, "close")) as [number | null];
+  return { code, stdout, stderr };
 }
 
 /** Returns the environment of a user's shell, without the test runner's Pulumi variables. */
@@ -146,11 +150,14 @@ export abstract class Folder {
     return path.join(this.path, ...names);
   }
 
-  /** Writes a file, with the folders above it, and returns its path. */
-  file(name: string, content: string | Uint8Array): string {
+  /** Writes a file, with the folders above it, and returns its path. An object is written as JSON. */
+  file(name: string, content: string | object): string {
     const file = this.at(name);
     mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, content);
+    writeFileSync(
+      file,
+      typeof content === "string" || content instanceof Uint8Array ? content : JSON.stringify(content),
+    );
     return file;
   }
 

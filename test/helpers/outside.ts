@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import * as path from "node:path";
-import { root, type Ended } from "./harness";
+import { endOf, root, type Ended } from "./harness";
 
 /** Runs a command in a folder, with the environment of a user who has not cloned this repository. */
-export function outside(
+export async function outside(
   cwd: string,
   argv: readonly string[],
   env: Record<string, string> = {},
@@ -20,19 +20,11 @@ export function outside(
     env: { ...shell, PATH: folders.join(path.delimiter), ...env },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  let stdout = "";
-  let stderr = "";
-  child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
-  child.stderr.setEncoding("utf8").on("data", (chunk: string) => (stderr += chunk));
+  let note = "";
   const timer = setTimeout(() => {
-    stderr += `\nthe test killed ${program} after ${seconds} s\n`;
+    note = `\nthe test killed ${program} after ${seconds} s\n`;
     child.kill("SIGKILL");
   }, seconds * 1000);
-  return new Promise((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code) => {
-      clearTimeout(timer);
-      resolve({ code, stdout, stderr });
-    });
-  });
+  const ended = await endOf(child).finally(() => clearTimeout(timer));
+  return { ...ended, stderr: ended.stderr + note };
 }

@@ -120,10 +120,7 @@ export class PackageRepository implements AsyncDisposable {
   }
 
   #serve(name: string, content: string | Buffer): string {
-    const file = this.#folder.at("served", name);
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, content);
-    return file;
+    return this.#folder.file(path.join("served", name), content);
   }
 }
 

@@ -55,10 +55,7 @@ export class Workstation {
 
   /** Writes a file of the project, and returns its path. */
   file(name: string, text: string): string {
-    const file = path.join(this.project, name);
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, text);
-    return file;
+    return this.#scratch.file(path.join("checkout", name), text);
   }
 
   /** Writes a program for a cluster with TLS, authentication and a container that is built from the project's files. */

@@ -28,9 +28,7 @@ export class SampleProject {
   /** @param tool the set-up's name for the tool, unless it is on PATH */
   constructor(files: Readonly<Record<string, string>>, tool?: string) {
     for (const [name, text] of Object.entries(files)) {
-      const file = path.join(this.path, name);
-      mkdirSync(path.dirname(file), { recursive: true });
-      writeFileSync(file, text);
+      const file = this.#scratch.file(path.join("my project", name), text);
       if (text.startsWith("#!")) chmodSync(file, 0o755);
     }
     mkdirSync(this.home);

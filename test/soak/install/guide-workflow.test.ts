@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import { toolPrograms } from "../../helpers/build-tools/sample-project";
+import { writeFiles } from "../../helpers/compose-project";
 import { read } from "../../helpers/docs/pages";
 import { CiRunner } from "../../helpers/ci-runner";
 import { cli } from "../../helpers/harness";
@@ -87,11 +88,7 @@ function environment(runner: CiRunner, ...tools: readonly string[]): Record<stri
 
 /** Writes a project with the matrix file from `init`, reduced to one version that needs no registry. */
 async function createProject(runner: CiRunner, files: Readonly<Record<string, string>>): Promise<void> {
-  for (const [name, text] of Object.entries(files)) {
-    const file = path.join(runner.project, name);
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, text);
-  }
+  writeFiles(runner.project, files);
   await runner.shell("rm matrix.yaml");
   const { code, stderr } = await cli(["init", "matrix.yaml"], { cwd: runner.project });
   assert.equal(code, 0, stderr);

@@ -67,8 +67,8 @@ describe("a stack's full name", () => {
     });
 
     it("is not looked for in a folder, which has no organizations", async () => {
-      mkdirSync(machine.path(".pulumi"));
-      assert.deepEqual(await locateStack("jane/infra/dev", { url: `file://${machine.folder}` }), {
+      mkdirSync(machine.at(".pulumi"));
+      assert.deepEqual(await locateStack("jane/infra/dev", { url: `file://${machine.path}` }), {
         kind: "absent",
       });
     });
@@ -78,7 +78,7 @@ describe("a stack's full name", () => {
     const deployed = (): object => stored("2c877740", "cloud/up-state.json");
     beforeEach(() => {
       const record = { ...stored("2c877740", "cloud/cluster.json"), backend: service };
-      machine.write(path.join(stackFolder(name), "cluster.json"), record);
+      machine.file(path.join(stackFolder(name), "cluster.json"), record);
     });
 
     it("is recorded only once a stack shows the cluster, and an empty namesake never stands in for it", async () => {
@@ -136,10 +136,10 @@ describe("a stack's full name", () => {
     it(`completes the record of ${release}, and leaves its file as it is`, async () => {
       const { backend, ...rest } = stored(release, recordFile) as { name: string; backend?: string };
       const text = JSON.stringify({ ...rest, backend: backend && "local" });
-      const file = machine.write(path.join(stackFolder(rest.name), "cluster.json"), text);
+      const file = machine.file(path.join(stackFolder(rest.name), "cluster.json"), text);
       const { deployment, checkpoint = { latest: deployment } } = stored(release, stateFile);
       const stacks = path.join(new URL(localBackend()).pathname, ".pulumi/stacks/mesos-matrix");
-      machine.write(path.join(stacks, `${rest.name}.json`), { checkpoint });
+      machine.file(path.join(stacks, `${rest.name}.json`), { checkpoint });
       await found(rest.name);
       const record = readRecord(rest.name);
       assert.deepEqual(

@@ -14,7 +14,7 @@ describe("mesos-matrix gc with a selection", () => {
   ] as const)
     it(`gc ${args.join(" ")} judges [${names.join(", ")}] and ${folderStays ? "leaves" : "removes"} temporary folders`, async () => {
       for (const name of ["a", "b"]) machine.addRecord(name);
-      const ofDeadProcess = machine.write(
+      const ofDeadProcess = machine.file(
         "mesos-matrix-test-1/.mesos-matrix-owner",
         ownProcess().replace(/\.\d+@/, ".1@"),
       );

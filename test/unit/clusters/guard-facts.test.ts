@@ -29,9 +29,9 @@ describe("the facts about a stack", () => {
   const ended = ownProcess().replace(/\.\d+@/, ".1@");
   const machine = useFakeMachine(name);
 
-  const inBackend = (file: string): string => machine.path(`mesos-matrix/pulumi/.pulumi/${file}`);
+  const inBackend = (file: string): string => machine.at(`mesos-matrix/pulumi/.pulumi/${file}`);
   const lockFile = (): string =>
-    machine.write(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), holder);
+    machine.file(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), holder);
 
   const commands = (): string[] => machine.pulumiCalls.map((call) => call.split(" ")[0]!);
   const failure = (reason: string): Reply => ({ code: 255, stderr: `error: ${reason}\n` });
@@ -39,7 +39,7 @@ describe("the facts about a stack", () => {
   /** Notes that we started the lock's holder. */
   function noteHolder(process: string): void {
     const note = { process, hostname: holder.hostname, started: Date.parse(timestamp) };
-    machine.write(path.join(stackFolder(name), `pulumi-${holder.pid}.json`), note);
+    machine.file(path.join(stackFolder(name), `pulumi-${holder.pid}.json`), note);
   }
 
   describe("with a lock in a folder", () => {
@@ -65,7 +65,7 @@ describe("the facts about a stack", () => {
     });
 
     it("keep a lock that was cut off, except for a removal on a full disk", async () => {
-      const file = machine.write(lockFile(), "");
+      const file = machine.file(lockFile(), "");
       noteHolder(ended);
       assert.match(JSON.stringify(await clearLocks(name)), /another update .* cancel --yes/);
       await assert.rejects(deleteStackAndRecord(name, fromRecord(name)), /cancel --yes/);
@@ -123,12 +123,12 @@ describe("the facts about a stack", () => {
     const state = (day: number): object => ({ manifest: { time: `2026-01-0${day}T12:00:00Z` } });
     const text = (day: number): string => JSON.stringify({ checkpoint: { latest: state(day) } });
     const backup = (ending: string): string => inBackend(`backups/mesos-matrix/${name}/${name}.${ending}`);
-    machine.write(inBackend(`stacks/mesos-matrix/${name}.json`), text(5).slice(0, 20));
-    machine.write(inBackend(`stacks/mesos-matrix/${name}.json.bak`), text(2));
-    machine.write(backup("1.json"), text(1));
+    machine.file(inBackend(`stacks/mesos-matrix/${name}.json`), text(5).slice(0, 20));
+    machine.file(inBackend(`stacks/mesos-matrix/${name}.json.bak`), text(2));
+    machine.file(backup("1.json"), text(1));
     const file = backup("3.json.gz");
     writeFileSync(file, gzipSync(text(3)));
-    machine.write(backup("4.json"), text(4).slice(0, 20));
+    machine.file(backup("4.json"), text(4).slice(0, 20));
     machine.on(/^pulumi/, failure("failed to load checkpoint: unexpected end of JSON input"));
     assert.deepEqual(await readStack(name, localBackend()), {
       kind: "found",
@@ -138,7 +138,7 @@ describe("the facts about a stack", () => {
   });
 
   it("replace the key that an earlier command left with the state's own", () => {
-    const file = machine.write(
+    const file = machine.file(
       path.join(stackFolder(name), `Pulumi.${name}.yaml`),
       "encryptionsalt: v1:wrong\n",
     );

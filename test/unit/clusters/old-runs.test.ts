@@ -11,7 +11,7 @@ const stored = readRunReport(path.join(packageRoot, "test/fixtures/stored/12696d
 
 /** Writes runs of 2 MB, oldest first, and returns their `--out` folder. */
 function writeRuns(machine: FakeMachine, runs: Readonly<Record<string, Partial<RunReport>>>): string {
-  const out = machine.path("out");
+  const out = machine.at("out");
   for (const [i, [run, change]] of Object.entries(runs).entries()) {
     const folder = path.join(out, run);
     mkdirSync(folder, { recursive: true });

@@ -15,14 +15,14 @@ const dead = ownProcess().replace(/\.\d+@/, ".1@");
 
 /** Holds a cluster, as a running command does. */
 function lock(machine: FakeMachine, file: string, work: string, holder = ownProcess()): void {
-  machine.write(`mesos-matrix/locks/${file}`, { process: holder, since: expired.expires, work });
+  machine.file(`mesos-matrix/locks/${file}`, { process: holder, since: expired.expires, work });
 }
 
 async function assertOnlyForgets(machine: FakeMachine): Promise<void> {
   const { code, stdout, stderr } = await machine.run("down", "c", "--forget-host", "local", "--json");
   assert.match(stderr, /^only the record and the stack of c were deleted/);
   assert.deepEqual([code, JSON.parse(stdout)], [0, { cluster: "c", removed: false, forgotten: true }]);
-  assert.ok(!existsSync(machine.path("mesos-matrix/stacks/c")));
+  assert.ok(!existsSync(machine.at("mesos-matrix/stacks/c")));
 }
 
 describe("down --forget-host local", () => {
@@ -78,7 +78,7 @@ describe("commands on a cluster that is in a drill", () => {
     lock(machine, "c.1.removal", "down", dead);
     lock(machine, "other.1.update", "up");
     await machine.run("gc");
-    assert.deepEqual(readdirSync(machine.path("mesos-matrix/locks")), ["other.1.update"]);
+    assert.deepEqual(readdirSync(machine.at("mesos-matrix/locks")), ["other.1.update"]);
   });
 });
 
@@ -150,7 +150,7 @@ describe("up on the temporary cluster of another command", () => {
     machine.add("c-master-1", { labels: { [LABEL.owner]: owner, [LABEL.expires]: expires } });
     machine.addRecord("c", { ownership: { run: "0a1b2c3d", owner, expires }, ...more });
     const cluster = { name: "c", mesos: { version: "1.11.0", image: "apache" } };
-    const config = machine.write("c.yaml", { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
+    const config = machine.file("c.yaml", { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
     return (await machine.run("up", config, ...args)).stderr;
   }
 

@@ -107,7 +107,7 @@ describe("planChange", () => {
   it("refuses a mount that an engine elsewhere cannot see", async () => {
     machine.fail(/^docker run .*--mount/, "bind source path does not exist");
     await assert.rejects(
-      plan({ masters: { mounts: [{ source: machine.folder, target: "/mnt" }] } }),
+      plan({ masters: { mounts: [{ source: machine.path, target: "/mnt" }] } }),
       /runs elsewhere and cannot see/,
     );
   });

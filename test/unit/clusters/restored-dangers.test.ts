@@ -14,10 +14,10 @@ describe("up with a damaged state and a copy that may replace it", () => {
     machine.add(dockerIdsIn(latest).at(-1)!, { labels, state: "exited" });
     machine.hasImages = true;
     machine.fail(/^pulumi/, "error: failed to load checkpoint");
-    const state = machine.write(`mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/${cluster}.json`, "{");
-    machine.write(`${state}.bak`, { checkpoint: { latest } });
+    const state = machine.file(`mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/${cluster}.json`, "{");
+    machine.file(`${state}.bak`, { checkpoint: { latest } });
     const settings = readFileSync(storedFile(stored.release, "cluster.yaml"), "utf8");
-    machine.write("smaller.yaml", settings.replace("mem:512", "mem:256"));
+    machine.file("smaller.yaml", settings.replace("mem:512", "mem:256"));
 
     const { code, stderr } = await machine.run("up", "smaller.yaml");
     assert.match(stderr, /confirm: \[.*tasks-lost/);

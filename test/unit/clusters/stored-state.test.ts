@@ -24,11 +24,11 @@ function restore(machine: FakeMachine, cluster: string, release = "8f4ca927"): v
     labels: { [LABEL.cluster]: cluster, [LABEL.run]: run },
     state: "exited",
   });
-  cpSync(stored, machine.path("mesos-matrix"), { recursive: true });
+  cpSync(stored, machine.at("mesos-matrix"), { recursive: true });
 }
 
 function filesOf(machine: FakeMachine, cluster: string): string[] {
-  const all = readdirSync(machine.path("mesos-matrix"), { recursive: true, encoding: "utf8" });
+  const all = readdirSync(machine.at("mesos-matrix"), { recursive: true, encoding: "utf8" });
   return all.filter((file) => file.includes(cluster));
 }
 
@@ -73,7 +73,7 @@ describe("a warm cluster written at commit 8f4ca927", () => {
   it("keeps its record where the caretaker of that release reads it", () => {
     restore(machine, warm);
     changeWarm(warm, { state: "used" });
-    assert.match(readFileSync(machine.path(`mesos-matrix/warm/${warm}.json`), "utf8"), /"used"/);
+    assert.match(readFileSync(machine.at(`mesos-matrix/warm/${warm}.json`), "utf8"), /"used"/);
     assert.deepEqual(
       allWarm().map(({ name, state }) => [name, state]),
       [[warm, "used"]],
@@ -103,7 +103,7 @@ describe("a warm cluster written at commit e4756e95", () => {
 
   it("is ready without that hold, and is removed by gc with all of its files once idle for too long", async () => {
     restore(machine, name, "e4756e95");
-    rmSync(machine.path("mesos-matrix/locks"), { recursive: true });
+    rmSync(machine.at("mesos-matrix/locks"), { recursive: true });
     assert.equal((await listed(machine, name))?.warm?.state, "ready");
     assert.equal(Object.keys(readBlueprint(name).containers).length, 3);
     changeWarm(name, { idleUntil: new Date(0).toISOString() });

@@ -275,13 +275,13 @@ describe("mesos-matrix up", () => {
   it("refuses a warm or busy cluster, and queries the engine, before it plans", async () => {
     machine.withoutEngine = ["local"];
     await assert.rejects(up({}), /no Docker engine answers/);
-    machine.write("mesos-matrix/locks/test.1.fault", {
+    machine.file("mesos-matrix/locks/test.1.fault", {
       process: "1.1@elsewhere",
       since: new Date(),
       work: "drill",
     });
     await assert.rejects(up({}), /test is in use/);
-    machine.write("mesos-matrix/stacks/test/blueprint.json", {});
+    machine.file("mesos-matrix/stacks/test/blueprint.json", {});
     await assert.rejects(up({}), /created by run --reuse/);
   });
 

@@ -44,7 +44,7 @@ describe("the arguments of a cluster's resources", () => {
   ] as const)
     it(title, async () => {
       const { removesKeys } = await argsOf(settings, isOwn, { isPreview });
-      const isLinked = existsSync(machine.path("mesos-matrix/installation"));
+      const isLinked = existsSync(machine.at("mesos-matrix/installation"));
       assert.deepEqual([hostRecord.recordedHosts("test").length, isLinked, removesKeys], expected);
     });
 
@@ -62,10 +62,10 @@ describe("the arguments of a cluster's resources", () => {
   });
 
   it("keep the deployed form of a credentials file, beside the other secrets", async () => {
-    const credentials = { secret: { file: machine.write("logins", "ann pw\n") } };
+    const credentials = { secret: { file: machine.file("logins", "ann pw\n") } };
     const flags = {
       credentials,
-      acls: { file: machine.write("acls", "{}") },
+      acls: { file: machine.file("acls", "{}") },
       rate_limits: { secret: { env: "PATH" } },
     };
     const settings = { tls: true, masters: { flags } };

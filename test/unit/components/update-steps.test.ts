@@ -119,7 +119,7 @@ describe("a program's part in an update", () => {
   for (const [title, before, begins, expected] of orders)
     it(title, async () => {
       const { update, plan, outcome } = await updating(before, { agents: [{ count: 2 }] });
-      const journal = machine.write("mesos-matrix/stacks/test/drills/a.json", {});
+      const journal = machine.file("mesos-matrix/stacks/test/drills/a.json", {});
       if (begins) await update.begin!();
       const isNew = before === undefined;
       assert.deepEqual([programPlan("test") !== undefined, existsSync(journal)], [isNew, !isNew]);

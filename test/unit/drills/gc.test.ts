@@ -11,7 +11,7 @@ function journal(machine: FakeMachine, process: string): string {
   machine.addRecord("c");
   const faults = [{ kind: "freeze", node: { key: "master-1", container: "c-master-1", host: "local" } }];
   const entry = { process, cluster: "c", tools: {}, hosts: [{ kind: "local", key: "local" }], faults };
-  return machine.write("mesos-matrix/stacks/c/drills/entry.json", entry);
+  return machine.file("mesos-matrix/stacks/c/drills/entry.json", entry);
 }
 
 /** A process id that is treated as dead, because it has the current pid but a different start time. */

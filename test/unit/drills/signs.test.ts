@@ -9,8 +9,8 @@ describe("forwardMarkerFiles", () => {
   it("copies the end-of-drill marker file to the same path in the test container", async () => {
     let archive: string | undefined;
     machine.on(/^docker cp - c-test:\/$/, ({ input }) => void (archive = input));
-    const stop = forwardMarkerFiles("c-test", machine.folder, new AbortController().signal);
-    const sign = machine.write("drilled", "agent-lost\n");
+    const stop = forwardMarkerFiles("c-test", machine.path, new AbortController().signal);
+    const sign = machine.file("drilled", "agent-lost\n");
     const input = Buffer.from(await until("the file is copied", () => archive), "latin1");
     assert.deepEqual(stop(), []);
     assert.equal(execFileSync("tar", ["-t"], { input, encoding: "utf8" }), `${sign.slice(1)}\n`);

@@ -1,24 +1,15 @@
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { datagrams } from "../../../core/ssh/datagrams";
 import { needsProgram } from "../../helpers/needs";
+import { finish } from "../../lab/run";
 
 type Link = Parameters<typeof datagrams>[0];
 
 /** A fake connection to a host. It runs commands on this machine. */
 const here: Link = {
-  try: (program = "", ...words) =>
-    new Promise((resolve) => {
-      execFile(program, words, { timeout: 20_000 }, (error, stdout, stderr) => {
-        resolve({
-          code: error === null ? 0 : typeof error.code === "number" ? error.code : 127,
-          stdout,
-          stderr,
-        });
-      });
-    }),
+  try: (...argv) => finish(argv, { seconds: 20 }),
 };
 
 needsProgram("timeout").describe("UDP messaging through a remote host", () => {

@@ -117,7 +117,7 @@ describe("the engine check for Podman", () => {
     machine.dockerVersion = { Components: [{ Name: "Podman Engine" }] };
     machine.dockerInfo = { SecurityOptions: ["name=rootless"], CgroupDriver: "cgroupfs" };
     const drill = { test: { drill: "leader-freezes", timeout: "5m" }, cluster: { masters: { count: 3 } } };
-    const file = machine.write("m.yaml", matrixFile({ command: ["true"], ...drill }));
+    const file = machine.file("m.yaml", matrixFile({ command: ["true"], ...drill }));
     const { code, stderr } = await machine.run("run", file);
     assert.match(stderr, /^the drill leader-freezes pauses a container, .*\nstart the engine in a systemd/m);
     assert.equal(code, 3);
@@ -129,7 +129,7 @@ describe("the engine check for rootless Docker without cgroups", () => {
   it("refuses agents that use the Docker containerizer", async () => {
     machine.dockerInfo = { CgroupDriver: "none" };
     const cluster = { mesos: "1.11.0", agents: [{ containerizers: "docker,mesos" }] };
-    const file = machine.write("c.yaml", { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
+    const file = machine.file("c.yaml", { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
     assert.match((await machine.run("up", file)).stderr, /rootless engine without cgroups\nremove docker/);
   });
 });

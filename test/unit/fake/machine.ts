@@ -1,15 +1,7 @@
 // The one fake of the unit tests: a state folder, Docker engines, ssh hosts and Pulumi backends.
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import * as http from "node:http";
 import { type AddressInfo, createServer, type ListenOptions, type Server } from "node:net";
 import * as os from "node:os";
@@ -29,6 +21,7 @@ import * as backendSearch from "../../../core/pulumi/backend-search";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { project as ownProject, type StackState } from "../../../core/pulumi/state";
 import { packageRoot } from "../../../core/system/paths";
+import { Folder } from "../../helpers/harness";
 import { replace } from "../../helpers/replace";
 import { withEnv } from "../../helpers/with-env";
 import { dockerQuery, type FakeObject, json, runDocker, runOnImages } from "./docker";
@@ -53,8 +46,8 @@ export function useFakeMachine(cluster = "c"): FakeMachine {
   return machine;
 }
 
-export class FakeMachine {
-  folder = "";
+export class FakeMachine extends Folder {
+  path = "";
   /** The objects of each engine, by `local` or the key of its host. */
   engines: Record<string, FakeObject[]> = {};
   dockerVersion: Partial<DockerVersion> = {};
@@ -83,29 +76,30 @@ export class FakeMachine {
   private login = "";
   private cleanUp: (() => unknown)[] = [];
 
-  constructor(private readonly cluster: string) {}
+  constructor(private readonly cluster: string) {
+    super();
+  }
 
   async start(): Promise<void> {
     Object.assign(this, new FakeMachine(this.cluster));
-    this.folder = realpathSync(mkdtempSync(path.join(os.tmpdir(), "mm-machine-")));
+    this.path = realpathSync(mkdtempSync(path.join(os.tmpdir(), "mm-machine-")));
     // A child process has no fake hosts, and must not reach real ones.
-    this.write(
+    this.program(
       "bin/ssh",
       "#!/bin/sh\necho 'ssh: connect to host lab port 22: No route to host' >&2; exit 255",
-      0o755,
     );
     const environment = withEnv({
-      PATH: `${this.folder}/bin:${process.env.PATH ?? ""}`,
-      XDG_STATE_HOME: this.folder,
+      PATH: `${this.path}/bin:${process.env.PATH ?? ""}`,
+      XDG_STATE_HOME: this.path,
       DOCKER_HOST: localEngine,
       MESOS_MATRIX_PULUMI_ROOT: undefined,
-      PULUMI_CREDENTIALS_PATH: this.folder,
+      PULUMI_CREDENTIALS_PATH: this.path,
       PULUMI_BACKEND_URL: undefined,
       PULUMI_STACK: undefined,
       SSH_AUTH_SOCK: undefined,
     });
     const cwd = process.cwd();
-    process.chdir(this.folder);
+    process.chdir(this.path);
     this.cleanUp = [() => process.chdir(cwd), () => environment[Symbol.dispose]()];
     clearEngineCaches();
     fakePrograms((call) => this.answer(call));
@@ -120,7 +114,7 @@ ${instead}`),
     );
     await this.listen(
       http.createServer((_, response) => response.end("OK")),
-      { path: this.path("ping") },
+      { path: this.at("ping") },
     );
     const forChildren = createServer({ allowHalfOpen: true }, (socket) => {
       const request = socket.on("error", () => undefined).iterator({ destroyOnReturn: false });
@@ -129,7 +123,7 @@ ${instead}`),
         () => undefined,
       );
     });
-    await this.listen(forChildren, { path: this.path("socket") });
+    await this.listen(forChildren, { path: this.at("socket") });
   }
 
   stop(): void {
@@ -138,7 +132,7 @@ ${instead}`),
     useBackend(this.cluster, undefined);
     removeRecordedHosts(this.cluster);
     for (const step of this.cleanUp) step();
-    rmSync(this.folder, { recursive: true });
+    rmSync(this.path, { recursive: true });
   }
 
   /** Overrides the commands that match, which are written as in `changes`, but with all arguments. The newest wins. */
@@ -159,9 +153,9 @@ ${instead}`),
     const env = {
       ...process.env,
       PULUMI_BACKEND_URL: localBackend(),
-      TMPDIR: this.folder,
+      TMPDIR: this.path,
       NODE_OPTIONS: `--require ${JSON.stringify(require.resolve("./programs"))}`,
-      [socketVariable]: this.path("socket"),
+      [socketVariable]: this.at("socket"),
     };
     return new Promise((resolve) => {
       execFile(process.execPath, args, { env }, (error, stdout, stderr) =>
@@ -206,24 +200,18 @@ ${instead}`),
     });
     const object =
       this.engines[host]?.find(({ name }) => name === container) ?? this.add(container, {}, host);
-    if (host !== "local") return this.listen(server, { path: this.path(`${address}-${port}`) });
+    if (host !== "local") return this.listen(server, { path: this.at(`${address}-${port}`) });
     await this.listen(server, { host: "127.0.0.1", port: 0 });
     object.ports = { [port]: (server.address() as AddressInfo).port };
   }
 
   /** @param file absolute, or relative to the machine's folder */
-  path(file: string): string {
-    return path.resolve(this.folder, file);
-  }
-
-  write(file: string, content: string | object, mode = 0o644): string {
-    mkdirSync(path.dirname(this.path(file)), { recursive: true });
-    writeFileSync(this.path(file), typeof content === "string" ? content : JSON.stringify(content), { mode });
-    return this.path(file);
+  override at(file: string): string {
+    return path.resolve(this.path, file);
   }
 
   record(record: { readonly name: string }): void {
-    this.write(recordFile(record.name), record);
+    this.file(recordFile(record.name), record);
   }
 
   /** Records a cluster, by default a lasting and local one without nodes, whose stack is yet to be created. */
@@ -238,23 +226,23 @@ ${instead}`),
       mesos: "1.11.0",
       plan,
     };
-    this.write(recordFile(name), { ...usual, ownership: { run: "0a1b2c3d" }, ...more });
+    this.file(recordFile(name), { ...usual, ownership: { run: "0a1b2c3d" }, ...more });
   }
 
   addStack(name: string, state: StackState, url = localBackend(), project = ownProject): void {
     this.stacks.push({ url, project, name, state });
     if (url === localBackend() && project === ownProject)
-      this.write(stackFile(name), { checkpoint: { latest: state } });
+      this.file(stackFile(name), { checkpoint: { latest: state } });
   }
 
   logIn(url: string): void {
     this.login = url;
-    this.write("credentials.json", { current: url });
+    this.file("credentials.json", { current: url });
   }
 
   /** Creates a Pulumi project in the machine's folder, and makes it the working directory. */
   enterProject(name: string, more = ""): string {
-    const folder = path.dirname(this.write(`${name}/Pulumi.yaml`, `name: ${name}\n${more}`));
+    const folder = path.dirname(this.file(`${name}/Pulumi.yaml`, `name: ${name}\n${more}`));
     mkdirSync(path.join(new URL(localBackend()).pathname, ".pulumi"), { recursive: true });
     process.chdir(folder);
     return folder;
@@ -353,11 +341,11 @@ ${instead}`),
     return Promise.resolve({
       host,
       engine: `tcp://${key}.invalid`,
-      engineSocket: this.path("ping"),
+      engineSocket: this.at("ping"),
       shell: (line) => run(line),
       try: run,
       run: async (...args) => (await run(...args)).stdout,
-      forward: (address, port) => Promise.resolve(this.path(`${address}-${port}`)),
+      forward: (address, port) => Promise.resolve(this.at(`${address}-${port}`)),
       log: () => Promise.resolve(""),
       close: () => Promise.resolve(),
     });

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
 import { checkPortsBetweenHosts } from "../../../core/hosts/between-hosts";
 import type { SshLink } from "../../../core/ssh/link";
 import { trafficOf } from "../../../core/hosts/traffic";
 import { needsProgram } from "../../helpers/needs";
+import { finish } from "../../lab/run";
 
 const ports = {
   "zookeeper-1": { listen: [2181, 2888, 3888], tasks: undefined },
@@ -62,11 +63,6 @@ function here(key: string): Pick<SshLink, "host" | "try"> {
   const login = { address: "192.0.2.1", port: 22, user: "root", identity: undefined };
   return {
     host: { key, login: { ...login, hostKey: undefined, knownHosts: undefined } },
-    try: (program = "", ...words) =>
-      new Promise((resolve) => {
-        execFile(program, words, { timeout: 20_000 }, (error, stdout, stderr) => {
-          resolve({ code: error === null ? 0 : 1, stdout, stderr });
-        });
-      }),
+    try: (...argv) => finish(argv, { seconds: 20 }),
   };
 }

@@ -37,7 +37,7 @@ function inProcess(script: string): void {
 
 describe("our copies of ssh keys", () => {
   const machine = useFakeMachine();
-  const keys = (): string[] => readdirSync(machine.path("mesos-matrix/keys"));
+  const keys = (): string[] => readdirSync(machine.at("mesos-matrix/keys"));
 
   it("are private, and are deleted with the last cluster that uses them", async () => {
     const files = recordHost("a", "b");
@@ -84,8 +84,8 @@ describe("our copies of ssh keys", () => {
 
   it("are deleted by gc if that process was killed, or an earlier release left them", async () => {
     inProcess('writeKeyFile("pool", 0, "planted"); process.kill(process.pid, "SIGKILL")');
-    mkdirSync(machine.path("mesos-matrix/hosts"));
-    writeFileSync(machine.path("mesos-matrix/keys/earlier"), "planted");
+    mkdirSync(machine.at("mesos-matrix/hosts"));
+    writeFileSync(machine.at("mesos-matrix/keys/earlier"), "planted");
     await machine.run("gc", "--dry-run");
     assert.ok(keys().includes("pool-1"));
     await machine.run("gc");

@@ -79,7 +79,7 @@ describe("containerd image store support", () => {
 
     it("loads the whole archive again", async () => {
       conflicts(1);
-      await archiveImage(machine.write("mesos.tar", "tar;"), options);
+      await archiveImage(machine.file("mesos.tar", "tar;"), options);
       assert.deepEqual(received, ["tar;", "tar;"]);
     });
 
@@ -93,7 +93,7 @@ describe("containerd image store support", () => {
 
     it("gives up after the second conflict", async () => {
       conflicts(2);
-      await assert.rejects(archiveImage(machine.write("mesos.tar", "tar;"), options), /already exists/);
+      await assert.rejects(archiveImage(machine.file("mesos.tar", "tar;"), options), /already exists/);
       assert.deepEqual(received, ["tar;", "tar;"]);
     });
   });

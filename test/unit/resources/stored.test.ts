@@ -113,7 +113,7 @@ for (const { release, name, mesos, containers, failed } of releases) {
       return deployedPlan(name);
     };
     beforeEach(() =>
-      cpSync(storedFile(release, "cluster.json"), machine.path(`mesos-matrix/stacks/${name}/cluster.json`)),
+      cpSync(storedFile(release, "cluster.json"), machine.at(`mesos-matrix/stacks/${name}/cluster.json`)),
     );
 
     it("provides the plan that the status, env, logs and down commands need", async () => {

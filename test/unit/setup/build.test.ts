@@ -12,7 +12,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
-import { type Ended, load, Machine, root } from "./machine";
+import type { Ended } from "../../helpers/harness";
+import { load, Machine, root } from "./machine";
 
 const { ensureBuilt, bundles } = load("core/launch/build.js") as {
   ensureBuilt: (root: string) => void;

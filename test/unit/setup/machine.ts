@@ -1,32 +1,15 @@
 import { spawn } from "node:child_process";
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
+import { type Ended, endOf, Scratch } from "../../helpers/harness";
 
 /** The root folder of the clone under test. */
 export const root = packageRoot;
 
 /** Loads one of the untyped setup modules. The caller must cast the result to the right type. */
 export const load = (file: string): unknown => createRequire(path.join(root, "package.json"))(`./${file}`);
-
-/** A process's exit code and output. */
-export interface Ended {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 /** The user and operating system that the setup script sees during a test. */
 export interface Identity {
@@ -45,7 +28,8 @@ export const macUser: Identity = { uid: 501, platform: "darwin", release: "" };
  * /var/run and /proc. The real machine is neither read nor changed.
  */
 export class Machine implements Disposable {
-  readonly folder = mkdtempSync(path.join(tmpdir(), "mesos-matrix-setup-"));
+  readonly #scratch = new Scratch();
+  readonly folder = this.#scratch.path;
   readonly bin = this.make("bin");
   readonly home = this.make("home");
   readonly cache = path.join(this.home, ".cache", "mesos-matrix");
@@ -60,9 +44,7 @@ export class Machine implements Disposable {
 
   /** Writes a file on the fake machine and returns its path. */
   write(name: string, text: string, mode = 0o644): string {
-    const file = path.join(this.folder, name);
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, text);
+    const file = this.#scratch.file(name, text);
     chmodSync(file, mode);
     return file;
   }
@@ -121,7 +103,7 @@ export class Machine implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    this.#scratch[Symbol.dispose]();
   }
 
   private get log(): string {
@@ -153,20 +135,13 @@ export function run(
   env: Readonly<Record<string, string>>,
   cwd = root,
 ): Promise<Ended> {
-  return new Promise((resolve, reject) => {
-    const [command = "", ...args] = argv;
-    const child = spawn(command, args, {
-      cwd,
-      env,
-      stdio: ["ignore", "pipe", "pipe"],
-      timeout: 20_000,
-      killSignal: "SIGKILL",
-    });
-    let stdout = "";
-    let stderr = "";
-    child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    child.once("error", reject);
-    child.once("close", (code) => resolve({ code, stdout, stderr }));
+  const [command = "", ...args] = argv;
+  const child = spawn(command, args, {
+    cwd,
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
+    timeout: 20_000,
+    killSignal: "SIGKILL",
   });
+  return endOf(child);
 }

@@ -13,7 +13,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import * as path from "node:path";
-import { debianUser, type Ended, load, Machine, root } from "./machine";
+import type { Ended } from "../../helpers/harness";
+import { debianUser, load, Machine, root } from "./machine";
 
 const { isSuitable } = load("packages/toolchain/set-up/pulumi.js") as {
   isSuitable: (version: string) => boolean;

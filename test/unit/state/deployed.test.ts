@@ -268,7 +268,7 @@ describe("what the CLI reads of a deployed cluster", () => {
     machines.addStack("dev", c.stateOf(remote), undefined, "infra");
     machines.unreadable = ["ls"];
     assert.equal(await deployed.readDeployed("c"), undefined);
-    using _ = withEnv({ PULUMI_BACKEND_URL: `file://${machines.folder}/new/state` });
+    using _ = withEnv({ PULUMI_BACKEND_URL: `file://${machines.path}/new/state` });
     assert.equal(await deployed.readDeployed("c"), undefined);
     assert.ok(await deployed.unchangedStack("c", undefined));
   });

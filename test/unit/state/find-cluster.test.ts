@@ -177,7 +177,7 @@ describe("finding a cluster by its name", () => {
     await findCluster("c", { skipHosts: true });
     assert.deepEqual(machines.logins, []);
     machines.record(c.recordOf(remote));
-    machines.write("mesos-matrix/hosts/c.json", [h1]);
+    machines.file("mesos-matrix/hosts/c.json", [h1]);
     machines.addStack("c", c.emptyStack);
     await findCluster("c", { skipHosts: true });
     assert.deepEqual(machines.logins, ["h1"]);
@@ -291,7 +291,7 @@ describe("finding a cluster by its name", () => {
     });
 
     it("follows a symbolic link to the socket, without asking the engine", async () => {
-      const socket = machines.write("docker.sock", "");
+      const socket = machines.file("docker.sock", "");
       symlinkSync(socket, `${socket}.link`);
       using _ = withEnv({ DOCKER_HOST: `unix://${socket}.link` });
       machines.on(/^docker/, () => assert.fail("asked the engine"));

@@ -194,7 +194,7 @@ describe("the search for a cluster's stack", () => {
     });
 
     it("takes a missing folder for a new backend only if the cluster is to be created", async () => {
-      const backend = `file://${machines.folder}/unmounted/state`;
+      const backend = `file://${machines.path}/unmounted/state`;
       assert.match(await search({ backend }), /its folder does not exist/);
       assert.equal(await search({ backend, toCreate: true }), `absent from ${backend}`);
     });
@@ -258,7 +258,7 @@ describe("the search for a cluster's stack", () => {
     });
 
     it("does not take a backend that is no longer mounted for an empty one", async () => {
-      const backend = `file://${machines.folder}/unmounted/state`;
+      const backend = `file://${machines.path}/unmounted/state`;
       machines.record(c.recordOf(ours, { backend }));
       assert.match(await search({ toCreate: true }), /its folder is missing or empty/);
       machines.record(c.recordOf(ours, { backend, hasStack: false }));
@@ -310,7 +310,7 @@ describe("the search for a cluster's stack", () => {
 
     it("does not apply what it says of its own backend to another one", async () => {
       machines.record(c.recordOf(ours, { backend: c.team }));
-      const backend = `file://${machines.folder}/unmounted/state`;
+      const backend = `file://${machines.path}/unmounted/state`;
       assert.equal(await search({ backend, toCreate: true }), `absent from ${backend}`);
     });
 

@@ -485,7 +485,7 @@ describe("a warm cluster's status", () => {
   it("is missing unless the record is intact, and of this cluster and schema", () => {
     const ready = warmRecord("ready");
     for (const content of ["{", { ...ready, name: "other" }, { ...ready, schema: 2 }]) {
-      machines.write("mesos-matrix/stacks/c/warm.json", content);
+      machines.file("mesos-matrix/stacks/c/warm.json", content);
       changeWarm("c", ready);
       assert.deepEqual([warmStatus("c"), allWarm()], [undefined, []]);
     }

@@ -124,7 +124,7 @@ describe("the search among a project's stacks", () => {
     assert.equal(await search(), `prod in ${c.team}`);
     assert.deepEqual(record.programPlace("c"), { folder, project: "infra", stack: "prod", backend: c.team });
     machines.logIn("s3://other");
-    process.chdir(machines.folder);
+    process.chdir(machines.path);
     assert.equal(await search(), `prod in ${c.team}`);
     machines.unreadable = ["prod"];
     assert.match(await search(), /^cannot read the stack prod/);
@@ -159,7 +159,7 @@ describe("the search among a project's stacks", () => {
     machines.enterProject("mesos-matrix");
     for (const name of ["c", "dev"]) machines.addStack(name, state, c.team);
     assert.equal(await search(), "absent");
-    machines.write("mesos-matrix/Pulumi.dev.yaml", "");
+    machines.file("mesos-matrix/Pulumi.dev.yaml", "");
     assert.equal(await search(), `dev in ${c.team}`);
   });
 
@@ -212,13 +212,13 @@ describe("this machine's record of a program's cluster", () => {
 
   it("ignores a plan that is damaged or of another schema", () => {
     for (const content of ["{", { ...plan, schema: 2 }]) {
-      machines.write("mesos-matrix/programs/c/plan.json", content);
+      machines.file("mesos-matrix/programs/c/plan.json", content);
       assert.equal(record.programPlan("c"), undefined);
     }
   });
 
   it("neither reads nor deletes anything for a name that leads out of its folder", () => {
-    const file = machines.write("mesos-matrix/x/plan.json", plan);
+    const file = machines.file("mesos-matrix/x/plan.json", plan);
     assert.equal(record.programPlan("../x"), undefined);
     record.deleteProgramPlan("../x");
     assert.ok(existsSync(file));

@@ -39,7 +39,7 @@ describe("a cluster's record", () => {
     assert.deepEqual([recordedPlan("c")?.applied, recordedPlan("c")?.base], [false, "base"]);
     record({ id: c.theirId, owner: "1.1@x" }, { target: sshTarget({ hostsFrom: "pool" }) }, "tcp://e");
     const remote = readRecord("c")!;
-    assert.deepEqual([remote.engine, remote.hostsFrom, remote.folder], [undefined, "pool", machines.folder]);
+    assert.deepEqual([remote.engine, remote.hostsFrom, remote.folder], [undefined, "pool", machines.path]);
   });
 
   it("keeps what the user chose through an update, but passes nothing on to another cluster", () => {
@@ -127,7 +127,7 @@ describe("a cluster's record", () => {
       { ...c.recordOf(plan), name: "x" },
       { ...c.recordOf(plan), schema: 2 },
     ]) {
-      machines.write("mesos-matrix/stacks/c/cluster.json", content);
+      machines.file("mesos-matrix/stacks/c/cluster.json", content);
       assert.deepEqual([readRecord("c"), recordedPlan("c")], [undefined, undefined]);
     }
     assert.equal(readRecord("../c"), undefined);
@@ -162,7 +162,7 @@ describe("a cluster's recorded hosts", () => {
       .map(({ key }) => key)
       .sort()
       .join();
-  const isOnDisk = (): boolean => existsSync(`${machines.folder}/mesos-matrix/hosts/c.json`);
+  const isOnDisk = (): boolean => existsSync(`${machines.path}/mesos-matrix/hosts/c.json`);
   const at = (host: SshHostPlan, ip: string): SshHostPlan => ({
     ...host,
     id: host.ip,
@@ -208,7 +208,7 @@ describe("a cluster's recorded hosts", () => {
   });
 
   it("keep this machine's login only while it leads to the same machine, and its key exists", () => {
-    const identity = machines.write("key", "");
+    const identity = machines.file("key", "");
     const withKey = (file: string): SshHostPlan => ({ ...h1, login: { ...h1.login, identity: file } });
     const identityAfter = (recorded: SshHostPlan, stored: SshHostPlan): string | undefined => {
       hosts.recordHosts(withHosts(h2, recorded));

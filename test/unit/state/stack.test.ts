@@ -30,7 +30,7 @@ describe("opening a stack", () => {
   beforeEach(() => {
     created = [];
     // The CLI is remembered for each root, and this one must not reach other tests.
-    environment = withEnv({ MESOS_MATRIX_PULUMI_ROOT: machines.folder });
+    environment = withEnv({ MESOS_MATRIX_PULUMI_ROOT: machines.path });
     mock.method(PulumiCommand, "get", () => Promise.resolve({ run: () => Promise.resolve() }));
     const createStack = (name: string): Promise<number> => Promise.resolve(created.push(name));
     mock.method(LocalWorkspace, "create", (options: object) => Promise.resolve({ ...options, createStack }));
@@ -57,7 +57,7 @@ describe("opening a stack", () => {
 
   it("refuses a stack that another process has locked", async () => {
     useBackend("c", undefined);
-    machines.write("mesos-matrix/pulumi/.pulumi/locks/organization/mesos-matrix/c/a.json", "");
+    machines.file("mesos-matrix/pulumi/.pulumi/locks/organization/mesos-matrix/c/a.json", "");
     await assert.rejects(open(), /is working on the stack c/);
     assert.deepEqual(created, []);
   });
@@ -196,13 +196,13 @@ describe("the commands that change a stack", () => {
     const folder = kind === "ours" ? "mesos-matrix/pulumi" : "shared";
     const urls = {
       ours: localBackend(),
-      "a folder": `file://${machines.folder}/shared`,
+      "a folder": `file://${machines.path}/shared`,
       "a bucket": c.team,
       "Pulumi Cloud": c.cloud,
     };
     useBackend("c", urls[kind]);
     machines.addStack("c", state, urls[kind]);
-    return machines.write(`${folder}/.pulumi/backups/mesos-matrix/c/1.json`, "{}");
+    return machines.file(`${folder}/.pulumi/backups/mesos-matrix/c/1.json`, "{}");
   }
 
   for (const [kind, isLocal, options] of [
@@ -315,7 +315,7 @@ describe("reading a backend in a folder", () => {
     assert.deepEqual(await stacks.listStacks(localBackend()), []);
     assert.equal((await stacks.readStack("c", localBackend(), { wasUsed: true })).kind, "absent");
     machines.addStack("c", state);
-    machines.write("mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/c.json.bak", "{}");
+    machines.file("mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/c.json.bak", "{}");
     assert.deepEqual(await stacks.listStacks(localBackend()), [{ name: "c", current: false }]);
     assert.deepEqual(await stacks.readStack("c", localBackend()), { kind: "found", state });
     assert.deepEqual(stacks.privateState("c"), state);
@@ -324,15 +324,15 @@ describe("reading a backend in a folder", () => {
   });
 
   it("leaves any other to Pulumi, once its folder exists", async () => {
-    const url = `file://${machines.folder}/shared`;
+    const url = `file://${machines.path}/shared`;
     assert.match(
       JSON.stringify(await stacks.listStacks(url)),
       /cannot read the stacks in .*folder does not exist/,
     );
-    mkdirSync(path.join(machines.folder, "shared"));
+    mkdirSync(path.join(machines.path, "shared"));
     machines.addStack("c", state, url);
     assert.equal((await stacks.readStack("c", url)).kind, "found");
-    machines.write("shared/.pulumi/stacks/mesos-matrix/c.json", { checkpoint: {} });
+    machines.file("shared/.pulumi/stacks/mesos-matrix/c.json", { checkpoint: {} });
     assert.deepEqual(await stacks.readStack("c", url), { kind: "found", state });
     useBackend("c", url);
     assert.equal(stacks.privateState("c"), undefined);
@@ -341,8 +341,8 @@ describe("reading a backend in a folder", () => {
   it("offers the newest intact copy of a state that was cut off, or else an empty one", async () => {
     const base = "mesos-matrix/pulumi/.pulumi";
     const copy = (name: string, latest: object): string =>
-      machines.write(`${base}/backups/mesos-matrix/c/${name}`, { checkpoint: { latest } });
-    machines.write(`${base}/stacks/mesos-matrix/c.json`, "{");
+      machines.file(`${base}/backups/mesos-matrix/c/${name}`, { checkpoint: { latest } });
+    machines.file(`${base}/stacks/mesos-matrix/c.json`, "{");
     machines.fail(/^pulumi/, "error: unexpected end of JSON input");
     assert.deepEqual(await stacks.readStack("c", localBackend()), {
       kind: "found",
@@ -362,7 +362,7 @@ describe("reading a backend in a folder", () => {
   });
 
   it("offers no copy of a damaged state if Pulumi fails for another reason", async () => {
-    machines.write("mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/c.json", "{");
+    machines.file("mesos-matrix/pulumi/.pulumi/stacks/mesos-matrix/c.json", "{");
     machines.unreadable = ["c"];
     assert.equal((await stacks.readStack("c", localBackend())).kind, "unknown");
   });
