@@ -20,11 +20,20 @@ import type { CellResult } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { listContainers } from "../../core/engine/docker-queries";
 import type { ClusterPlan } from "../../core/model/plan";
+import { useScratch } from "../helpers/scratch";
 import { until } from "../helpers/until";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, clustersIn, quietOptions, reportOf, Scratch, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  clustersIn,
+  type Folder,
+  quietOptions,
+  reportOf,
+  Scratch,
+  uniqueName,
+} from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { SteadyFramework } from "../helpers/steady-framework";
 
@@ -36,7 +45,7 @@ interface Recorded {
 
 const secrets = { DECLARED: "a-declared-secret", PASSWORD: "an-undeclared-password" };
 
-async function runCell(scratch: Scratch, matrix: string, ...flags: string[]): Promise<Recorded> {
+async function runCell(scratch: Folder, matrix: string, ...flags: string[]): Promise<Recorded> {
   const args = ["run", scratch.file("matrix.yaml", matrix), "--out", scratch.path, "--json", ...flags];
   const { code, stdout, stderr } = await cli(args, { env: secrets, seconds: 500 });
   assert.equal(code, 0, stderr + stdout);
@@ -52,7 +61,7 @@ describe("the record of a cell's exchange", function () {
   this.timeout(600_000);
 
   describe("with a test that uses every protocol and restarts the master", () => {
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     let recorded: Recorded;
     let messages: readonly Message[];
     let plan: ClusterPlan;
@@ -65,7 +74,6 @@ describe("the record of a cell's exchange", function () {
       ).map(({ id }) => id);
 
     before(async () => {
-      scratch = new Scratch();
       await apacheImage("1.11.0", quietOptions);
       const credentials = { file: scratch.file("credentials", `me ${secrets.PASSWORD}\n`) };
       const matrix = matrixFile({
@@ -81,7 +89,6 @@ describe("the record of a cell's exchange", function () {
     });
     after(async () => {
       for (const name of await clustersIn(scratch.path)) await cli(["down", name]);
-      scratch[Symbol.dispose]();
     });
 
     it("has each subscription in the shape of the v1 API, with the fields that the master does not know", () => {

@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "../../core/system/paths";
+import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
 import { needsLab } from "../helpers/needs";
-import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, patient, start, uniqueName } from "../helpers/harness";
 import { inOrder, standsAlone } from "../helpers/in-order";
 import { until } from "../helpers/until";
 
@@ -16,19 +17,15 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
   this.timeout(600_000);
   inOrder(this);
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   const name = uniqueName("hosts");
 
   before(async () => {
-    scratch = new Scratch();
     const images = await clusterImages();
     // The fifth host starts without images, so they must be uploaded over SSH.
     lab = await Lab.start([1, 2, 3, 4, 5].map((n) => (n === 5 ? {} : { images })));
   });
-  after(async () => {
-    await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
-  });
+  after(() => lab[Symbol.asyncDispose]());
 
   const target = (hosts: readonly number[]): string => {
     const each = hosts.map(

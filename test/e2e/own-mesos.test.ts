@@ -3,9 +3,10 @@ import { readFileSync } from "node:fs";
 import { parseDocument } from "yaml";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 import { zookeeperImage } from "../../core/images/sources/zookeeper";
+import { useScratch } from "../helpers/scratch";
 import { finish } from "../lab/run";
 import { composeProgram, withCompose, writeFiles } from "../helpers/compose-project";
-import { cli, type Ended, quietOptions, reportOf, Scratch, uniqueName } from "../helpers/harness";
+import { cli, type Ended, quietOptions, reportOf, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 const ownVersion = "1.7.3";
@@ -72,11 +73,10 @@ const resultOn = (version: string): string =>
 
 needsClusters(2).describe("a framework's Compose file that starts its own Mesos", function () {
   this.timeout(900_000);
-  let scratch: Scratch;
+  const scratch = useScratch();
   const textOf = (name: string): string => readFileSync(scratch.at(name), "utf8");
 
   beforeEach(async () => {
-    scratch = new Scratch();
     const mesos = await apacheImage(ownVersion, quietOptions);
     const zookeeper = await zookeeperImage({ version: undefined }, quietOptions);
     const login = { principal: "worker", secret: "kq7-of-the-agent" };
@@ -89,7 +89,6 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
       "test.sh": `docker exec "$MESOS_MATRIX_CLUSTER-scheduler" sh -c '${awaitResult}' > "$MESOS_MATRIX_MESOS_VERSION.txt"`,
     });
   });
-  afterEach(() => scratch[Symbol.dispose]());
 
   async function runAfterInit(versions: readonly string[], changes: Record<string, unknown>): Promise<Ended> {
     const options = { cwd: scratch.path, seconds: 800, env: withCompose() };

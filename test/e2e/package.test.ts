@@ -3,9 +3,10 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } 
 import * as path from "node:path";
 import { readRunReport } from "../../automation/runs/results/run-folder";
 import { codeBlocks, read, withoutCodeBlocks } from "../helpers/docs/pages";
+import { useScratch } from "../helpers/scratch";
 import { load } from "../unit/setup/machine";
 import { githubLines } from "../helpers/ci-examples";
-import { labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { labelled, root, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { outside } from "../helpers/outside";
 import { needsClusters } from "../helpers/needs";
@@ -32,11 +33,10 @@ const userProgram = (name: string): string =>
 describe("the npm package installed in an empty project", function () {
   // The timeout is generous because the machine may be busy.
   this.timeout(600_000);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let project: string;
 
   before(async () => {
-    scratch = new Scratch();
     project = scratch.at("project");
     mkdirSync(project);
     const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
@@ -57,8 +57,6 @@ describe("the npm package installed in an empty project", function () {
     const note = path.join(project, "node_modules", "mesos-matrix", "examples", "ci", "gitlab-note.js");
     assert.ok(existsSync(note), "the package has the script that the GitLab example runs");
   });
-
-  after(() => scratch[Symbol.dispose]());
 
   it("has every file that its pages link to", () => {
     const cwd = path.join(project, "node_modules", "mesos-matrix");

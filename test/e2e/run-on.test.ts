@@ -9,10 +9,11 @@ import { BuildError } from "../../core/images/build/build-error";
 import { buildOnce } from "../../core/images/build/build-once";
 import { localBase } from "../../core/images/debian-base";
 import { docker } from "../../core/engine/docker";
-import { cli, quietOptions, reportOf, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, reportOf, root, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
+import { useScratch } from "../helpers/scratch";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, loginTo, runOn, startMachines } from "../lab/machines";
 import { planChange } from "../../core/change/change";
@@ -23,14 +24,12 @@ const framework = ["node", path.join(root, "examples/node-framework/main.js")];
 needsLab.and(needsClusters(2)).describe("a matrix on two other machines", function () {
   this.timeout(600_000);
   let lab: Lab;
-  let project: Scratch;
+  const project = useScratch();
   /** As on a laptop without Docker. */
   const env = { DOCKER_HOST: "unix:///nonexistent/docker.sock" };
 
   before(async () => void (lab = await startMachines(2)));
   after(() => lab[Symbol.asyncDispose]());
-  beforeEach(() => void (project = new Scratch()));
-  afterEach(() => project[Symbol.dispose]());
 
   const argsFor = (change: Parameters<typeof matrixFile>[0], hosts = lab.hosts): string[] => [
     ...["run", project.file("matrix.yaml", matrixFile(change)), "--json"],

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { inOrder } from "../helpers/in-order";
 import { cli, patient, reportOf, root, Scratch, type Ended } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { useScratch } from "../helpers/scratch";
 import { messagesOf } from "../helpers/sweep-example";
 
 const framework = `node ${path.join(root, "examples/node-framework/main.js")} 1`;
@@ -75,14 +76,10 @@ describe("a cluster with TLS and authentication", function () {
 
   describe("that is warm @long", function () {
     inOrder(this);
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     const clusters = new Set<string | undefined>();
-    before(() => {
-      scratch = new Scratch();
-    });
     after(async () => {
       for (const name of clusters) await cli(["down", name ?? ""]);
-      scratch[Symbol.dispose]();
     });
 
     /** Runs a script as the test, and returns the summary. */

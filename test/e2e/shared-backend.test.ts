@@ -5,12 +5,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { program } from "../../automation/cli/program";
 import { inOrder } from "../helpers/in-order";
+import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { succeeds, Workstation } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
-import { Scratch, uniqueName } from "../helpers/harness";
+import { uniqueName } from "../helpers/harness";
 import { clusterFile, everythingIn, opaqueBackend, targetIn } from "../helpers/team";
 
 const name = uniqueName("team");
@@ -65,7 +66,7 @@ const table: readonly (readonly [command: string, ...answers: (Answer | undefine
 needsLab.describe("a cluster whose stack is in a team's backend", function () {
   this.timeout(900_000);
   inOrder(this);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let lab: Lab;
   let ann: Workstation;
   let bob: Workstation;
@@ -77,7 +78,6 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
     (await everythingIn(lab)).filter((line) => !line.startsWith("/") && !line.includes("-until-"));
 
   before(async () => {
-    scratch = new Scratch();
     lab = await Lab.start([{ images: await clusterImages() }]);
     backend = process.env.TEAM_BACKEND ?? opaqueBackend(scratch.at("team"));
     const machine = (passphrase: string): Workstation =>
@@ -90,7 +90,6 @@ needsLab.describe("a cluster whose stack is in a team's backend", function () {
   });
   after(async () => {
     for (const one of [ann, bob, stranger, lab]) await one[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   async function assertAnswers(situation: (typeof situations)[number], who = ann): Promise<void> {

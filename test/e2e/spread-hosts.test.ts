@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { cli, clusterText, reportOf, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, reportOf, start, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
+import { useScratch } from "../helpers/scratch";
 import { until } from "../helpers/until";
 import { clusterImages, labReleases } from "../lab/images";
 import { Lab } from "../lab/lab";
@@ -11,17 +12,13 @@ import { Lab } from "../lab/lab";
 needsLab.describe("clusters that share ssh hosts", function () {
   this.timeout(600_000);
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch();
 
   beforeEach(async () => {
-    scratch = new Scratch();
     const images = await clusterImages();
     lab = await Lab.start([{ images }, { images }]);
   });
-  afterEach(async () => {
-    await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
-  });
+  afterEach(() => lab[Symbol.asyncDispose]());
 
   const target = (count = 2): object => ({
     ...{ kind: "ssh", user: "root", identity: lab.identity },

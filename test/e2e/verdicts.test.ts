@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport, Verdict } from "../../automation/report/run-report";
+import { useScratch } from "../helpers/scratch";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, objectsOfRun, reportOf, Scratch } from "../helpers/harness";
+import { cli, objectsOfRun, reportOf } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 /**
@@ -32,14 +33,13 @@ function matrix(script: string): string {
 needsClusters(2).describe("a matrix run with passing, failing, flaky and incompatible cells", function () {
   // The timeout is generous because the machine may be busy.
   this.timeout(600_000);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let report: RunReport;
   let code: number | null;
   let progress: string;
   let file: string;
 
   before(async () => {
-    scratch = new Scratch();
     const script = scratch.file(
       "test.sh",
       `curl -sS --noproxy '*' "http://$MESOS_MATRIX_MASTER/health"
@@ -59,8 +59,6 @@ needsClusters(2).describe("a matrix run with passing, failing, flaky and incompa
     assert.notEqual(ended.stdout, "", ended.stderr);
     report = reportOf(ended.stdout);
   });
-
-  after(() => scratch[Symbol.dispose]());
 
   const cellOf = (version: string, agent = "1.4.3"): RunReport["cells"][number] => {
     const found = report.cells.find((cell) => cell.displayName === `mesos=${version} ${old}=${agent}`);

@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { apacheImage } from "../../core/images/sources/apache/apache";
+import { useScratch } from "../helpers/scratch";
 import { OwnEngine } from "../lab/own-engine";
 import { needsClusters, needsRoot } from "../helpers/needs";
 import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
@@ -42,12 +43,11 @@ describe("mesos-matrix in a corporate environment", function () {
 
   describe("mesos-matrix behind a proxy, with special characters in its state path", () => {
     const name = uniqueName("work");
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     let proxy: Awaited<ReturnType<typeof refusingProxy>>;
     let env: Record<string, string>;
 
     before(async () => {
-      scratch = new Scratch();
       proxy = await refusingProxy();
       const job = scratch.at("fw%2Fc# why? 100%");
       env = { ...proxy.env, XDG_STATE_HOME: `${job}/state`, XDG_CONFIG_HOME: `${job}/config` };
@@ -57,7 +57,6 @@ describe("mesos-matrix in a corporate environment", function () {
     after(async () => {
       await cli(["down", name], { env });
       proxy[Symbol.dispose]();
-      scratch[Symbol.dispose]();
     });
 
     it("stores the stack in the state folder", () => {

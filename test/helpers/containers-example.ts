@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { parse } from "yaml";
 import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
-import { cli, reportOf, root, type Ended, type Scratch } from "./harness";
+import { cli, type Folder, reportOf, root, type Ended } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 type Container = Readonly<Record<string, unknown>> & { readonly environment?: object };
@@ -50,7 +50,7 @@ export interface Ran extends Ended {
 
 /** Runs a matrix in a scratch folder, with Mesos' default timings. */
 export async function runMatrix(
-  scratch: Scratch,
+  scratch: Folder,
   config: Parameters<typeof matrixFile>[0],
   { args = [], env = {} }: { args?: readonly string[]; env?: Readonly<Record<string, string>> } = {},
 ): Promise<Ran> {

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
-import { createReadStream, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { createReadStream, symlinkSync } from "node:fs";
 import { docker } from "../../core/engine/docker";
 import { finish } from "../lab/run";
+import { Scratch } from "./harness";
 
 export interface HandMadeImage {
   readonly name: string;
@@ -18,27 +17,23 @@ export async function loadImage(
   { name, architecture, layers, config }: HandMadeImage,
   engine?: string,
 ): Promise<void> {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-archive-"));
-  try {
-    const rootfs = { type: "layers", diff_ids: await Promise.all(layers.map(digestOf)) };
-    const description = { architecture, os: "linux", created: "2026-01-01T00:00:00Z", config, rootfs };
-    const names = layers.map((_, i) => `${i}.tar`);
-    for (const [i, layer] of layers.entries()) symlinkSync(layer, path.join(folder, `${i}.tar`));
-    writeFileSync(path.join(folder, "config.json"), JSON.stringify(description));
-    const manifest = [{ Config: "config.json", RepoTags: [name], Layers: names }];
-    writeFileSync(path.join(folder, "manifest.json"), JSON.stringify(manifest));
-    const archive = path.join(folder, "image");
-    await pack(folder, archive, [
-      "--dereference",
-      "--hard-dereference",
-      "manifest.json",
-      "config.json",
-      ...names,
-    ]);
-    await docker(["load", "--input", archive], { engine, timeout: 600 });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using scratch = new Scratch();
+  const rootfs = { type: "layers", diff_ids: await Promise.all(layers.map(digestOf)) };
+  const description = { architecture, os: "linux", created: "2026-01-01T00:00:00Z", config, rootfs };
+  const names = layers.map((_, i) => `${i}.tar`);
+  for (const [i, layer] of layers.entries()) symlinkSync(layer, scratch.at(`${i}.tar`));
+  scratch.file("config.json", JSON.stringify(description));
+  const manifest = [{ Config: "config.json", RepoTags: [name], Layers: names }];
+  scratch.file("manifest.json", JSON.stringify(manifest));
+  const archive = scratch.at("image");
+  await pack(scratch.path, archive, [
+    "--dereference",
+    "--hard-dereference",
+    "manifest.json",
+    "config.json",
+    ...names,
+  ]);
+  await docker(["load", "--input", archive], { engine, timeout: 600 });
 }
 
 /** Writes a tar archive of a folder, and returns its path. */

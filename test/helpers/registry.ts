@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { statSync } from "node:fs";
 import * as path from "node:path";
 import { docker } from "../../core/engine/docker";
 import { finish } from "../lab/run";
 import { freePort } from "./free-port";
+import { Scratch } from "./harness";
 import { eventually } from "./mesos";
 
 /** The credentials that a test registry accepts when it requires a login. */
@@ -15,7 +15,7 @@ const robotLine = "robot:$2b$05$ksnL2spdnD7D0dmWH6Jgs.AiGSc4IZgxD61VyGIJLMlQ8x.V
 
 /** A real Docker registry (Debian's docker-registry package) that listens on loopback. */
 export class LocalRegistry implements AsyncDisposable {
-  readonly #folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-registry-"));
+  readonly #folder = new Scratch();
   #process: ChildProcess | undefined;
 
   private constructor(
@@ -32,21 +32,16 @@ export class LocalRegistry implements AsyncDisposable {
 
   /** Starts serving. Pushed images survive a `stop`. */
   async start(): Promise<void> {
-    const htpasswd = path.join(this.#folder, "htpasswd");
-    writeFileSync(htpasswd, `${robotLine}\n`);
-    const config = path.join(this.#folder, "config.json");
+    const htpasswd = this.#folder.file("htpasswd", `${robotLine}\n`);
     const auth = { auth: { htpasswd: { realm: "test", path: htpasswd } } };
-    writeFileSync(
-      config,
-      JSON.stringify({
-        version: "0.1",
-        log: { level: "error", accesslog: { disabled: true } },
-        storage: { filesystem: { rootdirectory: path.join(this.#folder, "data") } },
-        http: { addr: this.address, secret: "of-the-test" },
-        compatibility: { schema1: { enabled: true } },
-        ...(this.login ? auth : {}),
-      }),
-    );
+    const config = this.#folder.file("config.json", {
+      version: "0.1",
+      log: { level: "error", accesslog: { disabled: true } },
+      storage: { filesystem: { rootdirectory: this.#folder.at("data") } },
+      http: { addr: this.address, secret: "of-the-test" },
+      compatibility: { schema1: { enabled: true } },
+      ...(this.login ? auth : {}),
+    });
     this.#process = spawn("docker-registry", ["serve", config], { stdio: "ignore" });
     await eventually("a response from the registry", 60, async () => {
       const answer = await fetch(`http://${this.address}/v2/`).catch(() => undefined);
@@ -57,11 +52,9 @@ export class LocalRegistry implements AsyncDisposable {
   /** Serves the same images at the same address in another network namespace. Needs root. */
   async serveIn(namespace: string): Promise<AsyncDisposable> {
     const inside = ["netns", "exec", namespace];
-    const server = spawn(
-      "ip",
-      [...inside, "docker-registry", "serve", path.join(this.#folder, "config.json")],
-      { stdio: "ignore" },
-    );
+    const server = spawn("ip", [...inside, "docker-registry", "serve", this.#folder.at("config.json")], {
+      stdio: "ignore",
+    });
     const ended = once(server, "exit");
     await eventually("a response from the registry", 60, async () => {
       const { stdout } = await finish(["ip", ...inside, "ss", "--listening", "--tcp", "--numeric"]);
@@ -90,7 +83,7 @@ export class LocalRegistry implements AsyncDisposable {
     const { fsLayers } = JSON.parse(await this.#manifest(name, { headers: {} })) as {
       fsLayers: { blobSum: string }[];
     };
-    const blobs = path.join(this.#folder, "data", "docker", "registry", "v2", "blobs", "sha256");
+    const blobs = this.#folder.at("data", "docker", "registry", "v2", "blobs", "sha256");
     const files = fsLayers.map(({ blobSum }) =>
       path.join(blobs, blobSum.slice(7, 9), blobSum.slice(7), "data"),
     );
@@ -134,17 +127,17 @@ export class LocalRegistry implements AsyncDisposable {
    * Creates a folder for `docker --config` with this registry's credentials. Returns undefined if no login is
    * required.
    */
-  loginConfig(): (Disposable & { readonly path: string }) | undefined {
+  loginConfig(): Scratch | undefined {
     if (!this.login) return undefined;
-    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+    const folder = new Scratch();
     const auth = Buffer.from(`${robot.username}:${robot.password}`).toString("base64");
-    writeFileSync(path.join(folder, "config.json"), JSON.stringify({ auths: { [this.address]: { auth } } }));
-    return { path: folder, [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }) };
+    folder.file("config.json", { auths: { [this.address]: { auth } } });
+    return folder;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
-    rmSync(this.#folder, { recursive: true, force: true });
+    this.#folder[Symbol.dispose]();
     for (const reference of await this.#onEngine())
       await docker(["rmi", "--force", reference]).catch(() => undefined);
   }
@@ -169,16 +162,12 @@ export class LocalRegistry implements AsyncDisposable {
  * @param content text that makes the image unique, and is also used as its name
  */
 export async function tinyImage(content: string): Promise<string> {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
-  try {
-    writeFileSync(path.join(folder, "content"), content);
-    writeFileSync(path.join(folder, "Dockerfile"), "FROM scratch\nCOPY content /\n");
-    // Give the image a local tag. Otherwise, removing its registry tag after a push would delete the image.
-    const name = `mesos-matrix-test/${content}`;
-    // The classic builder's search of its cache fails if another test removes such an image meanwhile.
-    const build = ["build", "--quiet", "--no-cache", "--tag", name, folder];
-    return (await docker(build, { timeout: 120 })).trim();
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using scratch = new Scratch();
+  scratch.file("content", content);
+  scratch.file("Dockerfile", "FROM scratch\nCOPY content /\n");
+  // Give the image a local tag. Otherwise, removing its registry tag after a push would delete the image.
+  const name = `mesos-matrix-test/${content}`;
+  // The classic builder's search of its cache fails if another test removes such an image meanwhile.
+  const build = ["build", "--quiet", "--no-cache", "--tag", name, scratch.path];
+  return (await docker(build, { timeout: 120 })).trim();
 }

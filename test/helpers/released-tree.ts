@@ -2,11 +2,11 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { launchScript } from "../../core/system/launch";
-import { root, type Scratch } from "./harness";
+import { type Folder, root } from "./harness";
 import { withEnv } from "./with-env";
 
 /** Unpacks a released commit into the scratch folder, with this checkout's packages, and returns its path. */
-export function checkOut(commit: string, scratch: Scratch): string {
+export function checkOut(commit: string, scratch: Folder): string {
   const tree = scratch.at("old");
   mkdirSync(tree);
   execFileSync("tar", ["-x", "-C", tree], {
@@ -20,7 +20,7 @@ export function checkOut(commit: string, scratch: Scratch): string {
  * Gives a test its own state folder. Releases before e4756e95 do not reserve a pinned host key while they plan, so
  * another test's `down` could delete its file as unused.
  */
-export function withOwnState(scratch: Scratch): Disposable {
+export function withOwnState(scratch: Folder): Disposable {
   const state = scratch.at("state");
   const backend = path.join(state, "mesos-matrix", "pulumi");
   mkdirSync(backend, { recursive: true });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../core/images/debian-base";
 import { preloadLibrary } from "../../core/images/sources/preload";
-import { cli, clusterText, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, quietOptions, root, uniqueName } from "../helpers/harness";
+import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish, type Finished } from "../lab/run";
@@ -20,11 +21,10 @@ describe("the cgroup v2 compatibility library", function () {
 needsLab.describe("an SSH host with only cgroup v2", function () {
   this.timeout(600_000);
   const name = uniqueName("cgroup-v2");
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let lab: Lab;
 
   before(async () => {
-    scratch = new Scratch();
     lab = await Lab.start([{ images: await clusterImages(), cgroupV2: true }]);
     const { address, hostKey } = lab.host(1);
     const cluster = {
@@ -39,7 +39,6 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
   after(async () => {
     await cli(["down", name], { seconds: 300 });
     await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   /** Runs a command in the agent's container with `program` as its argv[0]. */

@@ -9,8 +9,8 @@ import type { ContainerSpec } from "../../core/model/spec/spec";
 import { planned } from "../../automation/cli/info/plan";
 import { matrixNotes } from "../../core/change/notes";
 import { withCompose, writeFiles } from "../helpers/compose-project";
-import { Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { useScratch } from "../helpers/scratch";
 import { configNames, configText, Repository } from "../unit/preview/repository";
 
 type Files = Readonly<Record<string, string>>;
@@ -18,13 +18,11 @@ type Files = Readonly<Record<string, string>>;
 describe("a Compose file under containers", function () {
   this.timeout(120_000);
   const { PATH } = process.env;
-  let scratch: Scratch;
+  const scratch = useScratch();
   beforeEach(() => {
-    scratch = new Scratch();
     Object.assign(process.env, withCompose());
   });
   afterEach(() => {
-    scratch[Symbol.dispose]();
     Object.assign(process.env, { PATH });
   });
 

@@ -12,8 +12,9 @@ import { ConfigError } from "../../core/validation/problem";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { buildNotes } from "../../core/change/notes";
 import { withCompose, writeFiles } from "../helpers/compose-project";
-import { cli, root, Scratch } from "../helpers/harness";
+import { cli, root } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { useScratch } from "../helpers/scratch";
 
 const mesos = `networks: { default: { ipam: { config: [{ subnet: 192.0.2.0/24 }] } } }
 services:
@@ -30,11 +31,9 @@ const onHosts = { target: { kind: "ssh", hosts: ["192.0.2.1"] } };
 describe("the Mesos in a Compose file", function () {
   this.timeout(120_000);
   const { PATH } = process.env;
-  let scratch: Scratch;
+  const scratch = useScratch();
   before(() => void Object.assign(process.env, withCompose()));
   after(() => void Object.assign(process.env, { PATH }));
-  beforeEach(() => void (scratch = new Scratch()));
-  afterEach(() => scratch[Symbol.dispose]());
 
   function load(compose: string, keys: object = {}, cluster: object = {}): ClusterSpec {
     scratch.file("compose.yaml", compose);

@@ -10,9 +10,9 @@ import { placements } from "../../core/model/spec/agent-placement";
 import type { ClusterSpec, SshHostSpec } from "../../core/model/spec/spec";
 import type { RemoteInputs } from "../../core/model/inputs";
 import { HostError } from "../../core/ssh/link";
+import { useScratch } from "../helpers/scratch";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { Scratch } from "../helpers/harness";
 import { withEnv } from "../helpers/with-env";
 import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
@@ -23,16 +23,12 @@ type Change = Partial<SshHostSpec["login"]>;
 
 needsLab.describe("the SSH host check", () => {
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
   before(async () => {
-    scratch = new Scratch();
     lab = await Lab.start([{ user: "jane" }, { docker: false }, { dockerDisk: 200 }]);
   });
-  after(async () => {
-    await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
-  });
+  after(() => lab[Symbol.asyncDispose]());
 
   const host = (n: number, change: Change = {}): SshHostSpec => {
     const { address, hostKey } = lab.host(n);

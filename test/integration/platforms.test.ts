@@ -10,9 +10,10 @@ import { resolveImages } from "../../core/images/resolve";
 import { defaultCluster } from "../../core/config/files/load";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { docker } from "../../core/engine/docker";
-import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { quietOptions, uniqueName } from "../helpers/harness";
 import { loadImage, pack } from "../helpers/image-archive";
 import { LocalRegistry } from "../helpers/registry";
+import { useScratch } from "../helpers/scratch";
 import { withEnv } from "../helpers/with-env";
 
 /** No other test uses this platform. */
@@ -21,7 +22,7 @@ const manifestType = "application/vnd.docker.distribution.manifest.v2+json";
 const listType = "application/vnd.docker.distribution.manifest.list.v2+json";
 
 describe("images for other platforms", () => {
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let registry: LocalRegistry;
   let native: string;
   let prefix: string;
@@ -74,7 +75,6 @@ describe("images for other platforms", () => {
   };
 
   before(async () => {
-    scratch = new Scratch();
     registry = await LocalRegistry.start();
     native = await enginePlatform();
     prefix = uniqueName("platforms");
@@ -86,7 +86,6 @@ describe("images for other platforms", () => {
     );
     for (const name of ours) await docker(["rmi", name], { ignoreError: /./ });
     await registry[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   it("pulls the hosts' variant, and leaves the user's tag alone", async () => {

@@ -8,12 +8,13 @@ import * as path from "node:path";
 import { pluginVersions } from "../../core/pulumi/plugins";
 import { packageRoot } from "../../core/system/paths";
 import { collectOutput, startProgram } from "../../core/system/program";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, uniqueName } from "../helpers/harness";
+import { useScratch } from "../helpers/scratch";
 import { until } from "../helpers/until";
 
 /** The real Pulumi CLI downloads from a server on loopback. The plugins are empty files, and no cluster starts. */
 describe("downloading Pulumi's plugins", () => {
-  let scratch: Scratch;
+  const scratch = useScratch();
   let server: Server;
   let env: Record<string, string>;
   let asked: string[];
@@ -21,7 +22,6 @@ describe("downloading Pulumi's plugins", () => {
   let isServed: Promise<boolean>;
 
   beforeEach(async () => {
-    scratch = new Scratch();
     asked = [];
     isServed = Promise.resolve(true);
     server = createServer((request, response) => {
@@ -40,7 +40,6 @@ describe("downloading Pulumi's plugins", () => {
   });
   afterEach(() => {
     server.close().closeAllConnections();
-    scratch[Symbol.dispose]();
   });
 
   /** Installs the plugins for a target in another process. */

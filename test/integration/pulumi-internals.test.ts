@@ -16,8 +16,9 @@ import { openStack, skipOutputs } from "../../core/pulumi/stack";
 import { forgetStack } from "../helpers/forget-stack";
 import type { StackState } from "../../core/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
+import { useScratch } from "../helpers/scratch";
 import { withEnv } from "../helpers/with-env";
-import { Scratch, uniqueName } from "../helpers/harness";
+import { uniqueName } from "../helpers/harness";
 
 const filesOf = (name: string): StateFiles =>
   StateFiles.of(backendOf(name), name) ?? assert.fail("not a folder");
@@ -29,7 +30,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
   const name = uniqueName("internals");
   const [imageHere, imageThere] = ["a", "b"].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string];
   let environment: Disposable;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let stack: Stack;
   /** What the program observed in each of its three runs: a preview, an update and another preview. */
   const runs: { image?: string; holder: string; types: string[] }[] = [];
@@ -64,7 +65,6 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
   };
 
   before(async () => {
-    scratch = new Scratch();
     environment = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: undefined });
     process.env.PULUMI_BACKEND_URL = localBackend();
     assert.equal(filesOf(name).read(), "absent");
@@ -76,7 +76,6 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
   after(async () => {
     await forgetStack(name);
     environment[Symbol.dispose]();
-    scratch[Symbol.dispose]();
   });
 
   it("exposes `Output.isKnown`, which shows whether a value is known during a preview", () => {

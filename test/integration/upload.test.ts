@@ -8,7 +8,8 @@ import { resolveImages } from "../../core/images/resolve";
 import { docker, dockerStream } from "../../core/engine/docker";
 import { dockerSource } from "../../core/engine/docker-source";
 import { SshLink } from "../../core/ssh/link";
-import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { quietOptions, uniqueName } from "../helpers/harness";
+import { useScratch } from "../helpers/scratch";
 import type { HostOptions } from "../lab/host";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
@@ -32,14 +33,13 @@ for (const [source, target, tag] of [
 ] as const) {
   needsLab.describe(`uploads from the ${source} image store to the ${target} one${tag}`, () => {
     let lab: Lab;
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     let links: SshLink[] = [];
     let from: string;
     let engine: string;
     let lines: string[];
 
     before(async () => {
-      scratch = new Scratch();
       lab = await Lab.start([stores[source], stores[target]]);
       const login = { port: 22, user: "root", identity: lab.identity, knownHosts: undefined };
       links = await Promise.all(
@@ -54,7 +54,6 @@ for (const [source, target, tag] of [
     after(async () => {
       await Promise.all(links.map((link) => link.close()));
       await lab[Symbol.asyncDispose]();
-      scratch[Symbol.dispose]();
     });
 
     /** Creates a layer with one file, which is named like the layer's archive. */

@@ -32,6 +32,7 @@ import {
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
+import { useScratch } from "../helpers/scratch";
 
 const token = "kq7-never-to-be-written-4x";
 const withToken = { env: { MY_TOKEN: token } };
@@ -42,12 +43,11 @@ needsClusters(2).describe(
   function () {
     this.timeout(900_000);
     inOrder(this);
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     const clusters = new Set<string>();
     const signals: string[] = [];
     const listening = new AbortController();
     before(() => {
-      scratch = new Scratch();
       const format = "{{.Actor.Attributes.name}} {{.Actor.Attributes.signal}}";
       const options = {
         timeout: 1800,
@@ -59,7 +59,6 @@ needsClusters(2).describe(
     after(async () => {
       listening.abort();
       for (const name of clusters) await cli(["down", name]);
-      scratch[Symbol.dispose]();
     });
 
     async function run(): Promise<Ran> {
@@ -339,7 +338,7 @@ describe("the user's containers @soak", function () {
 describe("a database, its migration and an application in a cluster from up", function () {
   this.timeout(900_000);
   inOrder(this);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let name: string;
   let ready: string;
 
@@ -366,17 +365,13 @@ describe("a database, its migration and an application in a cluster from up", fu
   const migrations = (): Promise<string> => docker(["logs", `${name}-migrate`]);
 
   before(async () => {
-    scratch = new Scratch();
     name = uniqueName("migrated");
     mkdirSync(scratch.at("image"));
     const check = "HEALTHCHECK --interval=1h CMD touch /checked";
     scratch.file("image/Dockerfile", `FROM ${debian}\n${check}\nCMD ["sleep", "900"]\n`);
     ready = await up("1");
   });
-  after(async () => {
-    await cli(["down", name]);
-    scratch[Symbol.dispose]();
-  });
+  after(() => cli(["down", name]));
 
   it("lines up the addresses after a long name", () => {
     const labels = ready.match(/^ {2}\S.*? {2,}/gm) ?? [];

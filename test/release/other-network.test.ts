@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { DoctorFinding } from "../../automation/doctor/finding";
 import type { RunReport } from "../../automation/report/run-report";
+import { useScratch } from "../helpers/scratch";
 import { OwnEngine } from "../lab/own-engine";
 import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
@@ -48,7 +49,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
   });
 
   describe("a run on Docker-in-Docker with TLS and no shared file system", () => {
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     let engine: OwnEngine;
 
     /**
@@ -68,7 +69,6 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       );
 
     before(async () => {
-      scratch = new Scratch();
       // One self-signed certificate serves as the CA, server and client certificate.
       const { key, cert } = await ownCertificate(scratch.path, "198.18.0.1");
       // The Docker client expects these names.
@@ -93,10 +93,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       assert.equal(link.code, 0, link.stderr);
     });
 
-    after(async () => {
-      await engine[Symbol.asyncDispose]();
-      scratch[Symbol.dispose]();
-    });
+    after(() => engine[Symbol.asyncDispose]());
 
     it("copies the project into the test container and copies the results back", async () => {
       const script = `set -e

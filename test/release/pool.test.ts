@@ -4,20 +4,20 @@ import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { openStack } from "../../core/pulumi/stack";
 import { forgetStack } from "../helpers/forget-stack";
+import { useScratch } from "../helpers/scratch";
 import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { eventually } from "../helpers/mesos";
 import { type LabMachines, machinesVariable } from "../lab/hosts-program";
 import { needsClusters, needsLab } from "../helpers/needs";
-import { cli, root, Scratch, start, uniqueName, type Running } from "../helpers/harness";
+import { cli, root, start, uniqueName, type Running } from "../helpers/harness";
 
 needsLab.describe("a matrix on hosts from another stack", () => {
   const pool = uniqueName("pool");
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
   before(async () => {
-    scratch = new Scratch();
     const images = await clusterImages();
     lab = await Lab.start([{ images }, { images }]);
     // Use emulated hosts instead of Google Cloud machines. Their private key is stored as a stack secret.
@@ -33,7 +33,6 @@ needsLab.describe("a matrix on hosts from another stack", () => {
   after(async () => {
     await forgetStack(pool);
     await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   needsClusters(2).it("runs two cells concurrently on the same hosts, using separate ports", async () => {

@@ -4,12 +4,13 @@ import * as path from "node:path";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
 import { overlaps } from "../../core/model/subnet-choice";
-import { cli, reportOf, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, reportOf, root, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
+import { useScratch } from "../helpers/scratch";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 
 describe("a new cluster whose subnet is taken twice, just before Pulumi creates its network", () => {
-  let scratch: Scratch;
+  const scratch = useScratch();
   let rival: string;
   let env: Record<string, string>;
   const noted = (name: string): string => scratch.at(name);
@@ -20,7 +21,6 @@ describe("a new cluster whose subnet is taken twice, just before Pulumi creates 
   ];
 
   beforeEach(() => {
-    scratch = new Scratch();
     rival = uniqueName("rival");
     const steal = `if [ "$1" = up ] && n=$(wc -l <'${scratch.file("taken", "")}') && [ $n -lt 2 ]; then
   stack=$(echo "$*" | sed 's/.*--stack \\([^ ]*\\).*/\\1/; s,.*/,,')
@@ -31,7 +31,6 @@ fi`;
   });
   afterEach(async () => {
     for (const i of linesOf("taken").keys()) await docker(["network", "rm", `${rival}-${i}`]);
-    scratch[Symbol.dispose]();
   });
 
   const assertMoved = (): void => {

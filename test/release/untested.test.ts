@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { cli, clustersIn, objectsOfRun, patient, reportOf, Scratch } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
+import { useScratch } from "../helpers/scratch";
 
 /** Subscribes, and disconnects at once. Without a failover timeout, Mesos then removes the framework. */
 const framework = `
@@ -70,11 +71,9 @@ echo "1 passed (from the cache)"`;
 
 describe("a strict run whose test command only replays an old result @soak", function () {
   this.timeout(600_000);
-  let scratch: Scratch;
-  before(() => (scratch = new Scratch()));
+  const scratch = useScratch("suite");
   after(async () => {
     for (const name of await clustersIn(scratch.path)) await cli(["down", name]);
-    scratch[Symbol.dispose]();
   });
 
   it("fails, and is retried, kept and documented like any other failure", async () => {

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import type { PreviewReport } from "../../automation/preview/report";
 import { inOrder } from "../helpers/in-order";
+import { useScratch } from "../helpers/scratch";
 import { until } from "../helpers/until";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, clusterText, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, start, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a cluster on hosts that start without images", function () {
   inOrder(this);
@@ -12,16 +13,14 @@ needsLab.describe("a cluster on hosts that start without images", function () {
   const name = uniqueName("healthy");
   const limit = { seconds: 900 };
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
   before(async () => {
-    scratch = new Scratch();
     lab = await Lab.start([{}, {}]);
   });
   after(async () => {
     await cli(["down", name], limit);
     await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   const file = (version: string, domain = "mesos"): string => {

@@ -4,24 +4,24 @@ import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
 import { eventually } from "../helpers/mesos";
 import { TestScheduler } from "../helpers/scheduler";
+import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";
 import type { LabHost } from "../lab/host";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
 import { needsLab } from "../helpers/needs";
-import { cli, Scratch, start, uniqueName, type Running } from "../helpers/harness";
+import { cli, start, uniqueName, type Running } from "../helpers/harness";
 import { services, serviceSteps, split } from "../helpers/service-steps";
 
 needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH hosts", () => {
   const name = uniqueName("hosts-sv");
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   /** The `connect` process, which keeps tunnels to all services open. */
   let connected: Running;
   let endpoints: Endpoints;
 
   before(async () => {
-    scratch = new Scratch();
     const images = await clusterImages();
     lab = await Lab.start([{ images }, { images }, { images }]);
     const file = scratch.file(
@@ -52,7 +52,6 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
     await connected.ended;
     await cli(["down", name], { seconds: 300 });
     await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   const hostOf = async (key: string): Promise<LabHost> => {

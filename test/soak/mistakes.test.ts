@@ -2,20 +2,17 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
 import { readableLines, stackWith, unreadableLines } from "../fixtures/pulumi-yaml";
-import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
+import { useScratch } from "../helpers/scratch";
 import { shellContainer } from "../helpers/shell-containers";
 import { TestStack } from "../helpers/stack";
 
 describe("an update with a command that cannot run", function () {
   inOrder(this);
   const name = uniqueName("typo");
-  let scratch: Scratch;
-  before(() => (scratch = new Scratch()));
-  after(async () => {
-    await cli(["down", name]);
-    scratch[Symbol.dispose]();
-  });
+  const scratch = useScratch("suite");
+  after(() => cli(["down", name]));
 
   const up = async (
     change: object,

@@ -7,8 +7,9 @@ import type { RunReport } from "../../automation/report/run-report";
 import { loadMatrixFile } from "../../core/config/files/load";
 import { resolveImages } from "../../core/images/resolve";
 import { withCompose } from "../helpers/compose-project";
-import { cli, type Ended, quietOptions, root, type Running, Scratch, start } from "../helpers/harness";
+import { cli, type Ended, quietOptions, root, type Running, start } from "../helpers/harness";
 import { needsClusters, needsLab } from "../helpers/needs";
+import { useScratch } from "../helpers/scratch";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines";
 import { matrixFile } from "../helpers/matrix-file";
@@ -16,16 +17,12 @@ import { matrixFile } from "../helpers/matrix-file";
 needsLab.and(needsClusters(4)).describe("an example on three other machines", function () {
   this.timeout(3_600_000);
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
   before(async () => {
-    scratch = new Scratch();
     lab = await startMachines(3);
   });
-  after(async () => {
-    await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
-  });
+  after(() => lab[Symbol.asyncDispose]());
 
   const begin = (args: readonly string[], cwd = root): Running => {
     const all = ["bin/mesos-matrix", "run", ...args, "--out", scratch.at("runs"), "--json"];

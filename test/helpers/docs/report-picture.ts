@@ -2,21 +2,17 @@
 // Needs Docker and Chromium.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
+import { Scratch } from "../harness";
 import { startBrowser } from "./chromium";
 
 void main();
 
 async function main(): Promise<void> {
-  const scratch = mkdtempSync(path.join(tmpdir(), "report-picture-"));
-  try {
-    writeFileSync(path.join(packageRoot, "docs", "report.png"), await screenshot(runExample(scratch)));
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using scratch = new Scratch();
+  writeFileSync(path.join(packageRoot, "docs", "report.png"), await screenshot(runExample(scratch.path)));
 }
 
 /** Runs the example matrix and returns the path of its HTML report. */

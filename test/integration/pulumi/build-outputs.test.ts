@@ -5,8 +5,9 @@ import { bisect } from "../../../automation/runs/bisect/bisect";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { loadMatrixFile, readConfigText } from "../../../core/config/files/load";
 import type { MatrixSpec } from "../../../core/model/spec/spec";
-import { cli, Scratch } from "../../helpers/harness";
+import { cli } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
+import { useScratch } from "../../helpers/scratch";
 import { runReport } from "../../unit/report/fixtures";
 
 const cluster = {
@@ -19,12 +20,10 @@ const app = (cmd: string): string => JSON.stringify({ id: "/web", cmd, cpus: 0.1
 
 describe("files that test.build creates", function () {
   this.timeout(120_000);
-  let scratch: Scratch;
+  const scratch = useScratch();
   beforeEach(() => {
-    scratch = new Scratch();
     mkdirSync(scratch.at("out"));
   });
-  afterEach(() => scratch[Symbol.dispose]());
 
   // The matrix file is not in the working folder, so a path can be located only once its file exists.
   const write = (test: Record<string, unknown> = { build: ["true"] }): string =>

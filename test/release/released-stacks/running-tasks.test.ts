@@ -3,25 +3,20 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
-import { cli, clusterText, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { cli, clusterText, root, start, uniqueName } from "../../helpers/harness";
 import { addressOf } from "../../helpers/mesos";
 import { Framework, type Json } from "../../helpers/framework";
 import { checkOut } from "../../helpers/released-tree";
+import { useScratch } from "../../helpers/scratch";
 
 const release = "8f4ca927";
 
 describe(`upgrading a cluster created by ${release}`, function () {
   this.timeout(1_200_000);
   const name = uniqueName("old-tasks");
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
-  before(() => {
-    scratch = new Scratch();
-  });
-  after(async () => {
-    await cli(["down", name], { seconds: 300 });
-    scratch[Symbol.dispose]();
-  });
+  after(() => cli(["down", name], { seconds: 300 }));
 
   it("keeps its tasks, whose command executors use the HTTP API", async () => {
     const cluster = {

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync, renameSync } from "node:fs";
 import * as path from "node:path";
-import { clusterText, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { clusterText, root, start, uniqueName } from "../../helpers/harness";
+import { useScratch } from "../../helpers/scratch";
 import { everythingIn } from "../../helpers/team";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
@@ -29,7 +30,7 @@ for (const release of releases) {
   needsLab.describe(`a stack on an ssh host that ${release} created${tag}`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("ssh-old");
-    let scratch: Scratch;
+    const scratch = useScratch("suite");
     let user: UserSsh;
     let lab: Lab;
     let state: Disposable;
@@ -55,7 +56,6 @@ for (const release of releases) {
     };
 
     before(async () => {
-      scratch = new Scratch();
       checkOut(release, scratch);
       lab = await Lab.start([{ images: await clusterImages() }]);
       // Log the arguments of every setup script, which is run as `sh -s ACTION`.
@@ -69,7 +69,6 @@ for (const release of releases) {
       user[Symbol.dispose]();
       state[Symbol.dispose]();
       await lab[Symbol.asyncDispose]();
-      scratch[Symbol.dispose]();
     });
 
     it("is safe from another stack of that name, and is removed completely by its own", async () => {

@@ -6,7 +6,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { ownerOf, typeAndName } from "../../../core/model/logical-names";
-import { clusterText, labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { clusterText, labelled, root, start, uniqueName } from "../../helpers/harness";
+import { useScratch } from "../../helpers/scratch";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { needsClusters, needsLab } from "../../helpers/needs";
@@ -22,7 +23,7 @@ interface Resource {
 
 describe(`updating a stack created by release 0.2.0 (${release})`, function () {
   this.timeout(1_200_000);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let old: string;
 
   const run = async (tree: string, [program = "", ...args]: string[], cwd = tree): Promise<string> => {
@@ -41,10 +42,8 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
     before.filter(({ id }) => after.every((now) => now.id !== id)).map(({ urn }) => typeAndName(urn)[1]);
 
   before(() => {
-    scratch = new Scratch();
     old = checkOut(release, scratch);
   });
-  after(() => scratch[Symbol.dispose]());
 
   /** Adds an agent to the cluster, because `up` does not start Pulumi unless something has changed. */
   async function growWithCli(settings: object, agent: object): Promise<string[]> {

@@ -3,15 +3,16 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
 import { debian, exampleContainers } from "../../helpers/containers-example";
-import { clusterText, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { clusterText, root, start, uniqueName } from "../../helpers/harness";
 import { checkOut } from "../../helpers/released-tree";
+import { useScratch } from "../../helpers/scratch";
 
 const release = "12696d20";
 
 describe(`a cluster with the user's containers that ${release} created`, function () {
   this.timeout(1_200_000);
   const name = uniqueName("old-containers");
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
   async function run(tree: string, ...args: string[]): Promise<string> {
     const program = path.relative(root, path.join(tree, "bin", "mesos-matrix"));
@@ -25,13 +26,7 @@ describe(`a cluster with the user's containers that ${release} created`, functio
       "\n",
     );
 
-  before(() => {
-    scratch = new Scratch();
-  });
-  after(async () => {
-    await run(root, "down", name);
-    scratch[Symbol.dispose]();
-  });
+  after(() => run(root, "down", name));
 
   it("keeps every container when it gets another agent", async () => {
     const { db, scheduler } = exampleContainers();

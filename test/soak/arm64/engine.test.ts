@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { docker } from "../../../core/engine/docker";
-import { cli, quietOptions, reportOf, root, Scratch, type Ended } from "../../helpers/harness";
+import { cli, quietOptions, reportOf, root, type Ended } from "../../helpers/harness";
+import { useScratch } from "../../helpers/scratch";
 import { stockArm64 } from "./images";
 import { VirtualMachine } from "./virtual-machine";
 
@@ -11,7 +12,7 @@ const hour = 3600;
 describe("an arm64 engine in a virtual machine", function () {
   this.timeout(2 * hour * 1000);
   let machine: VirtualMachine;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
 
   const mesosMatrix = (...args: string[]): Promise<Ended> =>
     cli(args, {
@@ -35,15 +36,11 @@ describe("an arm64 engine in a virtual machine", function () {
   };
 
   before(async () => {
-    scratch = new Scratch();
     machine = new VirtualMachine();
     const { reference } = await apacheImage("1.11.0", quietOptions);
     await machine.start((engine) => stockArm64(reference, engine));
   });
-  after(async () => {
-    await machine.stop();
-    scratch[Symbol.dispose]();
-  });
+  after(() => machine.stop());
 
   it("refuses Apache's releases without emulation, and creates nothing", async () => {
     await machine.setEmulation(false);

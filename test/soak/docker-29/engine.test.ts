@@ -5,8 +5,9 @@ import * as path from "node:path";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { zookeeperImage } from "../../../core/images/sources/zookeeper";
-import { cli, patient, quietOptions, reportOf, root, Scratch, uniqueName } from "../../helpers/harness";
+import { cli, patient, quietOptions, reportOf, root, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
+import { useScratch } from "../../helpers/scratch";
 import { nameSteps, probedCluster } from "../../helpers/task-names";
 import { inOrder } from "../../helpers/in-order";
 import { currentFacts, type CurrentMachine } from "../../lab/current-machine";
@@ -32,7 +33,7 @@ needsLab.describe("Docker Engine 29", function () {
   // The timeout allows for building the local images if no other test has built them yet.
   this.timeout(1_200_000);
   let machine: CurrentMachine;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   /** The name of Mesos 1.11.0's image on the lab machine. */
   let mesosImage: string;
 
@@ -101,7 +102,6 @@ needsLab.describe("Docker Engine 29", function () {
   }
 
   before(async () => {
-    scratch = new Scratch();
     // Engine 29 asks for a time namespace, which the runc of Debian 13 does not know.
     machine = await startWithProject("testing");
     await loadImages();
@@ -113,7 +113,6 @@ needsLab.describe("Docker Engine 29", function () {
     appendFileSync(path.join(machine.host.root, "root/.ssh/authorized_keys"), readFileSync(`${key}.pub`));
   });
   after(async () => {
-    scratch[Symbol.dispose]();
     await machine[Symbol.asyncDispose]();
   });
 

@@ -7,8 +7,9 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { launchScript } from "../../../core/system/launch";
 import { packageVersion } from "../../../core/system/paths";
-import { type Ended, root, Scratch } from "../../helpers/harness";
+import { type Ended, root } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
+import { useScratch } from "../../helpers/scratch";
 import { succeeds } from "../../lab/workstation";
 import { installTools, nodePackage, pack } from "./packages";
 
@@ -17,7 +18,7 @@ const name = `node-linux-${process.arch}`;
 
 describe("the npm package on a Node that is too old", function () {
   this.timeout(600_000);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let archives: Record<"working" | "wrong", string>;
   let programs: Record<16 | 20, string>;
   let state: "working" | "wrong" | "stalled" | "offline";
@@ -45,7 +46,6 @@ describe("the npm package on a Node that is too old", function () {
     outside(scratch.path, ["env", ...command(node, ...variables)]);
 
   before(async () => {
-    scratch = new Scratch();
     archives = { working: await pack(at(), nodePackage(version)), wrong: await pack(at()) };
     programs = {
       16: await installTools(at("16"), nodePackage("16"), "npm@8"),
@@ -68,7 +68,6 @@ describe("the npm package on a Node that is too old", function () {
 
   after(() => {
     registry.close().closeAllConnections();
-    scratch[Symbol.dispose]();
   });
 
   it("fetches Node from the project's registry for two starts at once, and then works offline", async () => {

@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { root, Scratch } from "../../helpers/harness";
+import { root } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
+import { useScratch } from "../../helpers/scratch";
 import { succeeds } from "../../lab/workstation";
 import { pack } from "./packages";
 
 describe("the package's tarball", function () {
   this.timeout(600_000);
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let tarball: string;
   const packed = (name: string): string => scratch.at("package", name);
   // The two linters are no dependencies, so that `npm ci` does not pay for them.
@@ -16,11 +17,9 @@ describe("the package's tarball", function () {
     succeeds(outside(scratch.path, ["npx", "--yes", tool, tarball]));
 
   before(async () => {
-    scratch = new Scratch();
     tarball = await pack(scratch.path);
     await succeeds(outside(scratch.path, ["tar", "-xzf", tarball]));
   });
-  after(() => scratch[Symbol.dispose]());
 
   it("unpacks to at most 20 MB", () => {
     const bytes = globSync(packed("**")).reduce((sum, file) => sum + statSync(file).size, 0);

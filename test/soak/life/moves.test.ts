@@ -4,6 +4,7 @@ import { greeter } from "../../helpers/containers-example";
 import { cli, clusterText, type Ended, patient, Scratch, uniqueName } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { needsLab } from "../../helpers/needs";
+import { useScratch } from "../../helpers/scratch";
 import { clusterFile, everythingIn } from "../../helpers/team";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
@@ -15,7 +16,7 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
   inOrder(this);
   const name = uniqueName("moves");
   let lab: Lab;
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let count = 3;
   let spread = false;
 
@@ -49,7 +50,6 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
   };
 
   before(async () => {
-    scratch = new Scratch();
     const images = await clusterImages();
     lab = await Lab.start(Array.from({ length: 4 }, () => ({ images })));
     await succeeds(up([1, 2, 3]));
@@ -57,7 +57,6 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
   after(async () => {
     await cli(["down", name]);
     await lab[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
   });
 
   it("change nothing if the list is reordered", async () => {

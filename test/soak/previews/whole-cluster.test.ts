@@ -1,17 +1,17 @@
 import { docker } from "../../../core/engine/docker";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
-import { quietOptions, Scratch } from "../../helpers/harness";
+import { quietOptions } from "../../helpers/harness";
 import { wholeClusterEdits } from "../../helpers/losses/edits/whole-cluster";
 import { tryEdits } from "../../helpers/losses/trial";
 import { LocalRegistry } from "../../helpers/registry";
+import { useScratch } from "../../helpers/scratch";
 
 describe("the previews of a stack's whole cluster", function () {
-  let scratch: Scratch;
+  const scratch = useScratch("suite");
   let registry: LocalRegistry;
   let values: Record<string, string>;
 
   before(async () => {
-    scratch = new Scratch();
     registry = await LocalRegistry.start({ login: true });
     const { reference } = await apacheImage("1.11.0", quietOptions);
     const [repository = "", tag = ""] = reference.split(":");
@@ -22,8 +22,5 @@ describe("the previews of a stack's whole cluster", function () {
 
   tryEdits(this, wholeClusterEdits, () => ({ values }));
 
-  after(async () => {
-    await registry[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
-  });
+  after(() => registry[Symbol.asyncDispose]());
 });

@@ -11,7 +11,7 @@ import { preparedCluster } from "../../helpers/prepared-cluster";
 import { root } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 describe("a cluster's generated keys and passwords", function () {
   this.timeout(120_000);

@@ -12,7 +12,7 @@ import { ownProcess } from "../../../core/system/process-name";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
 import { needsLinux } from "../../helpers/needs";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 const holdModule = JSON.stringify(require.resolve("../../../core/records/holds/hold"));
 const purposes: readonly Purpose[] = ["update", "test", "reset", "fault", "removal", "extension"];

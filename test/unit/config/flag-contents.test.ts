@@ -5,7 +5,7 @@ import type { ClusterSpec, FlagValue } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { contentsOf } from "../../../core/plan/contents";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 import { withEnv } from "../../helpers/with-env";
 
 const clusterFiles = (spec: ClusterSpec) => readContents(contentsOf(spec)).files;

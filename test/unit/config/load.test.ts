@@ -13,7 +13,7 @@ import {
 } from "../../../core/config/files/load";
 import { ConfigError } from "../../../core/validation/problem";
 import { clusterFile, KEY, refusals, stackFile } from "./problems";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 const MESOS = 'mesos: "1.11.0"';
 

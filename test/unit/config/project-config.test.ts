@@ -3,7 +3,7 @@ import { loadClusterOrStack } from "../../../components/program/cluster-in-file"
 import { loadAnyFile, loadStackConfig } from "../../../core/config/files/load";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { assertRefused, KEY, refusals, stackFile } from "./problems";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 const three = '{ mesos: "1.11.0", masters: { count: 3 } }';
 const project = (entry: string, head = "name: shop"): string =>

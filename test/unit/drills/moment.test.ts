@@ -11,7 +11,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import { nothingEarlier } from "../../../core/drills/earlier";
 import { scene } from "../claims/scene";
 import { exchangeOf, gap, type Sent, subscribe, update } from "../claims/wire";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 const { nodes } = scene("agent-lost", []);
 const task = (id: string, agent = 1, state = "RUNNING") => ({

@@ -6,7 +6,7 @@ import { linkInstallation } from "../../../core/system/installation";
 import { helperCommand } from "../../../core/system/helper-command";
 import { root } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 describe("a stack's stored command for a helper", () => {
   const scratch = useScratch();

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { hostname, tmpdir } from "node:os";
-import * as path from "node:path";
+import { hostname } from "node:os";
 import {
   inspectContainers,
   inspectImages,
@@ -11,6 +9,7 @@ import {
   liveStates,
 } from "../../../core/engine/docker-queries";
 import { podmanFacts } from "../../../core/engine/podman";
+import { useScratch } from "../../helpers/scratch";
 
 const row = (name: string, State: string, Created: number): object => ({
   Names: [`/${name}`],
@@ -48,17 +47,15 @@ describe("queries to an engine that answers like Podman", () => {
     if (url.includes("restarting")) response.writeHead(500).end("unknown container state: restarting");
     else response.end(JSON.stringify(answers[url.split("?")[0] ?? ""]));
   });
-  let folder = "";
+  const scratch = useScratch("suite");
   let engine = "";
 
   before(async () => {
-    folder = mkdtempSync(path.join(tmpdir(), "mesos-matrix-podman-"));
-    engine = `unix://${folder}/socket`;
-    await once(server.listen(`${folder}/socket`), "listening");
+    engine = `unix://${scratch.at("socket")}`;
+    await once(server.listen(scratch.at("socket")), "listening");
   });
   after(() => {
     server.close().closeAllConnections();
-    rmSync(folder, { recursive: true });
   });
 
   it("lists the live containers, newest first", async () => {

@@ -7,7 +7,7 @@ import { RecordFile, type SizeLimit } from "../../../automation/observation/exch
 import { type Message, readExchange } from "../../../automation/observation/exchange/message";
 import { planCluster } from "../../../core/plan/cluster";
 import { clusterSpec, planInputs } from "../fixtures";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 describe("the file of a recorded exchange", () => {
   const scratch = useScratch();

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 /**
  * A fake docker client that behaves like version 29.2.1. When it connects to the socket named `old`, it prints the

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { contentHash } from "../../../core/images/content-hash";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 describe("image content hash", () => {
   const scratch = useScratch("suite");

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import * as path from "node:path";
+import { chmodSync, mkdirSync } from "node:fs";
 import { ignoreRules } from "../../../core/images/docker-ignore";
 import { unignoredFiles } from "../../../core/images/sources/build-context";
+import { Scratch } from "../../helpers/harness";
 
 describe(".dockerignore", () => {
   const scenes: readonly (readonly [text: string, ignored: string, kept: string])[] = [
@@ -36,20 +35,18 @@ describe(".dockerignore", () => {
   });
 
   it("leaves out of a context what both builders ignore, even if it is unreadable", async () => {
-    const context = mkdtempSync(path.join(tmpdir(), "context-"));
-    const write = (name: string, text = ""): void => writeFileSync(path.join(context, name), text);
-    const list = (): Promise<string[]> => unignoredFiles(context, path.join(context, "Dockerfile"));
+    using context = new Scratch();
+    const list = (): Promise<string[]> => unignoredFiles(context.path, context.at("Dockerfile"));
     try {
-      mkdirSync(path.join(context, "lib"));
-      mkdirSync(path.join(context, "data"), { mode: 0 });
-      for (const name of ["app", "lib/keep", "lib/other"]) write(name);
-      write(".dockerignore", "*ignore\ndata\nlib\n!**/keep");
+      mkdirSync(context.at("lib"));
+      mkdirSync(context.at("data"), { mode: 0 });
+      for (const name of ["app", "lib/keep", "lib/other"]) context.file(name, "");
+      context.file(".dockerignore", "*ignore\ndata\nlib\n!**/keep");
       assert.deepEqual(await list(), ["app", "lib/keep"]);
-      write("Dockerfile.dockerignore", "*ignore\ndata\napp");
+      context.file("Dockerfile.dockerignore", "*ignore\ndata\napp");
       assert.deepEqual(await list(), ["app", "lib/keep", "lib/other"]);
     } finally {
-      chmodSync(path.join(context, "data"), 0o700);
-      rmSync(context, { recursive: true });
+      chmodSync(context.at("data"), 0o700);
     }
   });
 });

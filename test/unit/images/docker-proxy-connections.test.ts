@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer as createHttpServer, request, type IncomingMessage } from "node:http";
 import { connect, createServer, type AddressInfo, type Server } from "node:net";
-import { tmpdir } from "node:os";
-import * as path from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { apiServer, type ProxyHooks } from "../../../images/docker-tasks/docker-proxy/api-server";
 import { forward } from "../../../images/docker-tasks/docker-proxy/forward";
 import { freePort } from "../../helpers/free-port";
+import { useScratch } from "../../helpers/scratch";
 
 describe("agent port forwarding", () => {
   it("forwards TCP connections once the task's address is known", async () => {
@@ -55,7 +53,7 @@ describe("agent port forwarding", () => {
 });
 
 describe("Docker proxy API server", () => {
-  let folder: string;
+  const scratch = useScratch();
   let engine: Server;
   let proxy: Server;
   let seen: string[];
@@ -75,7 +73,6 @@ describe("Docker proxy API server", () => {
   };
 
   beforeEach(async () => {
-    folder = mkdtempSync(path.join(tmpdir(), "proxy-"));
     seen = [];
     refusal = undefined;
     // A fake engine that records each request in `seen`, and echoes data on upgraded connections.
@@ -92,19 +89,18 @@ describe("Docker proxy API server", () => {
         socket.end(`heard ${Buffer.concat([head, received]).toString()}`),
       );
     });
-    engine = http.listen(path.join(folder, "engine"));
+    engine = http.listen(scratch.at("engine"));
     await once(engine, "listening");
-    proxy = apiServer(path.join(folder, "engine"), hooks).listen(path.join(folder, "proxy"));
+    proxy = apiServer(scratch.at("engine"), hooks).listen(scratch.at("proxy"));
     await once(proxy, "listening");
   });
   afterEach(() => {
     proxy.close();
     engine.close();
-    rmSync(folder, { recursive: true });
   });
 
   const ask = async (method: string, url: string, body = ""): Promise<[number | undefined, string]> => {
-    const call = request({ socketPath: path.join(folder, "proxy"), method, path: url });
+    const call = request({ socketPath: scratch.at("proxy"), method, path: url });
     call.end(body);
     const [answer] = (await once(call, "response")) as [IncomingMessage];
     return [answer.statusCode, await text(answer)];
@@ -141,7 +137,7 @@ describe("Docker proxy API server", () => {
   });
 
   it("passes upgraded connections through, including half-closed ones", async () => {
-    const client = connect({ path: path.join(folder, "proxy"), allowHalfOpen: true });
+    const client = connect({ path: scratch.at("proxy"), allowHalfOpen: true });
     client.write("POST /v1.43/containers/x/attach?stdin=1 HTTP/1.1\r\nHost: d\r\n");
     client.end("Connection: Upgrade\r\nUpgrade: tcp\r\n\r\ninput");
     assert.match(await text(client), /^HTTP\/1\.1 101 [^]*\r\n\r\nheard input$/);

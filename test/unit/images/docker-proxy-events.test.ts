@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { statSync, utimesSync, writeFileSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
-import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { Engine } from "../../../images/docker-tasks/docker-proxy/engine";
 import { DockerProxy } from "../../../images/docker-tasks/docker-proxy/proxy";
@@ -11,6 +10,7 @@ import type { ProxySettings } from "../../../images/docker-tasks/docker-proxy/se
 import { agentLabel, taskRequest } from "../../../images/docker-tasks/docker-proxy/tasks";
 import { freePort } from "../../helpers/free-port";
 import { until } from "../../helpers/until";
+import { useScratch } from "../../helpers/scratch";
 
 // The engine is a stand-in, because a real one cannot be made to stall or refuse at exactly these moments.
 describe("the Docker proxy on a busy engine", () => {
@@ -20,10 +20,11 @@ describe("the Docker proxy on a busy engine", () => {
   let containers: Record<string, object>;
   let running: string[];
   let requests: string[];
+  const scratch = useScratch();
   let events: ServerResponse | undefined;
 
   beforeEach(async () => {
-    const folder = mkdtempSync(path.join(tmpdir(), "proxy-"));
+    const folder = scratch.path;
     const names = { agent: "agent", proxy: "proxy", address: "127.0.0.1", gateway: "127.0.0.1" };
     settings = { ...names, engine: path.join(folder, "engine"), folder, folderOnHost: folder };
     containers = {};
@@ -46,7 +47,6 @@ describe("the Docker proxy on a busy engine", () => {
     proxy?.kill("SIGKILL");
     engine.closeAllConnections();
     engine.close();
-    rmSync(settings.folder, { recursive: true });
   });
 
   function addContainer(Id: string, StartedAt: string, HostConfig = {}): void {

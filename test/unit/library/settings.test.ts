@@ -11,7 +11,7 @@ import type { ContainerInput } from "../../../core/config/containers/container-s
 import type { ignoredShape } from "../../../core/config/containers/container-settings";
 import { nameRule } from "../../../core/validation/name";
 import type { OwnMesosImageInput } from "../../../core/config/images/image-schema";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 type ClusterConfig = z.input<typeof clusterSchema>;
 type SameKeys<A, B> = [Exclude<A, B> | Exclude<B, A>] extends [never] ? true : never;

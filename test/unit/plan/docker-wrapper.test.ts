@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { wrapperScript } from "../../../core/plan/containers/docker-wrapper";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 /** Prints $REFUSAL for `version` and $ANSWER for `inspect`. Other commands print their settings and arguments. */
 const fakeClient = `#!/bin/sh

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { deleteLocalRecords } from "../../../automation/clusters/removal/remove-cluster";
 import { reserve } from "../../../core/system/reservation";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 describe("a removed cluster's reservations", () => {
   useStateFolder();

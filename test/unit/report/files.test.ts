@@ -6,7 +6,7 @@ import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
 import { sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 import { refusalOf } from "../config/problems";
 
 describe("report file reading and writing", () => {

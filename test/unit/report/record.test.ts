@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import * as os from "node:os";
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { keptFiles } from "../../../automation/runs/attempt/attempt-result";
 import { redactResult } from "../../../automation/runs/results/redact-results";
@@ -11,7 +10,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
 import { cellResult } from "./fixtures";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 const noon = Date.UTC(2026, 0, 31, 12);
 
@@ -150,13 +149,11 @@ describe("RunRecord", () => {
 });
 
 describe("keptFiles", () => {
+  const scratch = useScratch();
   let folder: string;
   beforeEach(() => {
-    folder = path.join(mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-kept-")), "cell-1");
+    folder = scratch.at("cell-1");
     mkdirSync(path.join(folder, "shots"), { recursive: true });
-  });
-  afterEach(() => {
-    rmSync(path.dirname(folder), { recursive: true, force: true });
   });
 
   it("includes the end of each log only if the cell did not pass", () => {

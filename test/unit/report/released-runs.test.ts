@@ -7,7 +7,7 @@ import type { CellResult, RunReport } from "../../../automation/report/run-repor
 import { packageRoot } from "../../../core/system/paths";
 import { matrixFile } from "../../helpers/matrix-file";
 import { storedFile, storedStacks } from "../../fixtures/stored/stacks";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 // e4756e95 stored a run, but no stack.
 const releases = new Set([...storedStacks.map(({ release }) => release), "e4756e95"]);

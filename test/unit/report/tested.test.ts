@@ -7,7 +7,7 @@ import type { Build, CellResult } from "../../../automation/report/run-report";
 import { testedLines } from "../../../automation/report/tested";
 import { placedCell, runReport } from "./fixtures";
 import { assertValidJunit } from "./junit-schema";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 const build = (role: Build["role"], change: Partial<Build> = {}): Build => ({
   role,

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
+import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { bisectStep } from "../../../automation/cli/matrix/next-steps";
 import { jsonView } from "../../../automation/terminal/json";
@@ -19,6 +17,7 @@ import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, Contact, RunReport, Verdict } from "../../../automation/report/run-report";
 import { badTests, noFramework } from "../../../automation/report/summary";
+import { useScratch } from "../../helpers/scratch";
 import { placedCell, runReport } from "./fixtures";
 import { assertValidJunit } from "./junit-schema";
 
@@ -35,13 +34,11 @@ function cell(index: number, contact: Contact | undefined, verdict: Verdict = "p
 const marked = ({ cells }: RunReport): boolean[] => cells.map(({ untested }) => untested === true);
 
 describe("a cell that passes without a framework", () => {
-  let out: string;
-  beforeEach(() => (out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-untested-"))));
-  afterEach(() => rmSync(out, { recursive: true, force: true }));
+  const out = useScratch();
 
   type Settings = Partial<RunRecord["about"]>;
   const begin = (cells: readonly CellResult[], settings: Settings = {}): RunRecord =>
-    new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length, ...settings }, () => 0);
+    new RunRecord({ run: "r", matrix: "m", out: out.path, cells, total: cells.length, ...settings }, () => 0);
   const run = (cells: readonly CellResult[], settings?: Settings): RunReport => {
     const record = begin(cells, settings);
     for (const one of cells) record.add(one);
@@ -53,7 +50,7 @@ describe("a cell that passes without a framework", () => {
     const record = begin(cells);
     const news = cells.map((one) => record.add(one).untested.map(({ index }) => index));
     assert.deepEqual(news, [[], [0], [], [3]]);
-    assert.deepEqual(marked(readRunReport(out)), [true, false, false, true]);
+    assert.deepEqual(marked(readRunReport(out.path)), [true, false, false, true]);
   });
 
   it("is not marked if no cell had a framework, if Mesos could not be queried, or if it failed", () => {
@@ -134,7 +131,7 @@ describe("a cell that passes without a framework", () => {
     assert.doesNotMatch(htmlReport(report) + markdownReport(report), /did not pass/);
     assert.match(junitReport(report), /skipped="1"[^]*<skipped type="untested" message="may not have been/);
     await assertValidJunit(junitReport(report));
-    assert.equal(jsonReport(readRunReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+    assert.equal(jsonReport(readRunReport(out.path)), readFileSync(out.at("report.json"), "utf8"));
   });
 
   it("fails under --strict, without a suggestion to bisect", () => {
@@ -146,7 +143,7 @@ describe("a cell that passes without a framework", () => {
     );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);
-    assert.equal(jsonReport(readRunReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+    assert.equal(jsonReport(readRunReport(out.path)), readFileSync(out.at("report.json"), "utf8"));
   });
 
   it("fails with test.untested: fail, also if only a merge reveals it", () => {
@@ -154,7 +151,7 @@ describe("a cell that passes without a framework", () => {
       folder: one.name,
       report: run([one], { untested: "fail", total: 2 }),
     }));
-    assert.deepEqual([shards[0]?.report.exitCode, mergeReports(shards, out).exitCode], [0, 5]);
+    assert.deepEqual([shards[0]?.report.exitCode, mergeReports(shards, out.path).exitCode], [0, 5]);
   });
 
   it("tells bisect nothing about its version", () => {
@@ -179,9 +176,9 @@ describe("a cell that passes without a framework", () => {
             cells.filter((_, i) => plans[i]?.shard === shard),
             { strict, total: cells.length },
           );
-          return { folder: String(shard), report: readRunReport(out) };
+          return { folder: String(shard), report: readRunReport(out.path) };
         });
-        assert.deepEqual(mergeReports(shards, out), run(cells, { strict }));
+        assert.deepEqual(mergeReports(shards, out.path), run(cells, { strict }));
       }),
       { numRuns: 60 },
     );

@@ -14,7 +14,7 @@ import type { ClusterPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 const spec = clusterSpec({
   name: "cloud",

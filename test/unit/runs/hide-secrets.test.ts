@@ -13,7 +13,7 @@ import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../core/redaction/filter";
 import { evidence } from "../evidence/fixtures";
 import { clusterSpec } from "../fixtures";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 const value = 'hush "é" <hush>';
 

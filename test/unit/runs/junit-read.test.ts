@@ -5,7 +5,7 @@ import { readJunit } from "../../../automation/runs/junit/junit-read";
 import { redactResult } from "../../../automation/runs/results/redact-results";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../core/redaction/redact";
-import { useScratch } from "../scratch";
+import { useScratch } from "../../helpers/scratch";
 
 const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text));
 

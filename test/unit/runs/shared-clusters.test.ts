@@ -10,7 +10,7 @@ import { ownProcess } from "../../../core/system/process-name";
 import type { CellSpec } from "../../../core/model/spec/spec";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { matrix, matrixFile } from "../config/problems";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 function cellsOf(when = "every"): readonly CellSpec[] {
   const axes = 'axes: { mesos: ["1.8.1", "1.11.0"], drill: [message-lost, scheduler-dies, none] }';

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { turnToReset } from "../../../automation/clusters/warm/slots";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 describe("turns to reset a warm cluster", () => {
   let cleanUp: DisposableStack;

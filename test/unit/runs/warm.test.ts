@@ -23,7 +23,7 @@ import { runReportSchema } from "../../../automation/report/run-report";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { placedCell, runReport } from "../report/fixtures";
 import type { WarmState } from "../../../core/records/record-kinds";
-import { useStateFolder } from "../scratch";
+import { useStateFolder } from "../../helpers/scratch";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";

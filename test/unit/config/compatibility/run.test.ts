@@ -5,7 +5,7 @@ import { runMatrixSpec } from "../../../../automation/runs/run";
 import type { RunReport } from "../../../../automation/report/run-report";
 import type { RunEvent } from "../../../../automation/runs/events";
 import { matrix, matrixFile } from "../problems";
-import { useScratch } from "../../scratch";
+import { useScratch } from "../../../helpers/scratch";
 
 const refusedFile = matrixFile(
   "mesos: { image: simulator }\nagents: [{ version: 0.28.3 }]",

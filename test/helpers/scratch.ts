@@ -1,6 +1,6 @@
 // Hooks that give the tests of a `describe` a temporary folder or other environment variables.
-import { Folder, Scratch } from "../helpers/harness";
-import { withEnv } from "../helpers/with-env";
+import { Folder, Scratch } from "./harness";
+import { withEnv } from "./with-env";
 
 /** Whether each test gets its own, or all tests of the `describe` share one. */
 type Scope = "test" | "suite";
@@ -14,7 +14,7 @@ class CurrentFolder extends Folder {
   }
 }
 
-/** Creates an empty folder. It is removed before the closing hooks that are declared after this call. */
+/** Creates an empty folder. It is removed after the closing hooks of the `describe`, which can therefore use it. */
 export function useScratch(scope: Scope = "test"): Folder {
   const folder = new CurrentFolder();
   useDisposable(scope, () => (folder.current = new Scratch()));
@@ -33,10 +33,14 @@ export function useEnv(variables: () => Parameters<typeof withEnv>[0], scope: Sc
 }
 
 function useDisposable(scope: Scope, create: () => Disposable): void {
-  const [atStart, atEnd] = scope === "test" ? [beforeEach, afterEach] : [before, after];
+  const atStart = scope === "test" ? beforeEach : before;
+  const atEnd = scope === "test" ? "afterEach" : "afterAll";
   let created: Disposable | undefined;
+  // Mocha runs hooks in the order of their declaration, so the closing hook is declared only when the suite starts.
+  before(function () {
+    this.runnable().parent?.[atEnd](() => created?.[Symbol.dispose]());
+  });
   atStart(() => {
     created = create();
   });
-  atEnd(() => created?.[Symbol.dispose]());
 }
