@@ -11,7 +11,7 @@ import { readNode, writeNode } from "../helpers/zookeeper-client";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { succeeds, Workstation } from "../lab/workstation";
+import { Workstation } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
 import {
   cli,
@@ -21,6 +21,7 @@ import {
   type Running,
   Scratch,
   start,
+  succeeds,
   uniqueName,
 } from "../helpers/harness";
 import { clusterFile, everythingIn, opaqueBackend, targetIn } from "../helpers/team";

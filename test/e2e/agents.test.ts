@@ -7,10 +7,9 @@ import {
   launchWith,
   newVolume,
   sameVolume,
-  succeeds,
   volumeOwner,
 } from "../helpers/agent-cluster";
-import { labelled } from "../helpers/harness";
+import { labelled, succeeds } from "../helpers/harness";
 
 describe("an agent that runs Docker tasks", () => {
   let cluster: AgentCluster;
@@ -51,7 +50,7 @@ describe("an agent that runs Docker tasks", () => {
       );
       assert.doesNotMatch(stderr, /^\s+at /m);
     }
-    const { stdout } = await succeeds(cluster.run("start", "agent-1"));
+    const stdout = await succeeds(cluster.run("start", "agent-1"));
     assert.equal(stdout, `started agent-1-docker, agent-1; ${cluster.name} is ready\n`);
   });
 
@@ -109,7 +108,7 @@ describe("the readiness task @long", () => {
     const agents = [{ resources: "cpus(web):1;mem(web):128" }, { resources: "cpus:0.05;mem:32" }];
     const mesos = { version: "1.4.3", image: "apache" };
     await succeeds(cluster.up({ mesos, masters: { flags }, agents }));
-    const { stdout } = await succeeds(cluster.run("status", "--task"));
+    const stdout = await succeeds(cluster.run("status", "--task"));
     assert.match(stdout, /is ready for tasks/);
   });
 });

@@ -13,7 +13,7 @@ import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { needsLab } from "../helpers/needs";
 import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
-import { cli, clusterText, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, quietOptions, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 import { engineSocket } from "../../core/model/node-paths";
@@ -129,8 +129,7 @@ describe("mesos-matrix resource usage", () => {
 
   const costs = async (words: readonly string[], limits: Limits): Promise<void> => {
     writeFileSync(log, "");
-    const { code, stderr } = await cli(words, { env });
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(words, { env }));
     const lines = readFileSync(log, "utf8").trim().split("\n");
     const all = lines
       .filter((line) => !unrelatedRequest.test(line))

@@ -3,7 +3,7 @@ import { docker } from "../../core/engine/docker";
 import { TestScheduler } from "../helpers/scheduler";
 import { TestStack } from "../helpers/stack";
 import { matrixFile } from "../helpers/matrix-file";
-import { cli, labelled, patient, Scratch, uniqueName } from "../helpers/harness";
+import { cli, labelled, patient, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 interface Printed {
   readonly leader: { readonly published: string };
@@ -86,8 +86,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
       assert.equal(again.code, 0, again.stderr);
       assert.doesNotMatch(again.stderr, /containers/, "no container was created");
     } finally {
-      const down = await cli(["down", name]);
-      assert.equal(down.code, 0, down.stderr);
+      await succeeds(cli(["down", name]));
     }
     assert.deepEqual(await tasksOf(name), []);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);

@@ -5,7 +5,7 @@ import { assertRecovers, assertUndone, inEffect, patientCluster } from "../helpe
 import { killWithWatchdog, marksOn } from "../helpers/drills/marks";
 import { bringUp } from "../helpers/drills/scenes";
 import { until } from "../helpers/until";
-import { cli, uniqueName } from "../helpers/harness";
+import { cli, succeeds, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
 
 // Both signals lead to the same code that undoes a fault, so each kind of fault gets only one of them.
@@ -44,8 +44,7 @@ describe("a fault in a running cluster", function () {
     }
     assert.match((await cli(["gc", name, "--dry-run"])).stdout, /undone/);
     assert.deepEqual(await marksOn(name), ["agent-1 filtered"]);
-    const collected = await cli(["gc", name]);
-    assert.equal(collected.code, 0, collected.stderr);
+    await succeeds(cli(["gc", name]));
     await assertRecovers(name, "agent-partitioned");
   });
 });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, objectsOfRun, reportOf, root, Scratch } from "../helpers/harness";
+import { cli, labelled, objectsOfRun, reportOf, root, Scratch, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 
@@ -87,8 +87,7 @@ needsClusters(3).describe("a failed matrix cell", function () {
       new RegExp(`^${name} .*kept by run ${report.run} in .*/${path.basename(root)}$`, "m"),
     );
     for (const one of ["1.11.0", "1.4.3"]) {
-      const down = await cli(["down", cell(one).name]);
-      assert.equal(down.code, 0, down.stderr);
+      await succeeds(cli(["down", cell(one).name]));
     }
     assert.deepEqual(await objectsOfRun(report.run), []);
     await assert.rejects(docker(["volume", "inspect", `${name}-kept`]));

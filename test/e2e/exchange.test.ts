@@ -32,6 +32,7 @@ import {
   quietOptions,
   reportOf,
   Scratch,
+  succeeds,
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -47,8 +48,7 @@ const secrets = { DECLARED: "a-declared-secret", PASSWORD: "an-undeclared-passwo
 
 async function runCell(scratch: Folder, matrix: string, ...flags: string[]): Promise<Recorded> {
   const args = ["run", scratch.file("matrix.yaml", matrix), "--out", scratch.path, "--json", ...flags];
-  const { code, stdout, stderr } = await cli(args, { env: secrets, seconds: 500 });
-  assert.equal(code, 0, stderr + stdout);
+  const stdout = await succeeds(cli(args, { env: secrets, seconds: 500 }));
   const { run, cells } = reportOf(stdout);
   const file = scratch.at(run, cells[0]!.name, exchangeFile);
   return { cell: cells[0]!, file, exchange: readExchange(file) };

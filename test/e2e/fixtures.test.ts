@@ -6,7 +6,7 @@ import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
-import { root, type Ended } from "../helpers/harness";
+import { root, type Ended, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const { toolPrograms } = createRequire(__filename)(
@@ -150,8 +150,7 @@ describe("the example fixtures", function () {
       test: { timeout: "12m" },
     };
     project.scratch.file("matrix.yaml", matrixFile(matrix));
-    const { code, stdout, stderr } = await project.cli("run", "matrix.yaml", "--verbose");
-    assert.equal(code, 0, stdout + stderr);
+    await succeeds(project.cli("run", "matrix.yaml", "--verbose"));
     const state = JSON.parse(readFileSync(project.scratch.at("state.json"), "utf8")) as MasterState;
     const seen = [...state.frameworks, ...state.completed_frameworks].map(({ name }) => name);
     assert.deepEqual(seen.sort(), names.toSorted());
@@ -189,8 +188,7 @@ describe("the example fixtures, with a script in place of lend", function () {
   async function run(project: Project, name: Example, command: readonly string[]): Promise<void> {
     const line = ["sh", "-c", 'PATH="$0:$PATH" exec "$@"', project.scratch.path, ...command];
     using test = new Borrower(project, line, project.scratch.at(name));
-    const { code, stdout, stderr } = await test.ended;
-    assert.equal(code, 0, stdout + stderr);
+    await succeeds(test.ended);
   }
 
   it("keeps Go from replaying a pass", async () => {

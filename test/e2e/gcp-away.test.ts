@@ -6,7 +6,7 @@ import { ownProcess } from "../../core/system/process-name";
 import { preparedCluster } from "../helpers/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";
 import { gcpTarget } from "../unit/gcp-fixtures";
-import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 /**
  * These tests use only the cluster's local metadata file. The cluster's machines do not respond, and Google
@@ -72,8 +72,7 @@ describe("an unreachable cluster on Google Cloud", () => {
     const own = new RegExp(`^(${name}|${pool}|${guest}):.*`, "gm");
     const gc = async () => (await cli(["gc", "--dry-run"], { env })).stdout.match(own)?.join("\n") ?? "";
     assert.match(await gc(), /is dead/);
-    const { code, stderr } = await cli(["extend", guest, "--ttl", "2h"], { env });
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["extend", guest, "--ttl", "2h"], { env }));
     assert.doesNotMatch(await gc(), /is dead/);
   });
 

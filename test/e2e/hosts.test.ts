@@ -8,7 +8,7 @@ import { Lab } from "../lab/lab";
 import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
 import { needsLab } from "../helpers/needs";
-import { cli, patient, start, uniqueName } from "../helpers/harness";
+import { cli, patient, start, succeeds, uniqueName } from "../helpers/harness";
 import { inOrder, standsAlone } from "../helpers/in-order";
 import { until } from "../helpers/until";
 
@@ -84,8 +84,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
 
   it("replaces only the agent whose attributes changed", async () => {
     const before = await ids();
-    const up = await cli(["up", "--yes", cluster(`${three}\n  ${agents("b")}`)], { seconds: 600 });
-    assert.equal(up.code, 0, up.stderr);
+    await succeeds(cli(["up", "--yes", cluster(`${three}\n  ${agents("b")}`)], { seconds: 600 }));
     const after = await ids();
     const changed = [...after].filter(([key, id]) => before.get(key) !== id).map(([key]) => key);
     assert.deepEqual(changed, [`${name}-agent-2-1`]);
@@ -188,14 +187,12 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     } finally {
       await lab.host(2).startEngine();
     }
-    const again = await cli(["up", "--yes", file], { seconds: 600 });
-    assert.equal(again.code, 0, again.stderr);
+    await succeeds(cli(["up", "--yes", file], { seconds: 600 }));
     assert.equal((await ids()).size, 16);
   });
 
   it("removes all cluster resources from every host", async () => {
-    const down = await cli(["down", name], { seconds: 600 });
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli(["down", name], { seconds: 600 }));
     assert.deepEqual(await traces(), []);
   });
 
@@ -204,8 +201,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
 
     it("starts twenty containers on one host without exceeding sshd's default limits", async () => {
       const many = cluster('agents: [{ count: 18, resources: "cpus:0.1;mem:32" }]', [2]);
-      const up = await cli(["up", many], { seconds: 600 });
-      assert.equal(up.code, 0, up.stderr);
+      await succeeds(cli(["up", many], { seconds: 600 }));
       assert.equal((await containers(lab.host(2))).length, 20);
     });
 
@@ -233,8 +229,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
         assert.equal(down.code, 1, down.stderr);
         assert.match(down.stderr, /host h4 .*cannot be reached.*--forget-host h4/s);
         assert.deepEqual(await containers(lab.host(3)), []);
-        const forgotten = await cli(["down", name, "--forget-host", "h4"], { seconds: 600 });
-        assert.equal(forgotten.code, 0, forgotten.stderr);
+        await succeeds(cli(["down", name, "--forget-host", "h4"], { seconds: 600 }));
       } finally {
         lab.host(4).cable("up");
       }

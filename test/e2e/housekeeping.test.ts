@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
 import { ownProcess } from "../../core/system/process-name";
 import { docker } from "../../core/engine/docker";
-import { cli, clusterText, labelled, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 interface Listed {
@@ -17,8 +17,7 @@ interface Listed {
 }
 
 async function listed(env: Readonly<Record<string, string>>): Promise<Listed[]> {
-  const { code, stdout, stderr } = await cli(["ls", "--json"], { env });
-  assert.equal(code, 0, stderr);
+  const stdout = await succeeds(cli(["ls", "--json"], { env }));
   return JSON.parse(stdout) as Listed[];
 }
 
@@ -73,8 +72,7 @@ describe("mesos-matrix housekeeping", function () {
   before(async () => {
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast", ttl: "2h" };
     const file = scratch.file("c.yaml", clusterText(cluster, live));
-    const { code, stderr } = await cli(["up", file], { env });
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["up", file], { env }));
     const past = "2020-01-01T00:00:00.000Z";
     const future = "2099-01-01T00:00:00.000Z";
     await remains(expired, { cluster: expired, run: "aaaa", cell: expired, expires: past });
@@ -202,8 +200,7 @@ describe("mesos-matrix housekeeping", function () {
       assert.match(dry.stdout, new RegExp(`^${name}: would be removed`, "m"));
     assert.equal((await labelled(`mesos-matrix.cluster=${expired}`)).length, 3, "nothing is removed yet");
 
-    const { code, stdout, stderr } = await cli(["gc", live, expired, ownerless, foreign, other], { env });
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(cli(["gc", live, expired, ownerless, foreign, other], { env }));
     assert.match(stdout, new RegExp(`^${expired}: removed: it expired at 2020-01-01`, "m"));
     assert.match(stdout, new RegExp(`^${ownerless}: removed: its runner, process \\d+, is dead`, "m"));
     assert.match(stdout, new RegExp(`^${live}: stays: it lives until`, "m"));
@@ -230,8 +227,7 @@ describe("mesos-matrix housekeeping", function () {
     assert.equal(up.code, 0, up.stderr);
     const stacks = path.join(backend, ".pulumi", "stacks", "mesos-matrix");
     assert.ok(readdirSync(stacks).includes(`${name}.json`));
-    const down = await cli([...flags, "down", name], { env });
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli([...flags, "down", name], { env }));
     assert.ok(!existsSync(path.join(stacks, `${name}.json`)));
     const bad = await cli(["--backend", "nonsense", "ls"], { env });
     assert.equal(bad.code, 2);
@@ -260,7 +256,6 @@ describe("the lock on an output folder", function () {
     assert.ok(!existsSync(path.join(out, ".lock")));
     // A lock that a killed runner left behind must not block a new run.
     writeFileSync(path.join(out, ".lock"), JSON.stringify({ process: deadProcess() }));
-    const third = await cli(["run", file, "--out", out, "--dry-run"]);
-    assert.equal(third.code, 0, third.stderr);
+    await succeeds(cli(["run", file, "--out", out, "--dry-run"]));
   });
 });

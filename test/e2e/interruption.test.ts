@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { leftoverProcessesOf, workerOf } from "../../core/system/leftover-processes";
 import { eventually } from "../helpers/mesos";
 import { needsClusters, needsRoot } from "../helpers/needs";
-import { cli, clustersIn, objectsOfRun, reportOf, Scratch, start } from "../helpers/harness";
+import { cli, clustersIn, objectsOfRun, reportOf, Scratch, start, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 describe("an interrupted mesos-matrix run", function () {
@@ -35,8 +35,7 @@ describe("an interrupted mesos-matrix run", function () {
     for (const name of left) assert.ok(listed.includes(` ${name}`), `${name} is not in: ${listed}`);
     const [, command = ""] = /remove it with: \S*mesos-matrix (down \S+)/.exec(stderr) ?? [];
     assert.deepEqual(leftoverProcessesOf(cell.name), []);
-    const down = await cli(command.split(" "));
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli(command.split(" ")));
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 

@@ -7,7 +7,7 @@ import { withCluster } from "../../automation/library/cluster";
 import { parseCluster } from "../../core/config/cluster/cluster-file";
 import { finish } from "../lab/run";
 import { needsRoot } from "../helpers/needs";
-import { cli, quietOptions, reportOf, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, reportOf, root, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const checks = path.join(root, "test/soak/libmesos");
@@ -78,8 +78,7 @@ describe("a JVM framework @soak", function () {
   this.timeout(900_000);
 
   before(async () => {
-    const { code, stdout, stderr } = await start(["test/soak/libmesos/build.sh"]).ended;
-    assert.equal(code, 0, stdout + stderr);
+    await succeeds(start(["test/soak/libmesos/build.sh"]).ended);
   });
 
   it('can be tested on two Mesos releases using only the "init" and "run" commands', async () => {

@@ -6,7 +6,7 @@ import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
-import { clusterText, labelled, uniqueName } from "../helpers/harness";
+import { clusterText, labelled, succeeds, uniqueName } from "../helpers/harness";
 
 const mesos = { version: "1.11.0", image: "apache" };
 
@@ -112,8 +112,7 @@ describe("the lifetime of a cluster from up", function () {
 
       const containers = () => docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${name}`]);
       const upFor = async (hours: number): Promise<string> => {
-        const { code, stderr } = await project.cli("up", file, "--ttl", `${hours}h`);
-        assert.equal(code, 0, stderr);
+        await succeeds(project.cli("up", file, "--ttl", `${hours}h`));
         assert.equal(await hoursLeft(project, name), hours);
         assert.match(await wouldRemove(), /: stays: /);
         return containers();

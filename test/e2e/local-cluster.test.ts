@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
-import { cli, clusterText, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { withImages } from "../helpers/with-images";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { inOrder } from "../helpers/in-order";
@@ -60,8 +60,7 @@ describe("mesos-matrix with a local cluster", function () {
 
   it("restarts a manually stopped container when the up command runs again", async () => {
     await docker(["stop", "--time", "0", `${name}-agent-1`]);
-    const { code, stderr } = await cli(["up", ...up, "--name", name]);
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["up", ...up, "--name", name]));
     assert.match((await cli(["status", name])).stdout, /^agent-1 +running/m);
   });
 
@@ -107,8 +106,7 @@ describe("mesos-matrix with a local cluster", function () {
   it("upgrades Mesos inside the same containers", async () => {
     const ids = () => docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${name}`]);
     const before = await ids();
-    const { code, stderr } = await cli(["upgrade", name, "--to", "1.11.0"]);
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["upgrade", name, "--to", "1.11.0"]));
     assert.equal(await ids(), before);
     const state = await leadingState([await addressOf(`${name}-master-1`, 5050)]);
     assert.deepEqual([state?.version, state?.slaves.map(({ version }) => version)], ["1.11.0", ["1.11.0"]]);

@@ -3,7 +3,16 @@ import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../core/engine/docker";
 import { addressOf, eventually } from "../helpers/mesos";
 import { TestStack } from "../helpers/stack";
-import { cli, labelled, objectsOfRun, patient, reportOf, Scratch, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  labelled,
+  objectsOfRun,
+  patient,
+  reportOf,
+  Scratch,
+  succeeds,
+  uniqueName,
+} from "../helpers/harness";
 import { webTask } from "../helpers/web-task";
 import { inOrder } from "../helpers/in-order";
 
@@ -125,8 +134,7 @@ describe("a cluster with two Marathon instances and apps", function () {
       endpoints.marathon?.all.find(({ key }) => key !== endpoints.marathon?.leader?.key)?.key ?? "";
     const container = `${name}-${standby}`;
     const before = await restartsOf(container);
-    const killed = await cli(["kill", name, standby]);
-    assert.equal(killed.code, 0, killed.stderr);
+    await succeeds(cli(["kill", name, standby]));
     // Also compare the timestamps. Otherwise, on a slow machine, the test could pass even if the command did
     // not wait for the session to expire.
     const times = await docker([
@@ -138,8 +146,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     ]);
     const [ended = 0, started = 0] = times.trim().split(" ").map(Date.parse);
     assert.ok(started - ended >= 2000, `Marathon was down for at least its 2 s session timeout: ${times}`);
-    const waitResult = await cli(["wait", name]);
-    assert.equal(waitResult.code, 0, waitResult.stderr);
+    await succeeds(cli(["wait", name]));
     assert.ok((await restartsOf(container)) <= before, "Marathon did not exit with code 104");
   });
 
@@ -151,8 +158,7 @@ describe("a cluster with two Marathon instances and apps", function () {
       ["kill", name, "leader"],
       ["wait", name],
     ]) {
-      const { code, stderr } = await cli(command);
-      assert.equal(code, 0, stderr);
+      await succeeds(cli(command));
     }
     assert.ok((await restartsOf(leader)) > restarts);
     assert.deepEqual(
@@ -267,8 +273,7 @@ describe("a matrix with a Marathon axis @soak", function () {
         test: { command: ["node", "-e", script], timeout: "1m" },
       }),
     );
-    const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
-    assert.equal(code, 0, stderr + stdout);
+    const stdout = await succeeds(cli(["run", file, "--out", scratch.path, "--json"]));
     const report = reportOf(stdout);
     assert.deepEqual(
       report.cells.map(({ displayName, verdict }) => [displayName, verdict]),

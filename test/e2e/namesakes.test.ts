@@ -6,9 +6,9 @@ import { until } from "../helpers/until";
 import type { LabHost } from "../lab/host";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { succeeds, Workstation } from "../lab/workstation";
+import { Workstation } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
-import { type Ended, root, uniqueName } from "../helpers/harness";
+import { type Ended, root, succeeds, uniqueName } from "../helpers/harness";
 import { clusterFile, everythingIn, now, targetIn, writeProgram } from "../helpers/team";
 
 /** Launches a task that outlives its scheduler. */

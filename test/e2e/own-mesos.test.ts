@@ -6,7 +6,7 @@ import { zookeeperImage } from "../../core/images/sources/zookeeper";
 import { useScratch } from "../helpers/scratch";
 import { finish } from "../lab/run";
 import { composeProgram, withCompose, writeFiles } from "../helpers/compose-project";
-import { cli, type Ended, quietOptions, reportOf, uniqueName } from "../helpers/harness";
+import { cli, type Ended, quietOptions, reportOf, succeeds, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 const ownVersion = "1.7.3";
@@ -120,8 +120,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
     const file = scratch.at("itest", "docker-compose.yml");
     const compose = [composeProgram(), "--file", file, "--project-name", uniqueName("own")];
     try {
-      const up = await finish([...compose, "up", "--detach"], { seconds: 200 });
-      assert.equal(up.code, 0, up.stderr);
+      await succeeds(finish([...compose, "up", "--detach"], { seconds: 200 }));
       const seen = await finish([...compose, "exec", "-T", "scheduler", "sh", "-c", awaitResult], {
         seconds: 200,
       });

@@ -6,7 +6,7 @@ import { codeBlocks, read, withoutCodeBlocks } from "../helpers/docs/pages";
 import { useScratch } from "../helpers/scratch";
 import { load } from "../unit/setup/machine";
 import { githubLines } from "../helpers/ci-examples";
-import { labelled, root, uniqueName } from "../helpers/harness";
+import { labelled, root, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { outside } from "../helpers/outside";
 import { needsClusters } from "../helpers/needs";
@@ -52,8 +52,7 @@ describe("the npm package installed in an empty project", function () {
     // Pin the SDK, so that a release of Pulumi cannot fail CI. The suite `install` tries both ends of its range.
     const sdk = `@pulumi/pulumi@${(load("core/launch/layout.js") as { versions: { pulumi: string } }).versions.pulumi}`;
     const install = ["npm", "install", "--no-audit", "--no-fund", tarball, sdk, "typescript@5.9.3"];
-    const { code, stderr } = await outside(project, install);
-    assert.equal(code, 0, stderr);
+    await succeeds(outside(project, install));
     const note = path.join(project, "node_modules", "mesos-matrix", "examples", "ci", "gitlab-note.js");
     assert.ok(existsSync(note), "the package has the script that the GitLab example runs");
   });
@@ -209,8 +208,7 @@ describe("the npm package installed in an empty project", function () {
     for (const folder of ["scripts", "node-framework"])
       cpSync(example(folder), path.join(project, folder), { recursive: true });
     assert.ok(readFileSync(example("scripts", file), "utf8").trimEnd().split("\n").length <= 30);
-    const { code, stdout, stderr } = await outside(project, ["node", ...runner, path.join("scripts", file)]);
-    assert.equal(code, 0, stderr + stdout);
+    const stdout = await succeeds(outside(project, ["node", ...runner, path.join("scripts", file)]));
     return stdout;
   }
 
@@ -287,8 +285,7 @@ describe("the npm package installed in an empty project", function () {
 
   it("provides a temporary cluster for the released Mocha example @soak", async () => {
     cpSync(userProgram("released-mocha.js"), path.join(project, "cluster.test.js"));
-    const { code, stdout, stderr } = await outside(project, ["node", mocha, "cluster.test.js"]);
-    assert.equal(code, 0, stderr + stdout);
+    const stdout = await succeeds(outside(project, ["node", mocha, "cluster.test.js"]));
     assert.match(stdout, /1 passing/);
     const left = (await labelled()).filter((name) => name.startsWith("cluster-"));
     assert.deepEqual(left, []);

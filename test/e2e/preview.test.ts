@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
 import { docker } from "../../core/engine/docker";
-import { cli, labelled, neverRegisters, Scratch, uniqueName, vendorMesos } from "../helpers/harness";
+import {
+  cli,
+  labelled,
+  neverRegisters,
+  Scratch,
+  succeeds,
+  uniqueName,
+  vendorMesos,
+} from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { TestStack } from "../helpers/stack";
@@ -49,8 +57,7 @@ describe("mesos-matrix preview", function () {
   it('shows no changes immediately after "up"', async () => {
     const file = write(agents("a"));
     assert.equal((await cli(["up", file])).code, 0);
-    const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(cli(["preview", file, "--detailed-exitcode"]));
     assert.match(stdout, /against what is deployed: no change$/m);
   });
 
@@ -87,8 +94,7 @@ describe("mesos-matrix preview", function () {
 
     const confirmed = write(`${agents("b")}\nconfirm: [tasks-lost]`);
     assert.equal((await cli(["preview", confirmed, "--detailed-exitcode"])).code, 10);
-    const up = await cli(["up", confirmed]);
-    assert.equal(up.code, 0, up.stderr);
+    await succeeds(cli(["up", confirmed]));
     assert.notEqual(await agentId(), before);
     assert.equal((await cli(["preview", confirmed, "--detailed-exitcode"])).code, 0);
   });

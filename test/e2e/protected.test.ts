@@ -3,12 +3,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { StackState } from "../../core/pulumi/state";
 import { docker } from "../../core/engine/docker";
-import { cli, type Ended, labelled, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, type Ended, labelled, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { clusterFile } from "../helpers/team";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
 import { run } from "../lab/run";
-import { succeeds } from "../lab/workstation";
 
 describe("a lasting cluster in a team's folder", function () {
   this.timeout(600_000);

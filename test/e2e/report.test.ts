@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { writeReports } from "../../automation/runs/results/run-folder";
 import { sampleReport } from "../unit/report/fixtures";
-import { cli, forbidDocker, Scratch } from "../helpers/harness";
+import { cli, forbidDocker, Scratch, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 describe("mesos-matrix reporting", function () {
@@ -12,8 +12,7 @@ describe("mesos-matrix reporting", function () {
     writeReports(sampleReport(), scratch.path);
     const formats = { json: "report.json", junit: "junit.xml", markdown: "report.md", html: "report.html" };
     for (const [format, file] of Object.entries(formats)) {
-      const { code, stdout, stderr } = await cli(["report", scratch.path, "--format", format]);
-      assert.equal(code, 0, stderr);
+      const stdout = await succeeds(cli(["report", scratch.path, "--format", format]));
       assert.equal(stdout, readFileSync(scratch.at(file), "utf8"), format);
     }
     const table = await cli(["report", scratch.path]);

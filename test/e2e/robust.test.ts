@@ -14,6 +14,7 @@ import {
   reportOf,
   Scratch,
   start,
+  succeeds,
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -68,8 +69,7 @@ describe("mesos-matrix under adverse conditions", function () {
       const state = path.join(stateDir(), "pulumi", ".pulumi", "stacks", "mesos-matrix", `${name}.json`);
       assert.ok(existsSync(state));
       writeFileSync(state, "");
-      const { code, stderr } = await cli(["down", name]);
-      assert.equal(code, 0, stderr);
+      await succeeds(cli(["down", name]));
       assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
       assert.equal(existsSync(state), false);
       assert.equal((await cli(["ls"])).stdout.includes(name), false);
@@ -153,8 +153,7 @@ describe("mesos-matrix under adverse conditions", function () {
     scratch.file("asked", "");
     assert.equal(down.code, 3, down.stderr);
     assert.match(down.stderr, /is in use by process \d+/);
-    const { code, stdout, stderr } = await running.ended;
-    assert.equal(code, 0, stderr + stdout);
+    const stdout = await succeeds(running.ended);
     assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 });

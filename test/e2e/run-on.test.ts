@@ -9,7 +9,7 @@ import { BuildError } from "../../core/images/build/build-error";
 import { buildOnce } from "../../core/images/build/build-once";
 import { localBase } from "../../core/images/debian-base";
 import { docker } from "../../core/engine/docker";
-import { cli, quietOptions, reportOf, root, start, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, reportOf, root, start, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { eventually } from "../helpers/mesos";
@@ -155,13 +155,10 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
       assert.ok(kept && reason.includes("code 7"), stderr);
       assert.match((await cli(["logs", name, "agent-1"], { env })).stdout, /TASK_FINISHED/);
       assert.match((await cli(["ls"], { env })).stdout, new RegExp(`^${name} .* lab1 +kept`, "m"));
-      const status = await cli(["status", name], { env });
-      assert.equal(status.code, 0, status.stdout + status.stderr);
-      const connected = await cli(["connect", name, "--", ...framework], { env });
-      assert.equal(connected.code, 0, connected.stdout + connected.stderr);
+      await succeeds(cli(["status", name], { env }));
+      await succeeds(cli(["connect", name, "--", ...framework], { env }));
     } finally {
-      const down = await cli(["down", name], { env });
-      assert.equal(down.code, 0, down.stderr);
+      await succeeds(cli(["down", name], { env }));
     }
     assert.deepEqual(await leftovers(), []);
   });

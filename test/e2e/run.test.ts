@@ -17,6 +17,7 @@ import {
   reportOf,
   Scratch,
   start,
+  succeeds,
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -117,11 +118,9 @@ describe("mesos-matrix run", function () {
     assert.equal(left.containers, 3);
 
     const quick = scratch.file("q.yaml", matrixFile({ command: ["true"] }));
-    const next = await cli(["run", quick, "--out", scratch.path, "--json"]);
-    assert.equal(next.code, 0, next.stderr);
+    await succeeds(cli(["run", quick, "--out", scratch.path, "--json"]));
 
-    const down = await cli(["down", left.name]);
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli(["down", left.name]));
     assert.deepEqual(await objectsOfRun(left.run), []);
     assert.deepEqual(leftoverProcessesOf(left.name), []);
     const after = await cli(["ls", "--json"]);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { beginReports } from "../../automation/runs/results/run-folder";
 import { cellResult, runReport } from "../unit/report/fixtures";
-import { cli, forbidDocker, Scratch } from "../helpers/harness";
+import { cli, forbidDocker, Scratch, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const versions = ["1.4.3", "1.8.1", "1.11.0"];
@@ -29,8 +29,7 @@ describe("mesos-matrix run with cell selection options", function () {
     beginReports(runReport(before.map((cell, i) => cellResult({ ...cell, name: `c-${i}` }))), earlier);
     const out = scratch.at("out");
     const flags = ["--dry-run", "--only", "mesos=1.4*", "--only", "mesos=1.8.1", "--timings", earlier];
-    const { code, stdout, stderr } = await cli(["run", file, "--out", out, ...flags], { env });
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(cli(["run", file, "--out", out, ...flags], { env }));
     assert.match(
       stdout,
       /^m: 2 cells, \d at once; nothing is started\n {2}mesos=1\.8\.1 {2}50 s the last time\n {2}mesos=1\.4\.3 {2}20 s/,

@@ -19,6 +19,7 @@ import {
   type Running,
   Scratch,
   start,
+  succeeds,
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -89,8 +90,7 @@ describe("startCluster", () => {
     const command = ["node", project.file("test.mjs", test)];
     project.file("matrix.yaml", matrixFile({ command, versions: ["1.4.3"], test: { framework: false } }));
     const [script = ""] = codeBlocks(read("docs/scripts.md"), "js");
-    const { code, stdout, stderr } = await runScript(project, script).ended;
-    assert.equal(code, 0, stdout + stderr);
+    await succeeds(runScript(project, script).ended);
   });
 
   it("keeps a killed leader down, follows the new one, and stops with its scope @long", async () => {

@@ -7,7 +7,16 @@ import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
 import { until } from "../helpers/until";
 import { run } from "../lab/run";
-import { cli, clustersIn, clusterText, reportOf, Scratch, start, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  clustersIn,
+  clusterText,
+  reportOf,
+  Scratch,
+  start,
+  succeeds,
+  uniqueName,
+} from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { type Planted, plantedValues } from "../helpers/secrets-client";
 
@@ -198,8 +207,7 @@ describe("a secret in the config", function () {
       env: { MESOS_ACLS: { secret: { env: "PLANTED" } }, ...login },
     });
     try {
-      const { code, stderr } = await cli(["up", file], { env: { PLANTED: acls, LOGIN: `ops ${secret}` } });
-      assert.equal(code, 0, stderr);
+      await succeeds(cli(["up", file], { env: { PLANTED: acls, LOGIN: `ops ${secret}` } }));
       const contents = await docker(["exec", `${name}-master-1`, "cat", "/etc/mesos-matrix/MESOS_ACLS"]);
       assert.equal(contents, acls);
       assert.deepEqual(holders(stateDir(), secret), []);

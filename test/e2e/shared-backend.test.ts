@@ -9,9 +9,9 @@ import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
-import { succeeds, Workstation } from "../lab/workstation";
+import { Workstation } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
-import { uniqueName } from "../helpers/harness";
+import { succeeds, uniqueName } from "../helpers/harness";
 import { clusterFile, everythingIn, opaqueBackend, targetIn } from "../helpers/team";
 
 const name = uniqueName("team");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { cli, clusterText, reportOf, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, reportOf, start, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { useScratch } from "../helpers/scratch";
@@ -89,8 +89,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
     await lab.host(1).powerOn();
     assert.notEqual(await traces(1), "");
     const remedy = /mesos-matrix (down \S+ --without-state --file) MATRIX_FILE/.exec(stderr)![1]!;
-    const down = await cli([...remedy.split(" "), args[1]!], { seconds: 120 });
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli([...remedy.split(" "), args[1]!], { seconds: 120 }));
     assert.equal(await traces(1), "");
   });
 
@@ -136,8 +135,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
         assert.ok(shared.stderr.includes(`warning: ${first} holds port 60001 on h1`), shared.stderr);
         assert.match(shared.stderr, /is not ready: the load balancer cannot bind port 60001 for \/web/);
         assert.equal(shared.code, 4);
-        const moved = await up(second, 60_002);
-        assert.equal(moved.code, 0, moved.stderr);
+        await succeeds(up(second, 60_002));
 
         // Unlike a new cluster, one that is updated stays when it is not ready.
         assert.equal((await up(second, 60_001)).code, 4);

@@ -9,7 +9,7 @@ import { Lab } from "../lab/lab";
 import { tracesOn } from "../lab/user-ssh";
 import { needsLab, needsRoot } from "../helpers/needs";
 import { SmallDisk } from "../helpers/small-disk";
-import { cli, clusterText, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 const mesos = { version: "1.11.0", image: "apache" };
 
@@ -17,8 +17,7 @@ const mesos = { version: "1.11.0", image: "apache" };
 async function runOn(disk: SmallDisk, ...args: string[]): Promise<string> {
   const env = { XDG_STATE_HOME: disk.path, PULUMI_BACKEND_URL: "", TMPDIR: disk.at("tmp") };
   mkdirSync(env.TMPDIR, { recursive: true });
-  const { code, stdout, stderr } = await cli(args, { env, seconds: 600 });
-  assert.equal(code, 0, stdout + stderr);
+  const stdout = await succeeds(cli(args, { env, seconds: 600 }));
   return stdout;
 }
 

@@ -7,7 +7,7 @@ import { createTestContainer } from "../../automation/runs/test/test-container";
 import { docker } from "../../core/engine/docker";
 import { Addresses } from "../../core/model/subnet";
 import type { ClusterPlan } from "../../core/model/plan";
-import { cli, root, Scratch, tearDown, uniqueName } from "../helpers/harness";
+import { cli, root, Scratch, succeeds, tearDown, uniqueName } from "../helpers/harness";
 import { run } from "../lab/run";
 import { split } from "../helpers/service-steps";
 import { nameSteps, probe, probedCluster, type Caller } from "../helpers/task-names";
@@ -47,8 +47,7 @@ describe("a local cluster with Mesos-DNS on 1.11.0, seen from inside", () => {
     const script = `#!/bin/sh\necho "$1" >>"$0.calls"\nexec ${run("which", "docker").trim()} "$@"\n`;
     const client = scratch.program("docker", script);
     const env = { PATH: scratch.searchPath() };
-    const { code, stderr } = await cli(["up", `${scratch.path}/c.yaml`], { env });
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["up", `${scratch.path}/c.yaml`], { env }));
     assert.deepEqual(readFileSync(`${client}.calls`, "utf8").match(/^(info|run)$/gm), ["info"]);
     assert.deepEqual((await readDeployed(name))!.applied, plan);
   });

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { OwnEngine } from "../lab/own-engine";
 import { needsRoot } from "../helpers/needs";
-import { Scratch } from "../helpers/harness";
+import { Scratch, succeeds } from "../helpers/harness";
 
 describe("mesos-matrix gc --images", () => {
   needsRoot("start an engine whose images no other test uses").it(
@@ -13,13 +13,11 @@ describe("mesos-matrix gc --images", () => {
       // Name the socket, so that no DOCKER_HOST of the caller leads to another engine.
       await using engine = await OwnEngine.start({ images: false, socket: "/run/own.sock" });
       const docker = async (...args: string[]): Promise<string> => {
-        const { code, stdout, stderr } = await engine.run(["docker", ...args]);
-        assert.equal(code, 0, stderr);
+        const stdout = await succeeds(engine.run(["docker", ...args]));
         return stdout.trim();
       };
       const gc = async (...args: string[]): Promise<string> => {
-        const { code, stdout, stderr } = await engine.cli(["gc", "--out", scratch.path, ...args]);
-        assert.equal(code, 0, stdout + stderr);
+        const stdout = await succeeds(engine.cli(["gc", "--out", scratch.path, ...args]));
         return stdout;
       };
       /** Builds an image with a layer of 1 MB for each letter. */

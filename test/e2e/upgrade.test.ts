@@ -10,7 +10,7 @@ import { loadClusterFile } from "../../core/config/files/load";
 import { docker } from "../../core/engine/docker";
 import { serviceAddress } from "../../core/plan/cluster";
 import { eventually } from "../helpers/mesos";
-import { cli, clustersIn, quietOptions, Scratch, start, uniqueName } from "../helpers/harness";
+import { cli, clustersIn, quietOptions, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
 import { ZookeeperWriter } from "../helpers/zookeeper-writer";
 import { inOrder } from "../helpers/in-order";
@@ -91,8 +91,7 @@ describe("a real Mesos cluster with running tasks @long", function () {
     await eventually("a running task", 60, () =>
       Promise.resolve(hasty.now("TASK_RUNNING").length === 1 ? true : undefined),
     );
-    const { code, stdout, stderr } = await cli(["upgrade", name, "--to", "1.11.0", "--plan"]);
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(cli(["upgrade", name, "--to", "1.11.0", "--plan"]));
     assert.match(stdout, /the framework hasty did not enable checkpointing .* it loses 1 task$/m);
     // The masters are upgraded before the agents, and the leader is the last master to be upgraded.
     const steps = [...stdout.matchAll(/^ {2}\d\. {2}(\S+) (.*)$/gm)];
@@ -145,8 +144,7 @@ describe("a real Mesos cluster with running tasks @long", function () {
   };
 
   const previewsNoChange = async (version: string): Promise<void> => {
-    const { code, stdout, stderr } = await cli(["preview", cluster(version), "--detailed-exitcode"]);
-    assert.equal(code, 0, stdout + stderr);
+    await succeeds(cli(["preview", cluster(version), "--detailed-exitcode"]));
   };
 
   after(async () => {
@@ -156,8 +154,7 @@ describe("a real Mesos cluster with running tasks @long", function () {
   });
 
   it("keeps all tasks and containers when it is upgraded from 1.4.3 to 1.11.0", async () => {
-    const first = await cli(["up", cluster("1.4.3")], { seconds: 600 });
-    assert.equal(first.code, 0, first.stderr);
+    await succeeds(cli(["up", cluster("1.4.3")], { seconds: 600 }));
     const before = await containers();
     const masters = (await deployedPlan(name)).containers.filter(({ role }) => role === "master");
     await warnsOfMissingCheckpoints(masters.map(serviceAddress));
@@ -198,8 +195,7 @@ describe("a real Mesos cluster with running tasks @long", function () {
         [5, 5],
         [1, 3],
       ] as const) {
-        const up = await cli(["up", cluster("1.4.3", { masters, servers })], { seconds: 600 });
-        assert.equal(up.code, 0, up.stderr);
+        await succeeds(cli(["up", cluster("1.4.3", { masters, servers })], { seconds: 600 }));
         assert.equal(steady.now("TASK_RUNNING").length, tasks, steady.updateLines.join("\n"));
         const now = await containers();
         const gone = before.filter((container) => !now.includes(container));
@@ -238,8 +234,7 @@ describe("a node that never started @soak", () => {
     const failed = await cli(["up", "--keep", wrong], { seconds: 300 });
     assert.equal(failed.code, 4, failed.stderr);
     assert.match(failed.stderr, /Unknown or unsupported isolator/);
-    const up = await cli(["up", cluster("")], { seconds: 300 });
-    assert.equal(up.code, 0, up.stderr);
+    await succeeds(cli(["up", cluster("")], { seconds: 300 }));
   });
 });
 
@@ -266,8 +261,7 @@ describe("a test that runs during an upgrade", function () {
         "",
       ].join("\n"),
     );
-    const run = await cli(["run", file, "--out", out, "--keep", "always"], { seconds: 400 });
-    assert.equal(run.code, 0, run.stderr);
+    await succeeds(cli(["run", file, "--out", out, "--keep", "always"], { seconds: 400 }));
     const [folder = ""] = readdirSync(out).filter((name) => !name.startsWith("."));
     const report = readResults(path.join(out, folder, "report.json"));
     const steps = report.cells.flatMap(({ events }) => events.filter(({ source }) => source === "upgrade"));
@@ -283,8 +277,7 @@ describe("a test that runs during an upgrade", function () {
 
   it("ends with a healthy cluster that runs the new release", async () => {
     const [name = ""] = await clustersIn(out);
-    const { code, stdout, stderr } = await cli(["wait", name, "--timeout", "60s"]);
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(cli(["wait", name, "--timeout", "60s"]));
     assert.match(stdout, /1\.11\.0/);
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { labelled, patient, root } from "../helpers/harness";
+import { labelled, patient, root, succeeds } from "../helpers/harness";
 import { Project } from "../helpers/warm-project";
 import { withImages } from "../helpers/with-images";
 
@@ -23,8 +23,7 @@ describe("mesos-matrix run --reuse", () => {
     const [first] = await project.run();
     const [second] = await project.run();
     assert.deepEqual([first.reused, second.reused, second.cluster], [false, true, first.cluster]);
-    const down = await project.cli("down", "--warm");
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(project.cli("down", "--warm"));
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${first.cluster}`), []);
   });
 });

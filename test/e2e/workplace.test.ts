@@ -8,7 +8,7 @@ import { apacheImage } from "../../core/images/sources/apache/apache";
 import { useScratch } from "../helpers/scratch";
 import { OwnEngine } from "../lab/own-engine";
 import { needsClusters, needsRoot } from "../helpers/needs";
-import { cli, quietOptions, root, Scratch, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, root, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 const clusterFile = (name: string, cluster: object = {}): string =>
@@ -51,8 +51,7 @@ describe("mesos-matrix in a corporate environment", function () {
       proxy = await refusingProxy();
       const job = scratch.at("fw%2Fc# why? 100%");
       env = { ...proxy.env, XDG_STATE_HOME: `${job}/state`, XDG_CONFIG_HOME: `${job}/config` };
-      const up = await cli(["up", scratch.file("cluster.yaml", clusterFile(name))], { env });
-      assert.equal(up.code, 0, up.stderr);
+      await succeeds(cli(["up", scratch.file("cluster.yaml", clusterFile(name))], { env }));
     });
     after(async () => {
       await cli(["down", name], { env });

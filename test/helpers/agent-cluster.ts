@@ -40,12 +40,6 @@ export class AgentCluster implements AsyncDisposable {
   }
 }
 
-export async function succeeds(command: Promise<Ended>): Promise<Ended> {
-  const ended = await command;
-  assert.equal(ended.code, 0, ended.stdout + ended.stderr);
-  return ended;
-}
-
 /**
  * Launches a task on the first suitable offer. The caller can add resources, and offer operations to apply
  * before the launch.

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import * as path from "node:path";
 import { control, headlessArguments } from "./docs/chromium";
 import { until } from "./until";
-import { Scratch, start } from "./harness";
+import { Scratch, start, succeeds } from "./harness";
 
 /** The window that `connect --open` has opened. Disposing of it closes the browser, which must end the command. */
 export interface ClusterBrowser extends AsyncDisposable {
@@ -74,8 +74,7 @@ exec "\${CHROMIUM:-chromium}" ${headlessArguments.join(" ")} --window-size=1200,
     },
     async [Symbol.asyncDispose]() {
       await tab[Symbol.asyncDispose]();
-      const { code, stderr } = await ended;
-      assert.equal(code, 0, stderr);
+      await succeeds(ended);
       assert.ok(!existsSync(profile), "the browser's profile is left");
     },
   };

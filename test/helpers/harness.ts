@@ -132,6 +132,18 @@ export function cli(args: readonly string[], options?: Parameters<typeof start>[
   return start(["bin/mesos-matrix", ...args], options).ended;
 }
 
+/** Asserts that a program succeeds, and returns its stdout. */
+export async function succeeds(program: Promise<Ended>): Promise<string> {
+  return (await succeeded(program)).stdout;
+}
+
+/** Like `succeeds`, but returns all of the output. */
+export async function succeeded(program: Promise<Ended>): Promise<Ended> {
+  const ended = await program;
+  assert.equal(ended.code, 0, ended.stdout + ended.stderr);
+  return ended;
+}
+
 /** Parses the report that `run --json` prints. */
 export function reportOf(json: string): RunReport {
   return JSON.parse(json) as RunReport;

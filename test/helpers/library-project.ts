@@ -5,7 +5,7 @@ import { plansIn } from "../../core/inventory/stored-plans";
 import type { StackState } from "../../core/pulumi/state";
 import { listContainers } from "../../core/engine/docker-queries";
 import type { ClusterPlan } from "../../core/model/plan";
-import { type Ended, root, type Running, Scratch, start } from "./harness";
+import { type Ended, root, type Running, Scratch, start, succeeded } from "./harness";
 import { settings as usual } from "./library-stack";
 
 /** The module that `require("mesos-matrix")` loads. */
@@ -79,7 +79,5 @@ export async function fails({ ended }: Running, reason: RegExp): Promise<Ended> 
 }
 
 export async function succeeds({ ended }: Running): Promise<string> {
-  const { code, stdout, stderr } = await ended;
-  assert.equal(code, 0, stdout + stderr);
-  return stdout;
+  return (await succeeded(ended)).stdout;
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../core/images/debian-base";
 import { preloadLibrary } from "../../core/images/sources/preload";
-import { cli, clusterText, quietOptions, root, uniqueName } from "../helpers/harness";
+import { cli, clusterText, quietOptions, root, succeeds, uniqueName } from "../helpers/harness";
 import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
@@ -33,8 +33,7 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
       agents: [{ resources: "cpus:2;mem:256", containerizers: "docker,mesos" }],
     };
     const file = clusterText(cluster, name);
-    const up = await cli(["up", scratch.file("cluster.yaml", file)], { seconds: 500 });
-    assert.equal(up.code, 0, up.stderr);
+    await succeeds(cli(["up", scratch.file("cluster.yaml", file)], { seconds: 500 }));
   });
   after(async () => {
     await cli(["down", name], { seconds: 300 });
@@ -54,8 +53,7 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
     const onHost = ["ip", "netns", "exec", lab.network.hostNamespace(1)];
     const task = [process.execPath, `${root}/dist/test/lab/docker-task.js`, localBase];
     const masters = `MESOS_MATRIX_MASTERS=${host.address}:5050`;
-    const { code, stderr } = await finish([...onHost, "env", masters, ...task], { seconds: 180 });
-    assert.equal(code, 0, stderr);
+    await succeeds(finish([...onHost, "env", masters, ...task], { seconds: 180 }));
   });
 
   it("does not let tasks inherit the agent's LD_PRELOAD", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { simulatorImage } from "../../core/images/sources/simulator";
-import { quietOptions } from "../helpers/harness";
+import { quietOptions, succeeds } from "../helpers/harness";
 import { OwnEngine } from "../lab/own-engine";
 import { needsRoot } from "../helpers/needs";
 
@@ -31,8 +31,7 @@ needsRoot("start a Docker engine").describe("Docker socket selection for agents"
   after(() => engine[Symbol.asyncDispose]());
 
   const found = async (env = {}): Promise<string> => {
-    const { code, stdout, stderr } = await engine.run([process.execPath, "-e", find, imageWithNode], { env });
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(engine.run([process.execPath, "-e", find, imageWithNode], { env }));
     return stdout.trim();
   };
 

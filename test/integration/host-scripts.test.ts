@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
 import { firewallVariables } from "../../core/placement/firewall";
 import { checkVariables, prepareVariables } from "../../core/placement/preparation";
+import { succeeds } from "../helpers/harness";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { closedPorts, listeners, openPorts } from "../lab/ports";
@@ -143,8 +144,7 @@ needsLab.describe("host preparation", () => {
   it("installs Docker and configures sshd on the first run only", async () => {
     // Add an unreachable apt source, like the old Debian backports that cloud images still list.
     lab.host(bare).write("/etc/apt/sources.list.d/gone.list", "deb file:/nonexistent gone main\n");
-    const first = await prepare(bare, "prepare");
-    assert.equal(first.code, 0, first.stderr);
+    await succeeds(prepare(bare, "prepare"));
     assert.equal((await check(bare)).code, 0);
     assert.deepEqual(await limits(), ["maxsessions 100", "maxstartups 100:30:200"]);
     const touched = (): Promise<string> =>
@@ -202,8 +202,7 @@ needsLab.describe("host preparation", () => {
     const since = async (mark: string): Promise<boolean> =>
       (await host.exec(["ls", `/run/${mark}`])).code === 0;
     await host.must("touch", "/run/before");
-    const left = await runScript(user, asRoot(sshPort), "reboot", { MM_HOST: "h2" });
-    assert.equal(left.code, 0, left.stderr);
+    await succeeds(runScript(user, asRoot(sshPort), "reboot", { MM_HOST: "h2" }));
     const seen = await eventually("a successful login", 180, async () => {
       const tried = await runScript(user, asUser(), "rebooted", { MM_HOST: "h2" });
       return tried.code === 255 ? undefined : tried;
@@ -263,8 +262,7 @@ needsLab.describe("host preparation", () => {
       const used = [22, ...cluster, control].sort((a, b) => a - b);
       assert.deepEqual(await openPorts(outside, address, used), used);
 
-      const applied = await apply();
-      assert.equal(applied.code, 0, applied.stderr);
+      await succeeds(apply());
       assert.deepEqual(await openPorts(outside, address), [22, control]);
       const peer = lab.network.hostNamespace(bare);
       assert.deepEqual(await closedPorts(peer, address, cluster), []);
@@ -283,8 +281,7 @@ needsLab.describe("host preparation", () => {
       const once = await rules(user);
       assert.equal((await apply()).code, 0);
       assert.equal(await rules(user), once, "a second run changes nothing");
-      const removed = await remove();
-      assert.equal(removed.code, 0, removed.stderr);
+      await succeeds(remove());
       assert.equal(await rules(user), before);
       assert.equal((await lab.host(user).exec(["ls", "/etc/mesos-matrix"])).code, 2);
     });

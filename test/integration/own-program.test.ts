@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { docker } from "../../core/engine/docker";
 import { stackNames } from "../../core/pulumi/stack-folder";
 import { read } from "../helpers/docs/pages";
-import { cli, type Ended, root, uniqueName } from "../helpers/harness";
+import { cli, type Ended, root, succeeds, uniqueName } from "../helpers/harness";
 import { inOrder, standsAlone } from "../helpers/in-order";
 import { Project } from "../helpers/library-project";
 
@@ -178,8 +178,7 @@ describe("a user's own program that was never deployed", function () {
     write(
       `new Cluster("ci", { ...readStackSettings(), name: "${project.cluster}", masters: { count: 3 } });`,
     );
-    const { code, stdout, stderr } = await preview(project.path, "--stack", "dev");
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(preview(project.path, "--stack", "dev"));
     assert.match(stdout, /Create a cluster .* with 3 masters/);
   });
 
@@ -188,8 +187,7 @@ describe("a user's own program that was never deployed", function () {
     write(`const build = new (require("@pulumi/command").local.Command)("build", { create: "mkdir built" });
       new Cluster("ci", ${JSON.stringify({ mesos, containers })}, { dependsOn: [build] });`);
     // From another folder, the config's path names the project.
-    const { code, stdout, stderr } = await preview(root, project.at("Pulumi.dev.yaml"));
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(preview(root, project.at("Pulumi.dev.yaml")));
     assert.match(stdout, /: 1 cluster unknown until the update/);
   });
 

@@ -10,7 +10,7 @@ import { changesBetween } from "../../core/update/changes/changes";
 import { planCluster } from "../../core/plan/cluster";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../core/model/plan";
-import { cli, labelled, Scratch, uniqueName, vendorImage } from "../helpers/harness";
+import { cli, labelled, Scratch, succeeds, uniqueName, vendorImage } from "../helpers/harness";
 import { services, servicesScenes } from "../unit/plan/change-scenes-services";
 import {
   type ChangeScene,
@@ -121,8 +121,7 @@ function describeComparison(
       image = await vendorImage(Object.values(releases));
       process.env.CHANGE_SCENE_SECRET = '{"credentials":[{"principal":"p","secret":"s"}]}';
       using scratch = new Scratch();
-      const { code, stderr } = await cli(["up", scratch.file("cluster.yaml", text(name, base))]);
-      assert.equal(code, 0, stderr);
+      await succeeds(cli(["up", scratch.file("cluster.yaml", text(name, base))]));
     });
     after(async () => {
       delete process.env.CHANGE_SCENE_SECRET;
@@ -151,8 +150,7 @@ function describeComparison(
           assert.ok(change, one);
           cluster = change.change(cluster);
           assert.notDeepEqual((await compare(specOf(name, cluster))).changes, [], one);
-          const { code, stderr } = await cli(["up", scratch.file("c.yaml", text(name, cluster)), "--yes"]);
-          assert.equal(code, 0, stderr);
+          await succeeds(cli(["up", scratch.file("c.yaml", text(name, cluster)), "--yes"]));
           const { changes, doubts } = await compare(specOf(name, cluster));
           assert.deepEqual({ changes, doubts }, { changes: [], doubts: [] }, one);
         }

@@ -3,7 +3,7 @@ import { globSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { leftoverProcessesOf } from "../../core/system/leftover-processes";
 import { docker } from "../../core/engine/docker";
-import { labelled, root, Scratch, start, uniqueName } from "../helpers/harness";
+import { labelled, root, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
 import { eventually } from "../helpers/mesos";
 
 describe("the test runner", () => {
@@ -12,8 +12,7 @@ describe("the test runner", () => {
       (file) => `dist/${file.replace(/ts$/, "js")}`,
     );
     const mocha = ["node_modules/.bin/node", "node_modules/mocha/bin/mocha.js", "--grep", "^$"];
-    const { code, stdout, stderr } = await start([...mocha, ...files]).ended;
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(start([...mocha, ...files]).ended);
     assert.match(stdout, /\b0 passing/);
   });
 

@@ -140,10 +140,3 @@ export class Workstation {
     this.file("Pulumi.yaml", "name: infra\nruntime: { name: nodejs, options: { typescript: false } }\n");
   }
 }
-
-/** Asserts that a program succeeds, and returns its stdout. */
-export async function succeeds(program: Promise<Ended>): Promise<string> {
-  const { code, stdout, stderr } = await program;
-  assert.equal(code, 0, `${stdout}${stderr}`);
-  return stdout;
-}

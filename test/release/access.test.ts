@@ -7,7 +7,7 @@ import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
 import { debian } from "../helpers/containers-example";
-import { clusterText, labelled, quietOptions, reportOf, uniqueName } from "../helpers/harness";
+import { clusterText, labelled, quietOptions, reportOf, succeeded, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 
 type Variables = Record<string, string>;
@@ -67,10 +67,8 @@ needsClusters(3).describe("the ways into a secured cluster with a user's contain
   let upOutput: string;
   let lend: Borrower | undefined;
 
-  async function succeeds(...args: string[]): Promise<{ stdout: string; stderr: string }> {
-    const ended = await project.cli(...args);
-    assert.equal(ended.code, 0, ended.stdout + ended.stderr);
-    return ended;
+  function succeeds(...args: string[]): Promise<{ stdout: string; stderr: string }> {
+    return succeeded(project.cli(...args));
   }
 
   const fileOf = (way: string): string => project.scratch.at(`${way}.json`);

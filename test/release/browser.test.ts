@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { succeeds } from "../lab/workstation";
 import { browse } from "../helpers/cluster-browser";
-import { cli, Scratch, uniqueName } from "../helpers/harness";
+import { cli, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 describe("connect --open with a local cluster that speaks TLS", function () {
   this.timeout(600_000);

@@ -11,9 +11,9 @@ import { docker } from "../../core/engine/docker";
 import { serviceAddress } from "../../core/plan/cluster";
 import { inOrder } from "../helpers/in-order";
 import { until } from "../helpers/until";
-import { AgentCluster, succeeds } from "../helpers/agent-cluster";
+import { AgentCluster } from "../helpers/agent-cluster";
 import { derived, derivedContext, derivedDeb, derivedTree, packDeb } from "../helpers/derived-candidate";
-import { cli, quietOptions, Scratch, uniqueName, type Ended } from "../helpers/harness";
+import { cli, quietOptions, Scratch, succeeds, uniqueName, type Ended } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
 import { needsClusters } from "../helpers/needs";
 
@@ -271,7 +271,7 @@ needsClusters(2).describe("a package and an install tree, derived from real Meso
     });
 
     it("says first that another image ends the tasks, and then replaces one master at a time", async () => {
-      const { stdout } = await succeeds(upgrade(custom, "--plan"));
+      const stdout = await succeeds(upgrade(custom, "--plan"));
       assert.match(
         stdout,
         /(?:master-\d gets a new container.*\n.*){3}agent-1 gets a new container, and its tasks end/,

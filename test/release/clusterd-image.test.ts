@@ -4,7 +4,7 @@ import { clusterdImage } from "../../core/images/sources/clusterd";
 import { localBase } from "../../core/images/debian-base";
 import type { ClusterdSource } from "../../core/model/spec/spec";
 import { docker } from "../../core/engine/docker";
-import { cli, clusterText, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, quietOptions, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 import { clusterdPackage, PackageRepository } from "../helpers/package-repository";
 import { runTasks } from "../helpers/small-frameworks";
@@ -44,8 +44,7 @@ describe("the Clusterd package image", function () {
     const image = { clusterd: { key: "publisher.asc", packages, base: localBase } };
     const cluster = { mesos: { version: release, image }, timings: "fast" };
     const file = clusterText(cluster, name);
-    const up = await cli(["up", scratch.file("cluster.yaml", file)], { seconds: 800 });
-    assert.equal(up.code, 0, up.stderr);
+    await succeeds(cli(["up", scratch.file("cluster.yaml", file)], { seconds: 800 }));
     const updates = await runTasks(
       await addressOf(`${name}-master-1`, 5050),
       { task: "test -x /usr/bin/mesos-agent && docker --version" },

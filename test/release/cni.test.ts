@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { globSync } from "node:fs";
 import * as path from "node:path";
+import { succeeds } from "../helpers/harness";
 import { needsCgroupV1, needsProgram, needsRoot } from "../helpers/needs";
-import { AgentCluster, finishes, succeeds } from "../helpers/agent-cluster";
+import { AgentCluster, finishes } from "../helpers/agent-cluster";
 
 needsRoot("give an agent the Linux launcher").describe("an agent with CNI networks", function () {
   this.timeout(900_000);

@@ -28,6 +28,7 @@ import {
   quietOptions,
   Scratch,
   start,
+  succeeds,
   uniqueName,
 } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -150,8 +151,7 @@ describe("the user's containers @soak", function () {
       axes: { "containers.app.image": images },
     });
     const args = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs"];
-    const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800 });
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(cli(args, { cwd: scratch.path, seconds: 800 }));
     const { out, cells } = JSON.parse(stdout) as Ran["report"];
     const seen = cells.map(({ name }) =>
       readFileSync(path.resolve(scratch.path, out, name, "image"), "utf8"),
@@ -343,8 +343,7 @@ describe("a database, its migration and an application in a cluster from up", fu
   let ready: string;
 
   async function must(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800 });
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(cli(args, { cwd: scratch.path, seconds: 800 }));
     return stdout;
   }
   function up(generation: string): Promise<string> {

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
-import { AgentCluster, finishes, inDocker, succeeds, volumeOwner } from "../helpers/agent-cluster";
-import { cli, labelled, reportOf, root, Scratch, uniqueName } from "../helpers/harness";
+import { AgentCluster, finishes, inDocker, volumeOwner } from "../helpers/agent-cluster";
+import { cli, labelled, reportOf, root, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { needsClusters } from "../helpers/needs";
 import { scalars } from "../helpers/scheduler";
 

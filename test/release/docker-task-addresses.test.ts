@@ -9,7 +9,7 @@ import { apacheImage } from "../../core/images/sources/apache/apache";
 import { docker } from "../../core/engine/docker";
 import { eventually } from "../helpers/mesos";
 import { TestScheduler } from "../helpers/scheduler";
-import { cli, clusterText, labelled, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, labelled, quietOptions, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 /**
  * A Perl HTTP server that responds to every request with its first argument. The second argument is its port.
@@ -81,8 +81,7 @@ describe("a Docker task on Mesos 1.7.3 @soak", () => {
     endpoints = JSON.parse(up.stdout) as Endpoints;
   });
   after(async () => {
-    const { code, stderr } = await cli(["down", name]);
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["down", name]));
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
@@ -193,16 +192,14 @@ describe("a Docker task with a containerised executor", () => {
       });
       const before = scheduler.updates.length;
       await docker(["restart", "--time", "1", `${name}-agent-1`], { timeout: 60 });
-      const ready = await cli(["wait", name]);
-      assert.equal(ready.code, 0, ready.stderr);
+      await succeeds(cli(["wait", name]));
       assert.equal(await both(), true);
       assert.deepEqual(
         scheduler.updates.slice(before).filter(({ state }) => state !== "TASK_RUNNING"),
         [],
       );
     } finally {
-      const down = await cli(["down", name]);
-      assert.equal(down.code, 0, down.stderr);
+      await succeeds(cli(["down", name]));
     }
   });
 });

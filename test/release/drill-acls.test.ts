@@ -4,7 +4,7 @@ import { serviceAddress } from "../../core/plan/cluster";
 import { queryLeader } from "../../core/observation/ask";
 import { bringUp } from "../helpers/drills/scenes";
 import { until } from "../helpers/until";
-import { cli, patient, start, uniqueName } from "../helpers/harness";
+import { cli, patient, start, succeeds, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
 
 const hiding = (user: string): object[] => [{ principals: { type: "NONE" }, users: { values: [user] } }];
@@ -54,8 +54,7 @@ for (const version of ["1.11.0", "1.4.3"])
 
     it("passes a framework that the ACLs show", async () => {
       await using _ = subscribe("root", 1);
-      const { code, stdout, stderr } = await cli(drill);
-      assert.equal(code, 0, stdout + stderr);
+      const stdout = await succeeds(cli(drill));
       assert.match(stdout, /hasty stayed subscribed/);
     });
 

@@ -1,7 +1,16 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { docker } from "../../core/engine/docker";
-import { cli, clusterText, patient, Scratch, start, tearDown, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  clusterText,
+  patient,
+  Scratch,
+  start,
+  succeeds,
+  tearDown,
+  uniqueName,
+} from "../helpers/harness";
 import { addressOf, eventually, leadingState } from "../helpers/mesos";
 
 describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function () {
@@ -24,8 +33,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
       ],
     };
     const file = scratch.file("c.yaml", clusterText(cluster, name));
-    const { code, stderr } = await cli(["up", file]);
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["up", file]));
     for (const n of [1, 2, 3]) masters.push(await addressOf(`${name}-master-${n}`, 5050));
   });
   after(() => tearDown(name, scratch));
@@ -97,8 +105,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
 });
 
 async function environment(name: string): Promise<Record<string, string>> {
-  const { code, stdout, stderr } = await cli(["env", name, "--json"]);
-  assert.equal(code, 0, stderr);
+  const stdout = await succeeds(cli(["env", name, "--json"]));
   const env = JSON.parse(stdout) as Record<string, string>;
   assert.doesNotThrow(() => {
     JSON.parse(readFileSync(env.MESOS_MATRIX_CLUSTER_FILE ?? "", "utf8"));

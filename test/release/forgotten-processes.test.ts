@@ -4,7 +4,7 @@ import { openStack } from "../../core/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, clusterText, neverRegisters, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, neverRegisters, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a process that a crashed engine has lost track of", function () {
   this.timeout(600_000);
@@ -25,8 +25,7 @@ needsLab.describe("a process that a crashed engine has lost track of", function 
       const oldAgent = async (): Promise<string> =>
         (await host.exec(["pgrep", "-af", "[f]ault_domain"])).stdout;
       try {
-        const first = await cli(up({}));
-        assert.equal(first.code, 0, first.stderr);
+        await succeeds(cli(up({})));
         const failed = await cli(up({ agents: [{ flags: neverRegisters }], readyTimeout: "1s" }));
         assert.equal(failed.code, 4, failed.stderr);
         await host.killEngine();

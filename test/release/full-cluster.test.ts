@@ -2,11 +2,10 @@ import assert from "node:assert/strict";
 import { inOrder } from "../helpers/in-order";
 import { TestStack } from "../helpers/stack";
 import { Lab } from "../lab/lab";
-import { succeeds } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
 import { browse } from "../helpers/cluster-browser";
 import { appName, appRequests, fullStack, greeting } from "../helpers/full-stack";
-import { cli } from "../helpers/harness";
+import { cli, succeeds } from "../helpers/harness";
 import { eventually } from "../helpers/mesos";
 
 interface Outputs {

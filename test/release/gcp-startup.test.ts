@@ -6,6 +6,7 @@ import * as path from "node:path";
 import { packageRoot } from "../../core/system/paths";
 import { asUser, script } from "../../core/hosts/script";
 import { gcpUser, planGcp, startupVariables } from "../../core/placement/gcp";
+import { succeeds } from "../helpers/harness";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { needsCgroupV1, needsLab } from "../helpers/needs";
@@ -88,8 +89,7 @@ needsLab.and(needsCgroupV1).describe("the Google Cloud startup script", function
     assert.equal(code, 0, await lab.host(1).must("cat", "/var/log/mesos-matrix-startup.log"));
     assert.match(await lab.host(1).must("getent", "passwd", gcpUser), /:agent:/);
     await admit();
-    const seen = await login();
-    assert.equal(seen.code, 0, seen.stderr);
+    await succeeds(login());
     assert.match((await login("docker version --format '{{.Server.Version}}'")).stdout, /^20\.10\./);
     assert.match(await lab.host(1).must("sshd", "-T"), /maxsessions 100\n/);
     assert.equal(

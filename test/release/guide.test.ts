@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { SampleProject } from "../helpers/build-tools/sample-project";
 import { codeBlocks, read } from "../helpers/docs/pages";
 import { withCompose } from "../helpers/compose-project";
-import { cli, reportOf, root, Scratch } from "../helpers/harness";
+import { cli, reportOf, root, Scratch, succeeds } from "../helpers/harness";
 
 describe("docs/getting-started.md", () => {
   it("explains the sample's failure, and a CI job passes after the fix", async () => {
@@ -61,8 +61,7 @@ describe("the last steps of docs/getting-started.md", () => {
 
     for (const text of [matrix, matrix.replace("cluster:\n", securedCluster)]) {
       writeFileSync(path.join(project.path, "matrix.yaml"), text);
-      const { code, stdout, stderr } = await cli(["run", "matrix.yaml", "--strict", "--json"], options);
-      assert.equal(code, 0, stderr);
+      const stdout = await succeeds(cli(["run", "matrix.yaml", "--strict", "--json"], options));
       const { cells } = reportOf(stdout);
       assert.deepEqual(
         cells.map(({ verdict }) => verdict),

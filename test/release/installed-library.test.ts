@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { labelled, root, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { settings } from "../helpers/library-stack";
 import { outside } from "../helpers/outside";
 import { withImages } from "../helpers/with-images";
@@ -55,8 +55,7 @@ describe("the installed library", function () {
   this.timeout(600_000);
   const project = new Scratch();
   const must = async (command: string[], cwd = project.path, env = {}): Promise<string> => {
-    const { code, stdout, stderr } = await outside(cwd, command, env);
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(outside(cwd, command, env));
     return stdout;
   };
   withImages();

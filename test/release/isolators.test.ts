@@ -18,10 +18,9 @@ import {
   launchWith,
   newVolume,
   sameVolume,
-  succeeds,
   volumeOwner,
 } from "../helpers/agent-cluster";
-import { processesNamed, uniqueName } from "../helpers/harness";
+import { processesNamed, succeeds, uniqueName } from "../helpers/harness";
 
 const linux = { launcher: "linux", isolation: "cgroups/cpu,cgroups/mem" };
 const resources = "cpus:1;mem:512;disk:64";

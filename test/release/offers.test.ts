@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { AgentCluster, succeeds } from "../helpers/agent-cluster";
-import { cli, type Ended, reportOf, Scratch } from "../helpers/harness";
+import { AgentCluster } from "../helpers/agent-cluster";
+import { cli, type Ended, reportOf, Scratch, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { scalars } from "../helpers/scheduler";
 

@@ -6,9 +6,9 @@ import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { configureSshd, tracesOn } from "../lab/user-ssh";
-import { succeeds, Workstation } from "../lab/workstation";
+import { Workstation } from "../lab/workstation";
 import { needsLab } from "../helpers/needs";
-import { clusterText, Scratch, uniqueName } from "../helpers/harness";
+import { clusterText, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 const now = ["--yes", "--skip-preview"];
 const wrongPassphrase = { PULUMI_CONFIG_PASSPHRASE: "another" };

@@ -10,7 +10,7 @@ import { Lab } from "../lab/lab";
 import { eventually } from "../helpers/mesos";
 import { type LabMachines, machinesVariable } from "../lab/hosts-program";
 import { needsClusters, needsLab } from "../helpers/needs";
-import { cli, root, start, uniqueName, type Running } from "../helpers/harness";
+import { cli, root, start, succeeds, uniqueName, type Running } from "../helpers/harness";
 
 needsLab.describe("a matrix on hosts from another stack", () => {
   const pool = uniqueName("pool");
@@ -64,8 +64,7 @@ test: { command: [node, ${test}], timeout: 5m }
 `,
     );
     const out = scratch.at("runs");
-    const run = await cli(["run", file, "--concurrency", "2", "--out", out, "--json"], { seconds: 600 });
-    assert.equal(run.code, 0, run.stdout + run.stderr);
+    await succeeds(cli(["run", file, "--concurrency", "2", "--out", out, "--json"], { seconds: 600 }));
     const [folder = ""] = readdirSync(out);
     const cells = readdirSync(path.join(out, folder), { withFileTypes: true }).filter((entry) =>
       entry.isDirectory(),

@@ -6,13 +6,13 @@ import * as path from "node:path";
 import { runProgram } from "../../core/system/program";
 import { labelledClusters } from "../../core/inventory/labelled-clusters";
 import { storedFile } from "../fixtures/stored/stacks";
-import { type Ended, labelled, Scratch, uniqueName } from "../helpers/harness";
+import { type Ended, labelled, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { PulumiCloud, tokenOf } from "../helpers/pulumi-cloud";
 import { pulumiVariant } from "../helpers/pulumi-variant";
 import { clusterFile, mesos, now } from "../helpers/team";
 import { until } from "../helpers/until";
-import { succeeds, Workstation } from "../lab/workstation";
+import { Workstation } from "../lab/workstation";
 
 /** The service and two machines, which are logged in to it, and have neither a token nor a backend in a variable. */
 class Team {

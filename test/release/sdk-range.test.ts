@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import { cpSync, globSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { read } from "../helpers/docs/pages";
-import { labelled, root, Scratch, uniqueName } from "../helpers/harness";
+import { labelled, root, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { outside } from "../helpers/outside";
-import { succeeds } from "../lab/workstation";
 import { pack } from "../soak/install/packages";
 
 const { dependencies } = JSON.parse(read("package.json")) as { dependencies: { "@pulumi/pulumi": string } };

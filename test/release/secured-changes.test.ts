@@ -17,6 +17,7 @@ import {
   reportOf,
   root,
   Scratch,
+  succeeded,
   uniqueName,
   vendorImage,
 } from "../helpers/harness";
@@ -27,9 +28,7 @@ const secured = { tls: true, authentication: true };
 const resources = "cpus:1;mem:512";
 
 async function succeeds(args: readonly string[], cwd = root): Promise<string> {
-  const { code, stdout, stderr } = await cli(args, { cwd, seconds: 500 });
-  assert.equal(code, 0, stdout + stderr);
-  return stdout;
+  return (await succeeded(cli(args, { cwd, seconds: 500 }))).stdout;
 }
 
 async function passes(scratch: Scratch, config: Parameters<typeof matrixFile>[0]): Promise<RunReport> {

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
 import { overlaps } from "../../core/model/subnet-choice";
-import { cli, reportOf, root, uniqueName } from "../helpers/harness";
+import { cli, reportOf, root, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { useScratch } from "../helpers/scratch";
 import { beforeEachPulumi } from "../helpers/wrapped-pulumi";
@@ -52,8 +52,7 @@ fi`;
 
   it("gets another subnet in a cell, which passes at its first attempt @soak", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: command() }));
-    const { code, stdout, stderr } = await cli(["run", file, "--out", noted("runs"), "--json"], { env });
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(cli(["run", file, "--out", noted("runs"), "--json"], { env }));
     const [cell] = reportOf(stdout).cells;
     assert.deepEqual([cell?.verdict, cell?.attempts, cell?.warnings], ["passed", [], []]);
     assertMoved();

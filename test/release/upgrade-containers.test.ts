@@ -4,7 +4,7 @@ import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { withImages } from "../helpers/with-images";
-import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, succeeds, uniqueName } from "../helpers/harness";
 
 describe("an upgrade of a cluster with the user's containers", function () {
   this.timeout(900_000);
@@ -31,8 +31,7 @@ describe("an upgrade of a cluster with the user's containers", function () {
 
   withImages();
   before(async () => {
-    const { code, stderr } = await cli(["up", file("1.4.3")], { seconds: 600 });
-    assert.equal(code, 0, stderr);
+    await succeeds(cli(["up", file("1.4.3")], { seconds: 600 }));
     await docker(["exec", `${name}-db`, "touch", "/row"]);
   });
   after(async () => {
@@ -56,7 +55,6 @@ describe("an upgrade of a cluster with the user's containers", function () {
   });
 
   it("leaves nothing to change for a file with the new version", async () => {
-    const { code, stdout, stderr } = await cli(["preview", file("1.11.0"), "--detailed-exitcode"]);
-    assert.equal(code, 0, stdout + stderr);
+    await succeeds(cli(["preview", file("1.11.0"), "--detailed-exitcode"]));
   });
 });

@@ -5,7 +5,7 @@ import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-t
 import type { CellResult } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { inspectContainers } from "../../core/engine/docker-queries";
-import { clusterText, patient, uniqueName } from "../helpers/harness";
+import { clusterText, patient, succeeds, uniqueName } from "../helpers/harness";
 import { services } from "../helpers/service-steps";
 import { until } from "../helpers/until";
 import { Project } from "../helpers/warm-project";
@@ -115,8 +115,7 @@ describe("a cluster with a nested ZooKeeper path", function () {
         assert.match(stderr, /cannot change from \/team\/staging\/mesos to \/mesos/);
         assert.equal(code, 3);
       }
-      const unchanged = await run("preview", { zookeeper }, "--detailed-exitcode");
-      assert.equal(unchanged.code, 0, unchanged.stdout + unchanged.stderr);
+      await succeeds(run("preview", { zookeeper }, "--detailed-exitcode"));
     } finally {
       await project.cli("down", name);
     }

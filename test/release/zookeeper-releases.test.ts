@@ -3,13 +3,14 @@ import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { docker } from "../../core/engine/docker";
 import { builtZookeepers } from "../../core/mesos/services/zookeeper-jars";
+import { succeeded } from "../helpers/harness";
 import { addressOf, eventually } from "../helpers/mesos";
 import { readNode, writeNode } from "../helpers/zookeeper-client";
-import { AgentCluster, finishes, succeeds } from "../helpers/agent-cluster";
+import { AgentCluster, finishes } from "../helpers/agent-cluster";
 
 function up(cluster: AgentCluster, version: string, count = 1, more = {}): Promise<unknown> {
   const zookeeper = { version, count, image: "apache" };
-  return succeeds(cluster.up({ zookeeper, agents: [{ count: 1 }], ...more }));
+  return succeeded(cluster.up({ zookeeper, agents: [{ count: 1 }], ...more }));
 }
 
 function server({ name }: AgentCluster, number: number): Promise<string> {

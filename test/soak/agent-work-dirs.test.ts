@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { localBase } from "../../core/images/debian-base";
 import { docker } from "../../core/engine/docker";
 import { taskContainers } from "../../core/engine/task-containers";
-import { cli, clusterText, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf } from "../helpers/mesos";
 import { TestScheduler } from "../helpers/scheduler";
@@ -53,8 +53,7 @@ for (const version of ["1.4.3", "1.11.0"])
 
     withImages();
     before(async () => {
-      const { code, stderr } = await up("a");
-      assert.equal(code, 0, stderr);
+      await succeeds(up("a"));
       master = await addressOf(`${name}-master-1`, 5050);
       const { id: slaveId } = await listed(withVolume);
       await post("reserve", { slaveId, resources: JSON.stringify([disk]) });
@@ -83,8 +82,7 @@ for (const version of ["1.4.3", "1.11.0"])
       const tasks = await taskContainers(name);
       assert.equal(tasks.length, 1);
 
-      const { code, stderr } = await up("b");
-      assert.equal(code, 0, stderr);
+      await succeeds(up("b"));
       const now = await listed(withVolume);
       assert.notEqual(now.id, old.id);
       assert.deepEqual(

@@ -17,7 +17,7 @@ import {
   greeter,
   runMatrix,
 } from "../helpers/containers-example";
-import { quietOptions, root, Scratch, start } from "../helpers/harness";
+import { quietOptions, root, Scratch, start, succeeds } from "../helpers/harness";
 
 const finished = { condition: "service_completed_successfully" };
 
@@ -26,8 +26,7 @@ const finished = { condition: "service_completed_successfully" };
  * @param hasLibrary whether it uses the libmesos of its image, and not the one that the cluster provides
  */
 async function javaScheduler(scratch: Scratch, hasLibrary: boolean): Promise<object> {
-  const { code, stdout, stderr } = await start(["test/soak/libmesos/build.sh"]).ended;
-  assert.equal(code, 0, stdout + stderr);
+  await succeeds(start(["test/soak/libmesos/build.sh"]).ended);
   const { reference, env } = await withJava(
     { ...(await apacheImage("1.11.0", quietOptions)), env: {}, keeper: true },
     quietOptions,
@@ -58,8 +57,7 @@ describe("a scheduler in a container", function () {
     using scratch = new Scratch();
     const client = scratch.at("client");
     cpSync(path.join(root, "examples/frameworks/mesos-framework"), client, { recursive: true });
-    const installed = await finish(["npm", "ci", "--prefix", client, "--ignore-scripts"], { seconds: 300 });
-    assert.equal(installed.code, 0, installed.stderr);
+    await succeeds(finish(["npm", "ci", "--prefix", client, "--ignore-scripts"], { seconds: 300 }));
     const containers = {
       java: await javaScheduler(scratch, false),
       client: {

@@ -5,7 +5,7 @@ import { useScratch } from "../helpers/scratch";
 import { until } from "../helpers/until";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, clusterText, start, uniqueName } from "../helpers/harness";
+import { cli, clusterText, start, succeeded, uniqueName } from "../helpers/harness";
 
 needsLab.describe("a cluster on hosts that start without images", function () {
   inOrder(this);
@@ -36,11 +36,8 @@ needsLab.describe("a cluster on hosts that start without images", function () {
     };
     return scratch.file(`${version}.yaml`, clusterText(cluster, name));
   };
-  const succeeds = async (...args: string[]): Promise<{ stdout: string; stderr: string }> => {
-    const result = await cli(args, limit);
-    assert.equal(result.code, 0, result.stdout + result.stderr);
-    return result;
-  };
+  const succeeds = (...args: string[]): Promise<{ stdout: string; stderr: string }> =>
+    succeeded(cli(args, limit));
 
   it("starts no Mesos-DNS while the masters' images are on their way, and leaves no image after Ctrl-C", async () => {
     using _slow = lab.network.throttle(1, "1mbit");

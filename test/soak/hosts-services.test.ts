@@ -10,7 +10,7 @@ import type { LabHost } from "../lab/host";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
 import { needsLab } from "../helpers/needs";
-import { cli, start, uniqueName, type Running } from "../helpers/harness";
+import { cli, start, succeeds, uniqueName, type Running } from "../helpers/harness";
 import { services, serviceSteps, split } from "../helpers/service-steps";
 
 needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH hosts", () => {
@@ -39,8 +39,7 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
         },
       }),
     );
-    const up = await cli(["up", file], { seconds: 600 });
-    assert.equal(up.code, 0, up.stderr);
+    await succeeds(cli(["up", file], { seconds: 600 }));
     const listed = scratch.at("endpoints.json");
     const command = `cp "$MESOS_MATRIX_CLUSTER_FILE" ${listed}.new && mv ${listed}.new ${listed} && exec sleep 900`;
     connected = start(["bin/mesos-matrix", "connect", name, "--", "sh", "-c", command], { seconds: 900 });
@@ -107,8 +106,7 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
     await scheduler.reached("stays", "TASK_RUNNING");
     const tasks = "docker ps --quiet --filter name=^/?mesos-";
     assert.equal((await everywhere(tasks)).length >= 1, true);
-    const down = await cli(["down", name], { seconds: 300 });
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli(["down", name], { seconds: 300 }));
     const left = await everywhere(
       "docker ps -aq; docker volume ls -q; iptables-save | grep mesos-; ls /etc/mesos-matrix 2>/dev/null; true",
     );

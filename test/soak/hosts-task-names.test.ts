@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { localBase } from "../../core/images/debian-base";
 import { resolverImage } from "../../core/images/sources/helper-images";
-import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { needsLab } from "../helpers/needs";
 import { nameSteps, probedCluster } from "../helpers/task-names";
 import { clusterImages } from "../lab/images";
@@ -26,8 +26,7 @@ needsLab.describe(
       const target = { kind: "ssh", identity: lab.identity, hosts };
       const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster: { ...settings, target } };
       const args = ["up", scratch.file("c.yaml", JSON.stringify(file)), "--name", cluster, "--json"];
-      const { code, stdout, stderr } = await cli(args, { seconds: 600 });
-      assert.equal(code, 0, stderr);
+      const stdout = await succeeds(cli(args, { seconds: 600 }));
       return JSON.parse(stdout) as Endpoints;
     }
 
@@ -68,8 +67,7 @@ needsLab.describe(
       await using _ = lab;
       scratch[Symbol.dispose]();
       for (const cluster of [name, first]) {
-        const { code, stderr } = await cli(["down", cluster], { seconds: 300 });
-        assert.equal(code, 0, stderr);
+        await succeeds(cli(["down", cluster], { seconds: 300 }));
       }
       const left =
         "docker ps -a --format '{{.Names}}'; docker network ls -q -f type=custom; ip -4 address | grep 169.254";

@@ -3,7 +3,7 @@ import { eventually } from "../helpers/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../helpers/needs";
-import { cli, quietOptions, Scratch, uniqueName } from "../helpers/harness";
+import { cli, quietOptions, Scratch, succeeds, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";
 import { apacheImage } from "../../core/images/sources/apache/apache";
 
@@ -41,8 +41,7 @@ needsLab.describe("upgrading real Mesos on an SSH host", () => {
     using colleague = new Scratch();
     const env = { XDG_STATE_HOME: colleague.path, PULUMI_BACKEND_URL: process.env.PULUMI_BACKEND_URL ?? "" };
     const containers = await lab.host(1).must("docker", "ps", "--quiet");
-    const again = await cli(["up", file], { env, seconds: 600 });
-    assert.equal(again.code, 0, again.stderr);
+    await succeeds(cli(["up", file], { env, seconds: 600 }));
     assert.equal(await lab.host(1).must("docker", "ps", "--quiet"), containers);
     const upgrade = await cli(["upgrade", name, "--to", "1.11.0"], { seconds: 600 });
     assert.equal(upgrade.code, 0, upgrade.stderr);
@@ -51,7 +50,6 @@ needsLab.describe("upgrading real Mesos on an SSH host", () => {
     assert.equal(steady.now("TASK_RUNNING").length, 5, steady.updateLines.join("\n"));
     const ends = steady.updateLines.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line));
     assert.deepEqual(ends, []);
-    const down = await cli(["down", name], { seconds: 300 });
-    assert.equal(down.code, 0, down.stderr);
+    await succeeds(cli(["down", name], { seconds: 300 }));
   });
 });

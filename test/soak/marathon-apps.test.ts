@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../core/engine/docker";
-import { cli, clusterText, start, type Ended, Scratch, uniqueName } from "../helpers/harness";
+import { cli, clusterText, start, type Ended, Scratch, succeeded, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, eventually } from "../helpers/mesos";
 import { needsLab } from "../helpers/needs";
@@ -45,12 +45,6 @@ class Scene {
     await this.cli("down", this.name);
     this.scratch[Symbol.dispose]();
   }
-}
-
-async function succeeded(command: Promise<Ended>): Promise<Ended> {
-  const end = await command;
-  assert.equal(end.code, 0, end.stdout + end.stderr);
-  return end;
 }
 
 async function soleTask(marathon: string, app: string): Promise<Task> {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { cli, objectsOfRun, reportOf, Scratch, start } from "../../helpers/harness";
+import { cli, objectsOfRun, reportOf, Scratch, start, succeeds } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { withImages } from "../../helpers/with-images";
 import { needsClusters } from "../../helpers/needs";
@@ -11,8 +11,7 @@ describe("mesos-matrix run", () => {
   needsClusters(3).it("runs the quickstart matrix successfully on real Mesos", async () => {
     using scratch = new Scratch();
     const out = ["--out", `${scratch.path}/runs`];
-    const { code, stdout, stderr } = await cli(["run", "examples/quickstart.yaml", ...out]);
-    assert.equal(code, 0, stderr + stdout);
+    const stdout = await succeeds(cli(["run", "examples/quickstart.yaml", ...out]));
     for (const version of ["1.4.3", "1.8.1", "1.11.0-rc1"]) {
       assert.match(stdout, new RegExp(`^✓ +mesos=${version.replaceAll(".", "\\.")} +passed`, "m"));
     }

@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import type { CellResult } from "../../../automation/report/run-report";
-import { cli, reportOf, root, Scratch } from "../harness";
+import { cli, reportOf, root, Scratch, succeeds } from "../harness";
 
 export const { toolPrograms } = createRequire(path.join(root, "package.json"))(
   "./packages/toolchain/rigs/build-tools.js",
@@ -63,8 +63,7 @@ export class SampleProject {
     readonly out: string;
   }> {
     const options = { cwd: this.path, env: this.env, seconds: 900 };
-    const init = await cli(["init", "matrix.yaml"], options);
-    assert.equal(init.code, 0, init.stderr);
+    await succeeds(cli(["init", "matrix.yaml"], options));
     // Use our own images, so that the test needs no registry.
     const file = path.join(this.path, "matrix.yaml");
     writeFileSync(

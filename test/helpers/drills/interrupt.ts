@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cli, patient, type Running, start } from "../harness";
+import { cli, patient, type Running, start, succeeds } from "../harness";
 import { until } from "../until";
 import { marksOn } from "./marks";
 import { drillCluster } from "./scenes";
@@ -39,8 +39,7 @@ export async function inEffect(cluster: string, drill: Drill): Promise<Running> 
 
 export async function assertRecovers(cluster: string, drill: Drill): Promise<void> {
   assert.deepEqual(await marksOn(cluster, drill === "connection-cut"), []);
-  const waited = await cli(["wait", cluster]);
-  assert.equal(waited.code, 0, waited.stderr);
+  await succeeds(cli(["wait", cluster]));
 }
 
 /** Sends a signal to a drill in the middle of its fault, and asserts that the cluster recovers. */

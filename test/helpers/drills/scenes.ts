@@ -3,7 +3,7 @@ import { deployedPlan } from "../../../core/inventory/deployed";
 import type { DrillResult } from "../../../automation/report/run-report";
 import type { ClusterDrill } from "../../../core/model/spec/drill-spec";
 import { queryLeader } from "../../../core/observation/ask";
-import { cli, clusterText, Scratch, start } from "../harness";
+import { cli, clusterText, Scratch, start, succeeds } from "../harness";
 import { until } from "../until";
 
 /** Master timeouts that keep the drills quick but are still long enough for a busy machine. */
@@ -34,8 +34,7 @@ export function drillCluster(version: string, zookeepers = 3): object {
 export async function bringUp(name: string, cluster: object): Promise<void> {
   using scratch = new Scratch();
   const document = clusterText(cluster, name);
-  const up = await cli(["up", scratch.file("cluster.yaml", document)], { seconds: 600 });
-  assert.equal(up.code, 0, up.stderr);
+  await succeeds(cli(["up", scratch.file("cluster.yaml", document)], { seconds: 600 }));
 }
 
 interface MasterState {
@@ -101,8 +100,7 @@ export async function passesDrill(cluster: string, name: ClusterDrill): Promise<
     );
     assert.deepEqual(changed.sort(), traces[name].toSorted(), JSON.stringify({ before, after }, null, 1));
     out.file("drilled", name);
-    const ended = await framework.ended;
-    assert.equal(ended.code, 0, ended.stdout + ended.stderr);
+    await succeeds(framework.ended);
   } finally {
     // Create the file that tells the framework to shut down, so that it does not affect the next drill.
     out.file("drilled", name);

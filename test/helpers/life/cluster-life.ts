@@ -5,8 +5,7 @@ import type { LabHost } from "../../lab/host";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { tracesOn } from "../../lab/user-ssh";
-import { succeeds } from "../../lab/workstation";
-import { patient } from "../harness";
+import { patient, succeeds } from "../harness";
 import { app, fill } from "../losses/contents";
 import { agent, db } from "../losses/edits/small-cluster";
 import {

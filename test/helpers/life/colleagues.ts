@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { finish } from "../../lab/run";
-import { succeeds, Workstation } from "../../lab/workstation";
-import { clusterText, type Ended, type Running, Scratch, start, uniqueName } from "../harness";
+import { Workstation } from "../../lab/workstation";
+import { clusterText, type Ended, type Running, Scratch, start, succeeds, uniqueName } from "../harness";
 import type { Forecast } from "../losses/judge";
 import { now, writeProgram } from "../team";
 

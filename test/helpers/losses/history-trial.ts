@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import type { PreviewReport } from "../../../automation/preview/report";
 import { finish } from "../../lab/run";
-import { succeeds } from "../../lab/workstation";
 import { debian } from "../containers-example";
-import { type Ended, Scratch, uniqueName } from "../harness";
+import { type Ended, Scratch, succeeds, uniqueName } from "../harness";
 import { checkOut } from "../released-tree";
 import type { Settings } from "./chain";
 import { addApps, addVolume, addWeight, fill } from "./contents";

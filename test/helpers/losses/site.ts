@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import type { LabHost } from "../../lab/host";
 import { finish } from "../../lab/run";
-import { succeeds } from "../../lab/workstation";
+import { succeeds } from "../harness";
 
 /** A running container of the cluster. */
 export interface Node {

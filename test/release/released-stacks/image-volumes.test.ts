@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
 import { EditedCluster, withDeclaredVolume } from "../../helpers/edited-cluster";
-import { root, Scratch, start } from "../../helpers/harness";
+import { root, Scratch, start, succeeds } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { checkOut } from "../../helpers/released-tree";
 
@@ -24,8 +24,7 @@ describe(`the volumes of images in a cluster that ${release} created`, function 
     using scratch = new Scratch();
     cluster.write({ containers: { db, cache: server } });
     const program = path.relative(root, path.join(checkOut(release, scratch), "bin", "mesos-matrix"));
-    const { code, stderr } = await start([program, "up", cluster.file], { seconds: 900 }).ended;
-    assert.equal(code, 0, stderr);
+    await succeeds(start([program, "up", cluster.file], { seconds: 900 }).ended);
     for (const node of ["db", "cache"]) await cluster.exec(node, "echo precious >/srv/db/row");
   });
   after(() => cluster[Symbol.asyncDispose]());

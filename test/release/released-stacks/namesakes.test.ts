@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
-import { type Ended, labelled, root, Scratch, start, uniqueName } from "../../helpers/harness";
+import { type Ended, labelled, root, Scratch, start, succeeds, uniqueName } from "../../helpers/harness";
 import { mesos, now } from "../../helpers/team";
-import { succeeds } from "../../lab/workstation";
 import { checkOut } from "../../helpers/released-tree";
 
 describe("two stacks with one name that 459712c7 has both tried to create", function () {

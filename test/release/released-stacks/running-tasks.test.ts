@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
-import { cli, clusterText, root, start, uniqueName } from "../../helpers/harness";
+import { cli, clusterText, root, start, succeeds, uniqueName } from "../../helpers/harness";
 import { addressOf } from "../../helpers/mesos";
 import { Framework, type Json } from "../../helpers/framework";
 import { checkOut } from "../../helpers/released-tree";
@@ -26,8 +26,7 @@ describe(`upgrading a cluster created by ${release}`, function () {
     const file = scratch.file("cluster.yaml", clusterText(cluster, name));
     const old = checkOut(release, scratch);
     const program = path.relative(root, path.join(old, "bin", "mesos-matrix"));
-    const created = await start([program, "up", file], { cwd: old, seconds: 900 }).ended;
-    assert.equal(created.code, 0, created.stderr);
+    await succeeds(start([program, "up", file], { cwd: old, seconds: 900 }).ended);
 
     const agent = `${name}-agent-1`;
     const image = (await docker(["inspect", "--format", "{{.Image}}", agent])).trim();
@@ -53,8 +52,7 @@ describe(`upgrading a cluster created by ${release}`, function () {
     await framework.subscribe();
     for (const [id, fields] of Object.entries(tasks)) await launch(id, fields);
 
-    const upgraded = await cli(["upgrade", name, "--to", "1.11.0"], { seconds: 900 });
-    assert.equal(upgraded.code, 0, upgraded.stderr);
+    await succeeds(cli(["upgrade", name, "--to", "1.11.0"], { seconds: 900 }));
     const state = (await (await fetch(`${agentUrl}/state`)).json()) as { version: string; flags: Json };
     assert.equal(state.version, "1.11.0");
     // These executors try to reconnect every 2.5 s at worst, so Mesos' default of 2 s would lose some of them.

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { readFileSync, renameSync } from "node:fs";
 import * as path from "node:path";
-import { clusterText, root, start, uniqueName } from "../../helpers/harness";
+import { clusterText, root, start, succeeds, uniqueName } from "../../helpers/harness";
 import { useScratch } from "../../helpers/scratch";
 import { everythingIn } from "../../helpers/team";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { tracesOn, UserSsh } from "../../lab/user-ssh";
-import { succeeds, Workstation } from "../../lab/workstation";
+import { Workstation } from "../../lab/workstation";
 import { needsLab } from "../../helpers/needs";
 import { checkOut, withOwnState } from "../../helpers/released-tree";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { docker } from "../../../core/engine/docker";
 import { debian, exampleContainers } from "../../helpers/containers-example";
-import { clusterText, root, start, uniqueName } from "../../helpers/harness";
+import { clusterText, root, start, succeeds, uniqueName } from "../../helpers/harness";
 import { checkOut } from "../../helpers/released-tree";
 import { useScratch } from "../../helpers/scratch";
 
@@ -17,8 +17,7 @@ describe(`a cluster with the user's containers that ${release} created`, functio
   async function run(tree: string, ...args: string[]): Promise<string> {
     const program = path.relative(root, path.join(tree, "bin", "mesos-matrix"));
     const options = { cwd: scratch.path, seconds: 900, env: { TOKEN: "plum-tree-4711" } };
-    const { code, stdout, stderr } = await start([program, ...args], options).ended;
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(start([program, ...args], options).ended);
     return stdout;
   }
   const containers = async (): Promise<string[]> =>

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
 import { docker } from "../../../core/engine/docker";
-import { cli, quietOptions, reportOf, root, type Ended } from "../../helpers/harness";
+import { cli, quietOptions, reportOf, root, type Ended, succeeds } from "../../helpers/harness";
 import { useScratch } from "../../helpers/scratch";
 import { stockArm64 } from "./images";
 import { VirtualMachine } from "./virtual-machine";
@@ -90,8 +90,7 @@ describe("an arm64 engine in a virtual machine", function () {
     };
     const out = scratch.at("out");
     const file = scratch.file("matrix.yaml", JSON.stringify(matrix));
-    const { code, stdout, stderr } = await mesosMatrix("run", file, "--out", out, "--json");
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(mesosMatrix("run", file, "--out", out, "--json"));
     const images = reportOf(stdout).cells[0]?.images ?? [];
     const architectureOf = (role: string): Promise<string> =>
       docker(

@@ -1,6 +1,5 @@
-import assert from "node:assert/strict";
 import { clusterDrills } from "../../../core/model/spec/drill-spec";
-import { cli, uniqueName } from "../../helpers/harness";
+import { cli, succeeds, uniqueName } from "../../helpers/harness";
 import { assertRecovers, assertUndone, inEffect, patientCluster } from "../../helpers/drills/interrupt";
 import { killWithWatchdog } from "../../helpers/drills/marks";
 import { bringUp } from "../../helpers/drills/scenes";
@@ -22,8 +21,7 @@ describe("an interrupted drill", function () {
 
   it('is undone by the "start" command if its watchdog was also killed', async () => {
     await killWithWatchdog(await inEffect(name, "agent-partitioned"));
-    const started = await cli(["start", name]);
-    assert.equal(started.code, 0, started.stderr);
+    await succeeds(cli(["start", name]));
     await assertRecovers(name, "agent-partitioned");
   });
 });

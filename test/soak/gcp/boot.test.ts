@@ -6,6 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { asRoot, asUser, script, sshPort } from "../../../core/hosts/script";
 import { firewallVariables } from "../../../core/placement/firewall";
 import { gcpUser, planGcp, startupVariables } from "../../../core/placement/gcp";
+import { succeeds } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { finish, type Finished, run } from "../../lab/run";
 import { gcpTarget } from "../../unit/gcp-fixtures";
@@ -43,8 +44,7 @@ describe("the startup script in a Debian 12 virtual machine", function () {
     return finish(["ssh", ...login, `${gcpUser}@${port.external}`, command], { input, seconds: 300 });
   };
   const must = async (command: string, input?: string): Promise<string> => {
-    const { code, stdout, stderr } = await ssh(command, input);
-    assert.equal(code, 0, stderr);
+    const stdout = await succeeds(ssh(command, input));
     return stdout.trim();
   };
   const until = async (command: string): Promise<void> => {

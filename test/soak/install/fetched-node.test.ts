@@ -7,10 +7,9 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { launchScript } from "../../../core/system/launch";
 import { packageVersion } from "../../../core/system/paths";
-import { type Ended, root } from "../../helpers/harness";
+import { type Ended, root, succeeds } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
 import { useScratch } from "../../helpers/scratch";
-import { succeeds } from "../../lab/workstation";
 import { installTools, nodePackage, pack } from "./packages";
 
 const { version } = launchScript("pinned-node");

@@ -6,7 +6,7 @@ import { toolPrograms } from "../../helpers/build-tools/sample-project";
 import { writeFiles } from "../../helpers/compose-project";
 import { read } from "../../helpers/docs/pages";
 import { CiRunner } from "../../helpers/ci-runner";
-import { cli } from "../../helpers/harness";
+import { cli, succeeds } from "../../helpers/harness";
 
 const jestProject = {
   "package.json": JSON.stringify({ scripts: { test: "jest" }, devDependencies: { jest: "29" } }),
@@ -90,8 +90,7 @@ function environment(runner: CiRunner, ...tools: readonly string[]): Record<stri
 async function createProject(runner: CiRunner, files: Readonly<Record<string, string>>): Promise<void> {
   writeFiles(runner.project, files);
   await runner.shell("rm matrix.yaml");
-  const { code, stderr } = await cli(["init", "matrix.yaml"], { cwd: runner.project });
-  assert.equal(code, 0, stderr);
+  await succeeds(cli(["init", "matrix.yaml"], { cwd: runner.project }));
   const file = path.join(runner.project, "matrix.yaml");
   const text = readFileSync(file, "utf8").replace("# mesos: { image: apache }", "mesos: { image: apache }");
   writeFileSync(file, text.replace('["1.4.3", "1.11.0"]', '["1.11.0"]'));

@@ -4,9 +4,8 @@ import * as path from "node:path";
 import { packageVersion } from "../../../core/system/paths";
 import { toolPrograms } from "../../helpers/build-tools/sample-project";
 import { read } from "../../helpers/ci-examples";
-import { root, Scratch } from "../../helpers/harness";
+import { root, Scratch, succeeds } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
-import { succeeds } from "../../lab/workstation";
 import { Act } from "./act";
 
 /** Clones the committed HEAD. */

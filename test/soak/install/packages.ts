@@ -1,7 +1,6 @@
 import * as path from "node:path";
-import { root } from "../../helpers/harness";
+import { root, succeeds } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
-import { succeeds } from "../../lab/workstation";
 
 /** Puts the tarball of this checkout, or of a package from the registry, into a folder. Returns its path. */
 export async function pack(folder: string, spec = "."): Promise<string> {

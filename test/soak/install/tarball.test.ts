@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { root } from "../../helpers/harness";
+import { root, succeeds } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
 import { useScratch } from "../../helpers/scratch";
-import { succeeds } from "../../lab/workstation";
 import { pack } from "./packages";
 
 describe("the package's tarball", function () {

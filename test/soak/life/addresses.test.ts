@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { patient } from "../../helpers/harness";
+import { patient, succeeds } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { Colleagues } from "../../helpers/life/colleagues";
 import { app, fill } from "../../helpers/losses/contents";
@@ -11,7 +11,6 @@ import { needsLab } from "../../helpers/needs";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { tracesOn } from "../../lab/user-ssh";
-import { succeeds } from "../../lab/workstation";
 
 for (const [tool, count] of [
   ["pulumi", 3],

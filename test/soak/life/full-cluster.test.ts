@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { appRequests, fullStack, greeting } from "../../helpers/full-stack";
-import { cli } from "../../helpers/harness";
+import { cli, succeeds } from "../../helpers/harness";
 import { needsLab } from "../../helpers/needs";
 import { TestStack } from "../../helpers/stack";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { tracesOn } from "../../lab/user-ssh";
-import { succeeds } from "../../lab/workstation";
 
 needsLab.describe("Pulumi.full.yaml on hosts that are replaced one after the other", function () {
   this.timeout(3_600_000);

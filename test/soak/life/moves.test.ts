@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync } from "node:fs";
 import { greeter } from "../../helpers/containers-example";
-import { cli, clusterText, type Ended, patient, Scratch, uniqueName } from "../../helpers/harness";
+import { cli, clusterText, type Ended, patient, Scratch, succeeds, uniqueName } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { needsLab } from "../../helpers/needs";
 import { useScratch } from "../../helpers/scratch";
@@ -9,7 +9,6 @@ import { clusterFile, everythingIn } from "../../helpers/team";
 import { clusterImages } from "../../lab/images";
 import { Lab } from "../../lab/lab";
 import { tracesOn } from "../../lab/user-ssh";
-import { succeeds } from "../../lab/workstation";
 
 needsLab.describe("changes to the hosts of a secured cluster with a container", function () {
   this.timeout(1_800_000);

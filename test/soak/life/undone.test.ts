@@ -1,6 +1,7 @@
 // Each update here fails at the same point, after it has stopped nodes and before Pulumi has deleted them.
 import assert from "node:assert/strict";
 import { debian } from "../../helpers/containers-example";
+import { succeeds } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { fill } from "../../helpers/losses/contents";
 import { db, smallCluster } from "../../helpers/losses/edits/small-cluster";
@@ -29,8 +30,7 @@ describe("a plain pulumi up after an update that did not finish", function () {
     assert.ok(!(await running()).includes(node));
   };
   const succeed = async (edit: object): Promise<string> => {
-    const { code, stdout, stderr } = await up(edit);
-    assert.equal(code, 0, stdout + stderr);
+    const stdout = await succeeds(up(edit));
     return stdout;
   };
   const lostData = async (before: readonly Thing[]): Promise<string[]> =>

@@ -1,7 +1,6 @@
 // The masters here would wait ten minutes for an agent, so only the update can have told them.
 import assert from "node:assert/strict";
-import { succeeds } from "../../lab/workstation";
-import { uniqueName } from "../../helpers/harness";
+import { succeeds, uniqueName } from "../../helpers/harness";
 import { app } from "../../helpers/losses/contents";
 import { smallCluster } from "../../helpers/losses/edits/small-cluster";
 import { ghostAgents, observe } from "../../helpers/losses/observer";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { succeeds } from "../../helpers/harness";
 import { debianRoot, debianUser, fedoraRoot, type Identity, load, macUser, Machine } from "./machine";
 
 const { removeStalePidFiles, dockerdRuns } = load("packages/toolchain/set-up/engine-leftovers.js") as Record<
@@ -111,8 +112,7 @@ describe("Docker engine setup", () => {
     );
     machine.write("var/run/docker.pid", "77");
     machine.write("proc/77/status", "Name:\tdockerd\nState:\tZ (zombie)\n");
-    const { code, stderr } = await engine(debianRoot);
-    assert.equal(code, 0, stderr);
+    await succeeds(engine(debianRoot));
   });
 
   it("shows the end of dockerd's log if dockerd does not start", async () => {

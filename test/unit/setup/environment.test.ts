@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { userInfo } from "node:os";
 import * as path from "node:path";
+import { succeeds } from "../../helpers/harness";
 import { load, Machine, root, run } from "./machine";
 
 const { needsPulumi } = load("core/launch/start.js") as { needsPulumi: (args: readonly string[]) => boolean };
@@ -207,8 +208,7 @@ describe("the Pulumi environment for a repository clone", () => {
       );
       symlinkSync(path.join(root, "bin", "pulumi"), path.join(machine.bin, "linked"));
       const env = machine.environment({ PATH: `${machine.bin}/links:${tools()}`, KEEP: "/usr/bin:/bin" });
-      const { code, stderr } = await run([path.join(machine.bin, "linked"), "version"], env);
-      assert.equal(code, 0, stderr);
+      await succeeds(run([path.join(machine.bin, "linked"), "version"], env));
     });
 
     it("exits with code 3 and suggests running setup.js if setup has not run", async () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { succeeds } from "../../helpers/harness";
 import { debianRoot, debianUser, type Identity, load, macUser, Machine } from "./machine";
 
 describe("base image setup", () => {
@@ -38,8 +39,7 @@ describe("base image setup", () => {
       '[ "$1" = --version ] || { mkdir -p "$3/etc" "$3/var/cache/apt/archives"; : > "$3/etc/debian_version"; }',
     );
     machine.real("tar");
-    const { code, stderr } = await image(debianRoot);
-    assert.equal(code, 0, stderr);
+    await succeeds(image(debianRoot));
     const listing = readFileSync(path.join(machine.folder, "listing"), "utf8");
     assert.match(listing, /^\.\/etc\/debian_version$/m);
     assert.doesNotMatch(listing, /archives/);
