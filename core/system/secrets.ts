@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { errorMessage, PreconditionError } from "../base/errors";
+import { errorMessage, orUndefined, PreconditionError } from "../base/errors";
 import { aclFinding } from "../config/flags/closed-acls";
 import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../model/spec/spec";
 import {
@@ -52,13 +52,7 @@ export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
 function mountedSecrets({ containers = [] }: ClusterSpec): string[] {
   return containers
     .flatMap(({ mounts = [] }) => mounts.filter(({ isSecret }) => isSecret))
-    .flatMap(({ source }) => {
-      try {
-        return fileText(source, source).trim();
-      } catch {
-        return [];
-      }
-    });
+    .flatMap(({ source }) => orUndefined(() => fileText(source, source).trim()) ?? []);
 }
 
 /** Returns the generated passwords of a planned cluster, also in the form that an Authorization header has. */

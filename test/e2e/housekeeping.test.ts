@@ -1,11 +1,18 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
-import { ownProcess } from "../../core/system/process-name";
 import { docker } from "../../core/engine/docker";
-import { cli, clusterText, labelled, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
+import {
+  cli,
+  clusterText,
+  deadProcess,
+  labelled,
+  Scratch,
+  start,
+  succeeds,
+  uniqueName,
+} from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 interface Listed {
@@ -39,13 +46,6 @@ async function remains(name: string, labels: Readonly<Record<string, string>>): 
     localBase,
     "true",
   ]);
-}
-
-function deadProcess(): string {
-  const pid = Number(
-    execFileSync(process.execPath, ["-e", "console.log(process.pid)"], { encoding: "utf8" }),
-  );
-  return ownProcess().replace(/^\d+\.\d+/, `${pid}.1`);
 }
 
 describe("mesos-matrix housekeeping", function () {

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import * as fc from "fast-check";
 import { stateDir } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
+import { tryReadText } from "../../core/system/try-read";
 import { until } from "../helpers/until";
 import { run } from "../lab/run";
 import {
@@ -39,13 +40,7 @@ function holders(folder: string, text: string): string[] {
 function argvs(): string {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
-    .map((pid) => {
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
-      } catch {
-        return "";
-      }
-    })
+    .map((pid) => tryReadText(`/proc/${pid}/cmdline`)?.replaceAll("\0", " ") ?? "")
     .join("\n");
 }
 

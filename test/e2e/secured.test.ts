@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { textsBelow } from "../helpers/containers-example";
 import { inOrder } from "../helpers/in-order";
 import { cli, patient, reportOf, root, Scratch, type Ended } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
@@ -12,13 +13,6 @@ const secured = { tls: true, authentication: true };
 
 /** Prints the password, and notes it for this file's tests outside the run's folder. */
 const tellPassword = 'echo "the password is $MESOS_MATRIX_SECRET"; echo "$MESOS_MATRIX_SECRET" > password';
-
-function textsBelow(folder: string): string {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => readFileSync(path.join(entry.parentPath, entry.name), "utf8"))
-    .join("\n");
-}
 
 function assertNoSecret({ path: folder }: Scratch, { stdout, stderr }: Ended): void {
   const password = readFileSync(path.join(folder, "password"), "utf8").trim();

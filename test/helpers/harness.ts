@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { ownProcess } from "../../core/system/process-name";
 import { badCommands } from "./advice";
 import type { RunReport } from "../../automation/report/run-report";
 import type { ImageOptions } from "../../core/images/registry/look-up";
@@ -263,3 +264,11 @@ export async function processesNamed(marker: string): Promise<number> {
 export const neverRegisters = {
   domain: JSON.stringify({ fault_domain: { region: { name: "far" }, zone: { name: "away" } } }),
 };
+
+/** Returns the id of a process that has already exited. */
+export function deadProcess(): string {
+  const pid = Number(
+    execFileSync(process.execPath, ["-e", "console.log(process.pid)"], { encoding: "utf8" }),
+  );
+  return ownProcess().replace(/^\d+\.\d+/, `${pid}.1`);
+}

@@ -13,6 +13,7 @@ import { backendOf, localBackend } from "../../core/pulumi/backend-choice";
 import { StateFiles } from "../../core/pulumi/state-files";
 import { ownState } from "../../core/pulumi/program-state";
 import { openStack, skipOutputs } from "../../core/pulumi/stack";
+import { tryReadText } from "../../core/system/try-read";
 import { forgetStack } from "../helpers/forget-stack";
 import type { StackState } from "../../core/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
@@ -138,11 +139,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
  * any time.
  */
 function mentions(file: string, text: string): boolean {
-  try {
-    return readFileSync(file, "utf8").includes(text);
-  } catch {
-    return false;
-  }
+  return tryReadText(file)?.includes(text) === true;
 }
 
 describe("the Pulumi update event stream", () => {

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { tryReadText } from "../../core/system/try-read";
 import { LabHost, type HostOptions } from "./host";
 import { LabNetwork } from "./network";
 import { run, tolerant } from "./run";
@@ -99,13 +100,13 @@ export function sweep(): void {
   mkdirSync(home, { recursive: true });
   for (const name of readdirSync(home)) {
     const folder = path.join(home, name);
-    const owner = readable(path.join(folder, "owner"));
+    const owner = tryReadText(path.join(folder, "owner"));
     // Skip a lab that has no owner file yet, because another process is still creating that lab.
     if (owner === undefined || owner === ownerOf(Number(owner.split(" ")[0]))) continue;
     const network = new LabNetwork(Number(name));
     const parts = readdirSync(folder).filter((part) => /^h\d+$/.test(part));
     for (const part of parts) {
-      const pid = readable(path.join(folder, part, "pid"));
+      const pid = tryReadText(path.join(folder, part, "pid"));
       if (pid !== undefined && bootedBy(Number(pid))) tolerant("kill", "-KILL", pid);
     }
     for (const part of parts)
@@ -120,18 +121,10 @@ export function sweep(): void {
  * the process has exited.
  */
 function ownerOf(pid: number): string | undefined {
-  const stat = readable(`/proc/${pid}/stat`);
+  const stat = tryReadText(`/proc/${pid}/stat`);
   return stat === undefined ? undefined : `${pid} ${stat.slice(stat.lastIndexOf(")")).split(" ")[20] ?? ""}`;
 }
 
 function bootedBy(pid: number): boolean {
-  return readable(`/proc/${pid}/cmdline`)?.includes("test/lab/boot.sh") === true;
-}
-
-function readable(file: string): string | undefined {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return undefined;
-  }
+  return tryReadText(`/proc/${pid}/cmdline`)?.includes("test/lab/boot.sh") === true;
 }

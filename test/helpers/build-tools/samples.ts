@@ -1,5 +1,5 @@
 // Source files that several sample projects share. See SampleProject for what a sample's test does.
-import { readFileSync } from "node:fs";
+import { tryReadText } from "../../../core/system/try-read";
 import { eventually } from "../mesos";
 import { SampleProject } from "./sample-project";
 
@@ -70,13 +70,7 @@ export class GradleProject extends SampleProject {
 }
 
 export async function hasExited(pid: number): Promise<void> {
-  const gone = (): boolean => {
-    try {
-      // An exited process that nothing has reaped yet has no command line.
-      return readFileSync(`/proc/${pid}/cmdline`).length === 0;
-    } catch {
-      return true;
-    }
-  };
+  // An exited process that nothing has reaped yet has no command line.
+  const gone = (): boolean => (tryReadText(`/proc/${pid}/cmdline`) ?? "") === "";
   await eventually(`the exit of process ${pid}`, 60, () => Promise.resolve(gone() || undefined));
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
+import { orUndefined } from "../../../core/base/errors";
 import { localBase } from "../../../core/images/debian-base";
 import { docker } from "../../../core/engine/docker";
 import { Borrower } from "../borrower";
@@ -150,9 +151,5 @@ export class Trial implements AsyncDisposable {
 
 /** A file that has vanished, or belongs to another user's process, counts as empty. */
 function textOf(file: string): string {
-  try {
-    return readFileSync(file, "latin1");
-  } catch {
-    return "";
-  }
+  return orUndefined(() => readFileSync(file, "latin1")) ?? "";
 }

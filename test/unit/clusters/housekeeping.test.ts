@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -13,6 +13,7 @@ import { LockedError, lockHolderOf, takeLock } from "../../../core/system/lock-f
 import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../core/system/process-name";
 import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../core/system/temp-folders";
 import { locksFolder } from "../../../core/system/paths";
+import { deadProcess } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
@@ -53,14 +54,6 @@ const remoteHolder = {
 };
 const unseenText =
   /process 4711 on ci-7, which cannot be seen.*\nif that process is gone, remove \/\S+\.(?:lock|test)$/;
-
-/** Returns the id of a process that has already exited. */
-function deadProcess(): string {
-  const pid = Number(
-    execFileSync(process.execPath, ["-e", "console.log(process.pid)"], { encoding: "utf8" }),
-  );
-  return ownProcess().replace(/^\d+\.\d+/, `${pid}.1`);
-}
 
 describe("garbage collection of clusters", () => {
   const worker = {
