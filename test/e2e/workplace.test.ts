@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { apacheImage } from "../../core/images/sources/apache/apache";
+import { listen } from "../helpers/free-port";
 import { useScratch } from "../helpers/scratch";
 import { OwnEngine } from "../lab/own-engine";
 import { needsClusters, needsRoot } from "../helpers/needs";
@@ -32,8 +31,7 @@ async function refusingProxy(): Promise<{ env: Record<string, string>; asked: st
     asked.push(request.url ?? "");
     socket.destroy();
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = `http://127.0.0.1:${await listen(server)}`;
   const env = { http_proxy: url, HTTP_PROXY: url, no_proxy: "", NO_PROXY: ".corp", NODE_USE_ENV_PROXY: "1" };
   return { env, asked, [Symbol.dispose]: () => void server.close() };
 }

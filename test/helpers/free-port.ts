@@ -1,4 +1,5 @@
-import { createServer } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server } from "node:net";
 
 /**
  * The range of ports to hand out. It is below the ephemeral range, so that another program does not take a
@@ -15,6 +16,12 @@ export async function freePort(): Promise<number> {
     if (await isFree(port)) return port;
   }
   throw new Error(`all ports from ${first} to ${first + count - 1} are in use`);
+}
+
+/** Lets a server listen, by default on any free port of loopback. Returns its port. */
+export async function listen(server: Server, host = "127.0.0.1", port = 0): Promise<number> {
+  await once(server.listen(port, host), "listening");
+  return (server.address() as AddressInfo).port;
 }
 
 function isFree(port: number): Promise<boolean> {

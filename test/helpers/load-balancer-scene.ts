@@ -1,10 +1,10 @@
 import { createServer, get, type Server, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { answerTo } from "../../core/engine/http-get";
 import { loadBalancerImage } from "../../core/images/sources/load-balancer";
 import { docker } from "../../core/engine/docker";
 import { waitFor } from "../../core/base/wait";
+import { listen } from "./free-port";
 import { quietOptions, Scratch, uniqueName } from "./harness";
 import { addressOf } from "./mesos";
 
@@ -230,11 +230,4 @@ export class Balancer implements AsyncDisposable {
 
 function isStatus(value: unknown): value is Status {
   return typeof value === "object" && value !== null && "services" in value;
-}
-
-function listen(server: Server, host: string, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(port, host, () => resolve((server.address() as AddressInfo).port));
-  });
 }

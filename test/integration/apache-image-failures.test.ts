@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { findImage } from "../../core/images/engine-images";
 import {
   libraryOrder,
@@ -12,6 +10,7 @@ import {
 } from "../../core/images/sources/apache/apache";
 import { apacheLibrary } from "../../core/mesos/images/apache";
 import { PreconditionError } from "../../core/base/errors";
+import { listen } from "../helpers/free-port";
 import { quietOptions, uniqueName } from "../helpers/harness";
 
 const library = apacheLibrary("1.4.3")!;
@@ -50,9 +49,8 @@ describe("a failed build of the apache image", () => {
   it("stops when it is interrupted during the download, and leaves no image behind", async () => {
     const cancel = new AbortController();
     // A stand-in for the package index never answers, so the interruption always comes during the download.
-    const index = createServer(() => cancel.abort()).listen(0, "127.0.0.1");
-    await once(index, "listening");
-    const { port } = index.address() as AddressInfo;
+    const index = createServer(() => cancel.abort());
+    const port = await listen(index);
     const before = { ...process.env };
     Object.assign(process.env, { PIP_INDEX_URL: `http://127.0.0.1:${port}/simple`, PIP_RETRIES: "0" });
     try {

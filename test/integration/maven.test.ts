@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { downloadJars } from "../../core/images/sources/maven/jars";
 import { packagedZookeeper } from "../../core/images/sources/zookeeper";
 import { zookeeperRelease } from "../../core/mesos/services/zookeeper-jars";
+import { listen } from "../helpers/free-port";
 import { quietOptions } from "../helpers/harness";
 
 /** Downloads ZooKeeper 3.5 from a mirror that requires a login, and serves the same few bytes for every jar. */
@@ -14,9 +13,8 @@ async function downloadFromMirror(password: string): Promise<unknown> {
       response.writeHead(401, { "www-authenticate": 'Basic realm="mirror"' }).end();
     else if (url.endsWith(".jar")) response.end("altered");
     else response.writeHead(404).end();
-  }).listen(0, "127.0.0.1");
-  await once(mirror, "listening");
-  const url = `http://127.0.0.1:${(mirror.address() as AddressInfo).port}/`;
+  });
+  const url = `http://127.0.0.1:${await listen(mirror)}/`;
   const settings = `\uFEFF<settings>\r
     <mirrors><mirror><id>ours</id><mirrorOf>*</mirrorOf><url>${url}</url></mirror></mirrors>\r
     <servers><server><id>ours</id><username>robot</username><password>\${env.LOGIN}</password></server></servers>\r

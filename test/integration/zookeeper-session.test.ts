@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { inZookeeper } from "../../core/connection/zookeeper-session";
+import { listen } from "../helpers/free-port";
 import { ZookeeperServer } from "../helpers/zookeeper-server";
 
 describe("a session with ZooKeeper", () => {
   it("times out without a crash if the server answers the handshake just too late", async () => {
     await using server = await ZookeeperServer.start();
-    await using proxy = createServer().listen(0, "127.0.0.1");
-    await once(proxy, "listening");
-    const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    await using proxy = createServer();
+    const address = `127.0.0.1:${await listen(proxy)}`;
     const timedOut = assert.rejects(
       inZookeeper(address, 3, () => assert.fail("the work must not start")),
       /timed out after 3 s/,

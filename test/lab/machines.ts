@@ -1,10 +1,10 @@
 // Lab hosts as the machines of `runOn`.
-import { createServer, connect, type AddressInfo, type Socket } from "node:net";
-import { once } from "node:events";
+import { createServer, connect, type Socket } from "node:net";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { withLink } from "../../core/connection/host-links";
 import { deliver } from "../../core/images/deliver";
 import { programsImage } from "../../core/images/sources/apache/apache";
+import { listen } from "../helpers/free-port";
 import { quietOptions } from "../helpers/harness";
 import type { LabHost } from "./host";
 import { clusterImages } from "./images";
@@ -80,7 +80,6 @@ export async function distant(
     pass(client, sshd);
     pass(sshd, client);
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const address = `127.0.0.1:${await listen(server)}`;
   return { n: host.n, address, hostKey: host.hostKey, [Symbol.dispose]: () => void server.close() };
 }

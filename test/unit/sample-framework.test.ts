@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import * as path from "node:path";
+import { listen } from "../helpers/free-port";
 import { root, Scratch } from "../helpers/harness";
 
 describe("sample framework", () => {
@@ -18,8 +18,7 @@ describe("sample framework", () => {
       else if (++subscriptions === 1) response.writeHead(503).end("Master has not finished recovery");
       else master.emit("again");
     });
-    await once(master.listen(0, "127.0.0.1"), "listening");
-    const address = `127.0.0.1:${(master.address() as AddressInfo).port}`;
+    const address = `127.0.0.1:${await listen(master)}`;
     const framework = spawn(process.execPath, [path.join(root, "examples/node-framework/main.js")], {
       env: { MESOS_MATRIX_MASTERS: address, MESOS_MATRIX_OUT: scratch.path },
       stdio: "ignore",

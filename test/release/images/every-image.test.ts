@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { localBase } from "../../../core/images/debian-base";
@@ -32,6 +30,7 @@ import { userBuild } from "../../../core/images/sources/user-build";
 import { packagedZookeeper, zookeeperImage } from "../../../core/images/sources/zookeeper";
 import { docker, dockerStream } from "../../../core/engine/docker";
 import { derivedDeb } from "../../helpers/derived-candidate";
+import { listen } from "../../helpers/free-port";
 import { quietOptions, Scratch, uniqueName } from "../../helpers/harness";
 import { clusterdPackage, PackageRepository } from "../../helpers/package-repository";
 import { releaseLink } from "../../../core/model/node-paths";
@@ -204,8 +203,7 @@ describe("the local image builder", function () {
 
   it("names the remedy, and no password, if the mirror of conda-forge refuses", async () => {
     const mirror = createServer((_, response) => response.writeHead(403).end());
-    await once(mirror.listen(0, "127.0.0.1"), "listening");
-    const { port } = mirror.address() as AddressInfo;
+    const port = await listen(mirror);
     const env = {
       ...process.env,
       CONDA_CHANNEL_ALIAS: `http://ann:kq7-mirror-word@127.0.0.1:${port}/t/kq7-token`,

@@ -3,10 +3,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { launchScript } from "../../../core/system/launch";
 import { packageVersion } from "../../../core/system/paths";
+import { listen } from "../../helpers/free-port";
 import { type Ended, root, succeeds } from "../../helpers/harness";
 import { outside } from "../../helpers/outside";
 import { useScratch } from "../../helpers/scratch";
@@ -54,8 +54,7 @@ describe("the npm package on a Node that is too old", function () {
     mkdirSync(installed, { recursive: true });
     await succeeds(outside(installed, ["tar", "-xzf", archives.wrong, "--strip-components=1"]));
     symlinkSync(path.join(root, "node_modules"), at("node_modules"));
-    await once(registry.listen(0, "127.0.0.1"), "listening");
-    const address = `//127.0.0.1:${(registry.address() as AddressInfo).port}/`;
+    const address = `//127.0.0.1:${await listen(registry)}/`;
     scratch.file("my project/.npmrc", `registry=http:${address}\n${address}:_authToken=test-token\n`);
   });
 

@@ -2,7 +2,6 @@
 // Docker version.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import * as http from "node:http";
 import * as net from "node:net";
@@ -14,6 +13,7 @@ import { convertedRepository } from "../../../core/images/registry/schema-1/conv
 import type { EngineRoutes } from "../../../core/images/registry/schema-1/skopeo-settings";
 import { repositoryOf } from "../../../core/images/registry/tags";
 import { docker } from "../../../core/engine/docker";
+import { listen } from "../../helpers/free-port";
 import { quietOptions, Scratch, uniqueName } from "../../helpers/harness";
 import { eventually } from "../../helpers/mesos";
 import { LocalRegistry, robot, tinyImage } from "../../helpers/registry";
@@ -23,8 +23,7 @@ import { ownCertificate } from "../../unit/own-certificates";
 const loopback: EngineRoutes = { RegistryConfig: { InsecureRegistryCIDRs: ["127.0.0.0/8"] } };
 
 async function listening(server: net.Server): Promise<Disposable & { address: string }> {
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as net.AddressInfo;
+  const port = await listen(server);
   return { address: `127.0.0.1:${port}`, [Symbol.dispose]: () => void server.close() };
 }
 

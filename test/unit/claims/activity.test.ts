@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { probeDriver } from "../../../automation/drills/claims/driver-probe";
 import { Ledger } from "../../../automation/drills/claims/ledger";
 import { drillResult } from "../../../automation/drills/claims/result";
 import { awaitsKill } from "../../../automation/drills/claims/strays";
 import { subscriptionClaim } from "../../../automation/drills/claims/subscription";
+import { listen } from "../../helpers/free-port";
 import { framework, scene, task, verdict } from "./scene";
 import { acknowledge, call, event, exchangeOf, type Sent, subscribe, update } from "./wire";
 
@@ -110,8 +109,8 @@ describe("the probe of a libmesos driver", () => {
       requests++;
       if (!isFrozen && /^\/(?:idle\/|version$)/.test(url)) response.writeHead(404).end();
     });
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    const state = await probeDriver(`${name}@127.0.0.1:${(server.address() as AddressInfo).port}`, subnet);
+    const port = await listen(server);
+    const state = await probeDriver(`${name}@127.0.0.1:${port}`, subnet);
     server.close().closeAllConnections();
     return `${state} after ${requests}`;
   }

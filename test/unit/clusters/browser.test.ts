@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { runInNewContext } from "node:vm";
 import { openGateway } from "../../../automation/clusters/access/browser/gateway";
 import { findBrowser } from "../../../automation/clusters/access/browser/launch";
@@ -11,6 +9,7 @@ import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { httpGet } from "../../../core/engine/http-get";
 import { runProgram } from "../../../core/system/program";
 import type { ClusterPlan } from "../../../core/model/plan";
+import { listen } from "../../helpers/free-port";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 
@@ -62,8 +61,7 @@ describe("a browser's gateway", () => {
     "takes a virtual host to the load balancer, and refuses what is outside the cluster",
     async () => {
       await using server = createServer(({ headers }, response) => response.end(headers.host));
-      await once(server.listen(0, "127.0.0.1"), "listening");
-      const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+      const address = `127.0.0.1:${await listen(server)}`;
       using gateway = await openGateway(routesWith(address, { unrouted: true }), () => "");
       const hop = { address: `127.0.0.1:${gateway.port}`, isProxy: true };
       using chained = await openGateway({ hosts: [], to: () => hop }, () => "");

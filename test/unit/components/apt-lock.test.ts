@@ -3,11 +3,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { script } from "../../../core/hosts/script";
 import { prepareVariables } from "../../../core/placement/preparation";
+import { listen } from "../../helpers/free-port";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
 
@@ -19,9 +19,8 @@ describe("Debian host preparation", () => {
       const lists = path.join(scratch.path, "lists");
       mkdirSync(path.join(lists, "partial"), { recursive: true });
       // This server delays its response, so that the apt-get process that connects to it keeps holding the lock.
-      const server = createServer().listen(0, "127.0.0.1");
-      await once(server, "listening");
-      const { port } = server.address() as AddressInfo;
+      const server = createServer();
+      const port = await listen(server);
       /** Returns an environment in which apt uses package lists in the scratch folder. */
       const settings = (name: string, sources: string): NodeJS.ProcessEnv => {
         const lines = [

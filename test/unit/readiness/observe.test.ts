@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { LocalLink } from "../../../core/connection/local-link";
 import { planCluster } from "../../../core/plan/cluster";
 import { observeNode } from "../../../core/observation/observe";
+import { listen } from "../../helpers/free-port";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
@@ -16,9 +15,8 @@ describe("observeNode", () => {
     await using server = createServer(({ url = "" }, response) => {
       asked.push(url);
       response.writeHead(status).end('{"master/elected": 1}');
-    }).listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const { port } = server.address() as AddressInfo;
+    });
+    const port = await listen(server);
     const link = Object.assign(new LocalLink(), { route: () => Promise.resolve({ port }) });
     const master = planCluster(clusterSpec(), planInputs()).readiness.nodes.find((n) => n.role === "master");
     assert.ok(master);

@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import * as path from "node:path";
 import {
   endLeftoverProcesses,
   endSparedProcesses,
   workerProgram,
 } from "../../../core/system/leftover-processes";
+import { listen } from "../../helpers/free-port";
 import { Scratch, uniqueName } from "../../helpers/harness";
 import { needsLinux } from "../../helpers/needs";
 
@@ -97,8 +98,7 @@ needsLinux.describe("the processes that a test leaves behind", () => {
 
   it("are killed at once if they are connected to their master, or are our own", async () => {
     await using master = createServer((socket) => socket.on("error", () => undefined).unref());
-    await once(master.listen(0, "127.0.0.1"), "listening");
-    const { port } = master.address() as AddressInfo;
+    const port = await listen(master);
     using run = new Run(`127.0.0.1:${port}`);
     const cluster = uniqueName("cell");
     const script = `require("net").connect(${port}, "127.0.0.1", function () { this.unref(); ${echo} })`;

@@ -1,7 +1,7 @@
-import { EventEmitter, once } from "node:events";
+import { EventEmitter } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
-import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { listen } from "../../../helpers/free-port";
 import { computeHandlers } from "./compute";
 import { Discovery } from "./discovery";
 import { ApiError, denied, serviceDisabled, unauthenticated } from "./errors";
@@ -40,8 +40,7 @@ export class LocalApi extends EventEmitter {
     // Refuse proxy tunnels. The provider tries to fetch the user's identity from a hard-coded Google address,
     // but carries on if the request fails.
     this.#server.on("connect", (_request, socket) => socket.end("HTTP/1.1 403 Forbidden\r\n\r\n"));
-    await once(this.#server.listen(0, "127.0.0.1"), "listening");
-    const origin = `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    const origin = `http://127.0.0.1:${await listen(this.#server)}`;
     return {
       GOOGLE_OAUTH_ACCESS_TOKEN: token,
       GOOGLE_COMPUTE_CUSTOM_ENDPOINT: `${origin}/compute/v1/`,
