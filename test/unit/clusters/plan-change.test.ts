@@ -11,7 +11,6 @@ import { gcpTarget } from "../gcp-fixtures";
 import * as wait from "../../../core/base/wait";
 import * as libmesos from "../../../core/checks/libmesos";
 import * as dockerQueries from "../../../core/engine/docker-queries";
-import * as preload from "../../../core/images/sources/preload";
 import * as addresses from "../../../core/records/host-addresses";
 import { engineSocket } from "../../../core/model/node-paths";
 import { LABEL } from "../../../core/model/labels";
@@ -304,7 +303,7 @@ describe("planChange", () => {
       machine.dockerInfo = { CgroupVersion };
       machine.onHost = (host, command) =>
         `${host} ${command}` === "h2 cat /proc/mounts" ? { stdout: "none /sys/fs/cgroup cgroup2 rw" } : {};
-      replace(preload, "preloadLibrary", () => "dmlldw==");
+      machine.on(/^docker run .* cgroup-view\.so$/, { stdout: "dmlldw==" });
       const agents = [{ count: 3, containerizers: "docker,mesos" }];
       const { containers } = await planned({ ...settings, agents }, { resolving: true });
       const withView = containers.filter(({ uploads }) => JSON.stringify(uploads).includes("dmlldw=="));

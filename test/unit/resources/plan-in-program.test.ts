@@ -23,7 +23,6 @@ import * as expiry from "../../../core/lifetime/planned-expiry";
 import * as firewalls from "../../../core/hosts/restore-firewalls";
 import * as forgottenProcesses from "../../../core/change/forgotten-processes";
 import * as health from "../../../core/checks/failing-nodes";
-import * as holdings from "../../../core/checks/holdings";
 import * as hostConnections from "../../../components/hosts/connections";
 import * as imageRepair from "../../../core/change/restore-images";
 import * as inState from "../../../core/inventory/deployed";
@@ -69,7 +68,6 @@ async function inProgram(
   replace(declared, "readDeclarations", () => stack.declarations ?? {});
   replace(expiry, "plannedExpiry", ({ ttl }) => (ttl === undefined ? undefined : "from the ttl"));
   replace(declaredClusters, "displacedClusters", () => stack.displaced ?? []);
-  replace(holdings, "inspectRemoval", (_, change) => change);
   replace(updateSteps, "programUpdate", () => ({
     isRetry: false,
     begin: stack.hasSteps === true ? () => Promise.resolve() : undefined,
