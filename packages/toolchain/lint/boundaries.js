@@ -1,5 +1,6 @@
 // @ts-check
 // An oxlint plugin with the rules of folders.js. oxlint's own rules match an import's text, and not the file that it names.
+// dependency-cruiser reads only imports, so it misses a pure file's clock, and it takes over three times as long.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
