@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { textsBelow } from "../helpers/containers-example";
 import { inOrder } from "../helpers/in-order";
-import { cli, patient, reportOf, root, Scratch, type Ended } from "../helpers/harness";
+import { cli, type Folder, patient, reportOf, root, Scratch, type Ended } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 import { useScratch } from "../helpers/scratch";
 import { messagesOf } from "../helpers/sweep-example";
@@ -14,7 +14,7 @@ const secured = { tls: true, authentication: true };
 /** Prints the password, and notes it for this file's tests outside the run's folder. */
 const tellPassword = 'echo "the password is $MESOS_MATRIX_SECRET"; echo "$MESOS_MATRIX_SECRET" > password';
 
-function assertNoSecret({ path: folder }: Scratch, { stdout, stderr }: Ended): void {
+function assertNoSecret({ path: folder }: Folder, { stdout, stderr }: Ended): void {
   const password = readFileSync(path.join(folder, "password"), "utf8").trim();
   const written = [textsBelow(path.join(folder, "runs")), stdout, stderr].join("\n");
   assert.match(password, /^\w{32}$/);
