@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { createRequire } from "node:module";
-import { root } from "../helpers/harness";
+import { load } from "../helpers/load";
 import { MergeRequest } from "../helpers/merge-request";
 import { PullRequest } from "../helpers/pull-request";
 
-const { combinePreviews } = createRequire(`${root}/`)("./packages/toolchain/action/comment.js") as {
+const { combinePreviews } = load("packages/toolchain/action/comment.js") as {
   combinePreviews: (previews: readonly string[], about: object) => string;
 };
 const current = "examples/ci";

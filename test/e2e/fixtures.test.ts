@@ -1,19 +1,13 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
 import { docker } from "../../core/engine/docker";
+import { toolPrograms } from "../helpers/build-tools/sample-project";
 import { eventually } from "../helpers/mesos";
 import { Project } from "../helpers/warm-project";
 import { Borrower } from "../helpers/borrower";
 import { root, type Ended, succeeds } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
-
-const { toolPrograms } = createRequire(__filename)(
-  path.join(root, "packages/toolchain/rigs/build-tools.js"),
-) as {
-  toolPrograms: (name: string) => string;
-};
 
 /** Each example's test command, and what it prints if `lend` exits with code 2. */
 const examples = {

@@ -3,8 +3,8 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } 
 import * as path from "node:path";
 import { readRunReport } from "../../automation/runs/results/run-folder";
 import { codeBlocks, read, withoutCodeBlocks } from "../helpers/docs/pages";
+import { load } from "../helpers/load";
 import { useScratch } from "../helpers/scratch";
-import { load } from "../unit/setup/machine";
 import { githubLines } from "../helpers/ci-examples";
 import { labelled, root, succeeds, uniqueName } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";

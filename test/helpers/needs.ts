@@ -1,13 +1,10 @@
 // What a test needs from the machine. If that is missing, the test is skipped and the run's summary lists it.
 import { existsSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
 import type { AsyncFunc, Func, Suite, Test } from "mocha";
-import { packageRoot } from "../../core/system/paths";
+import { load } from "./load";
 
-const { waitForClusters } = createRequire(__filename)(
-  path.join(packageRoot, "packages/toolchain/test-runner/clusters.js"),
-) as {
+const { waitForClusters } = load("packages/toolchain/test-runner/clusters.js") as {
   waitForClusters: AsyncFunc;
 };
 

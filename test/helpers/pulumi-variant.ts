@@ -1,17 +1,18 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../core/system/paths";
+import { load } from "./load";
 
 /**
  * Makes `folder` a root of Pulumi whose CLI is a variant that only tests use. It finds the language host of the usual CLI.
  * @returns the folder
  */
 export function pulumiVariant(variant: "s3Pulumi" | "cloudPulumi", folder: string): string {
-  const load = (name: string): unknown =>
-    createRequire(__filename)(path.join(packageRoot, "packages/toolchain/pulumi-builds", name));
-  const { goBinaryPath } = load("go-build.js") as { goBinaryPath: (binary: unknown) => string };
-  const { binaries } = load("binaries.js") as { binaries: Record<string, unknown> };
+  const { goBinaryPath } = load("packages/toolchain/pulumi-builds/go-build.js") as {
+    goBinaryPath: (binary: unknown) => string;
+  };
+  const { binaries } = load("packages/toolchain/pulumi-builds/binaries.js") as {
+    binaries: Record<string, unknown>;
+  };
   const usual = path.join(process.env.MESOS_MATRIX_PULUMI_ROOT ?? "", "bin");
   mkdirSync(path.join(folder, "bin"), { recursive: true });
   const wrapper = `#!/bin/sh\nPATH=$PATH:'${usual}' exec '${goBinaryPath(binaries[variant])}' "$@"\n`;

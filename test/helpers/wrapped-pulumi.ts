@@ -1,7 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../core/system/paths";
+import { load } from "./load";
 
 /**
  * Returns the environment in which mesos-matrix runs a shell script before each start of the real Pulumi CLI.
@@ -9,9 +8,10 @@ import { packageRoot } from "../../core/system/paths";
  */
 export function beforeEachPulumi(folder: string, script: string): Record<string, string> {
   // The setup script has recorded the CLI's location in a file of the cache.
-  const { cacheDir, decisionFile } = createRequire(__filename)(
-    path.join(packageRoot, "core", "launch", "layout.js"),
-  ) as { readonly cacheDir: string; readonly decisionFile: string };
+  const { cacheDir, decisionFile } = load("core/launch/layout.js") as {
+    readonly cacheDir: string;
+    readonly decisionFile: string;
+  };
   const decision = JSON.parse(readFileSync(decisionFile, "utf8")) as { readonly pulumiRoot: string };
   const cache = path.join(folder, "mesos-matrix");
   const bin = path.join(folder, "bin");

@@ -1,12 +1,11 @@
 import { copyFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../core/system/paths";
+import { load } from "../helpers/load";
 import type { LabHost } from "./host";
 
-const { docker29Programs } = createRequire(__filename)(
-  path.join(packageRoot, "packages/toolchain/rigs/lab-docker-29.js"),
-) as { docker29Programs: () => { engine: string[]; client: string } };
+const { docker29Programs } = load("packages/toolchain/rigs/lab-docker-29.js") as {
+  docker29Programs: () => { engine: string[]; client: string };
+};
 
 /**
  * Replaces the engine and the client of a host with Debian testing by those of Docker 29. containerd, runc and buildx

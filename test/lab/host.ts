@@ -9,11 +9,11 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { createRequire } from "node:module";
 import { connect } from "node:net";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { packageRoot } from "../../core/system/paths";
+import { load } from "../helpers/load";
 import { imageStore, stock } from "./images";
 import type { LabNetwork } from "./network";
 import { finish, run, tolerant, type Finished } from "./run";
@@ -54,16 +54,14 @@ export interface HostOptions {
 type HostNetwork = Pick<LabNetwork, "address" | "plug" | "cable" | "hostNamespace">;
 
 /** Helpers for the hosts' file system layers, which the setup script builds. */
-const { labBase, cloudSources } = createRequire(__filename)(
-  path.join(packageRoot, "packages/toolchain/rigs/lab-base.js"),
-) as {
+const { labBase, cloudSources } = load("packages/toolchain/rigs/lab-base.js") as {
   labBase: { docker: string; system: string };
   cloudSources: string;
 };
 
-const { currentSystem } = createRequire(__filename)(
-  path.join(packageRoot, "packages/toolchain/rigs/lab-current.js"),
-) as { currentSystem: (release: Release) => string };
+const { currentSystem } = load("packages/toolchain/rigs/lab-current.js") as {
+  currentSystem: (release: Release) => string;
+};
 
 const shell = [
   "env",

@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { localBase } from "../../core/images/debian-base";
@@ -12,12 +11,12 @@ import { mesosDnsImage } from "../../core/images/sources/mesos-dns";
 import { resolverImage } from "../../core/images/sources/helper-images";
 import { simulatorImage } from "../../core/images/sources/simulator";
 import { zookeeperImage } from "../../core/images/sources/zookeeper";
-import { packageRoot } from "../../core/system/paths";
 import { docker } from "../../core/engine/docker";
 import { quietOptions } from "../helpers/harness";
+import { load } from "../helpers/load";
 import { run } from "./run";
 
-const { cacheDir } = createRequire(__filename)(path.join(packageRoot, "core", "launch", "layout.js")) as {
+const { cacheDir } = load("core/launch/layout.js") as {
   cacheDir: string;
 };
 

@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
 import type { CellResult } from "../../../automation/report/run-report";
-import { cli, reportOf, root, Scratch, succeeds } from "../harness";
+import { cli, reportOf, Scratch, succeeds } from "../harness";
+import { load } from "../load";
 
-export const { toolPrograms } = createRequire(path.join(root, "package.json"))(
-  "./packages/toolchain/rigs/build-tools.js",
-) as {
+export const { toolPrograms } = load("packages/toolchain/rigs/build-tools.js") as {
   toolPrograms: (name: string) => string;
 };
 

@@ -1,8 +1,4 @@
-import { createRequire } from "node:module";
-import * as path from "node:path";
-import { packageRoot } from "../../../core/system/paths";
-
-const load = (file: string): unknown => createRequire(__filename)(path.join(packageRoot, file));
+import { load } from "../../helpers/load";
 
 /**
  * The paths of the tools that the setup script cached for these tests (see packages/toolchain/rigs/gcp.js).

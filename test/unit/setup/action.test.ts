@@ -5,8 +5,9 @@ import * as path from "node:path";
 import { parse } from "yaml";
 import type { RunReport } from "../../../automation/report/run-report";
 import { read } from "../../helpers/docs/pages";
+import { load } from "../../helpers/load";
 import { cellResult, runReport } from "../report/fixtures";
-import { load, Machine, root } from "./machine";
+import { Machine, root } from "./machine";
 
 type Inputs = Readonly<Record<string, string>>;
 

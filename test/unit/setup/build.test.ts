@@ -13,7 +13,8 @@ import {
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 import type { Ended } from "../../helpers/harness";
-import { load, Machine, root } from "./machine";
+import { load } from "../../helpers/load";
+import { Machine, root } from "./machine";
 
 const { ensureBuilt, bundles } = load("core/launch/build.js") as {
   ensureBuilt: (root: string) => void;

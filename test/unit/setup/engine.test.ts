@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { succeeds } from "../../helpers/harness";
-import { debianRoot, debianUser, fedoraRoot, type Identity, load, macUser, Machine } from "./machine";
+import { load } from "../../helpers/load";
+import { debianRoot, debianUser, fedoraRoot, type Identity, macUser, Machine } from "./machine";
 
 const { removeStalePidFiles, dockerdRuns } = load("packages/toolchain/set-up/engine-leftovers.js") as Record<
   "removeStalePidFiles" | "dockerdRuns",

@@ -3,7 +3,8 @@ import { existsSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs
 import { userInfo } from "node:os";
 import * as path from "node:path";
 import { succeeds } from "../../helpers/harness";
-import { load, Machine, root, run } from "./machine";
+import { load } from "../../helpers/load";
+import { Machine, root, run } from "./machine";
 
 const { needsPulumi } = load("core/launch/start.js") as { needsPulumi: (args: readonly string[]) => boolean };
 const { nodeProblem } = load("core/launch/node-version.js") as {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 const { binaries } = load("packages/toolchain/pulumi-builds/binaries.js") as {
   binaries: Record<"pulumi" | "language" | "docker" | "command", { module: string }>;

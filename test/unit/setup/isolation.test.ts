@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { runFolder } from "../../helpers/ledger";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 describe("a unit test", () => {
   it("has a cache, a state, a passphrase and a Docker socket of its run's own", () => {

@@ -1,15 +1,11 @@
 import { spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync } from "node:fs";
-import { createRequire } from "node:module";
 import * as path from "node:path";
 import { packageRoot } from "../../../core/system/paths";
 import { type Ended, endOf, Scratch } from "../../helpers/harness";
 
 /** The root folder of the clone under test. */
 export const root = packageRoot;
-
-/** Loads one of the untyped setup modules. The caller must cast the result to the right type. */
-export const load = (file: string): unknown => createRequire(path.join(root, "package.json"))(`./${file}`);
 
 /** The user and operating system that the setup script sees during a test. */
 export interface Identity {

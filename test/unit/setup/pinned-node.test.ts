@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { nodeIdentity } from "../../../core/images/node-base";
 import { read } from "../../helpers/docs/pages";
-import { load, Machine, run } from "./machine";
+import { load } from "../../helpers/load";
+import { Machine, run } from "./machine";
 import { needsLinux } from "../../helpers/needs";
 
 const { version, checksums } = load("core/launch/pinned-node.js") as {

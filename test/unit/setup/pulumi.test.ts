@@ -14,7 +14,8 @@ import {
 } from "node:fs";
 import * as path from "node:path";
 import type { Ended } from "../../helpers/harness";
-import { debianUser, load, Machine, root } from "./machine";
+import { load } from "../../helpers/load";
+import { debianUser, Machine, root } from "./machine";
 
 const { isSuitable } = load("packages/toolchain/set-up/pulumi.js") as {
   isSuitable: (version: string) => boolean;

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { root, Scratch } from "../../helpers/harness";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 interface Counts {
   readonly passed: number;

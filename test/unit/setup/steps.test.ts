@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { succeeds } from "../../helpers/harness";
-import { debianRoot, debianUser, type Identity, load, macUser, Machine } from "./machine";
+import { load } from "../../helpers/load";
+import { debianRoot, debianUser, type Identity, macUser, Machine } from "./machine";
 
 describe("base image setup", () => {
   let machine: Machine;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { setImmediate as tick } from "node:timers/promises";
 import { root, Scratch } from "../../helpers/harness";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 type Run = (argv: string[], options: { env: object }) => Promise<unknown>;
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { root, Scratch } from "../../helpers/harness";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 const { commands } = load("packages/toolchain/test-runner/suites.js") as { commands: Record<string, object> };
 const { jobsOf, batchesOf, minutesFor } = load("packages/toolchain/test-runner/selection.js") as {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { root, Scratch } from "../../helpers/harness";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 interface Choice {
   name: string;

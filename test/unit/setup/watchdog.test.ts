@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Scratch } from "../../helpers/harness";
-import { load } from "./machine";
+import { load } from "../../helpers/load";
 
 type Run = (argv: string[], options: { env: object }) => Promise<unknown>;
 interface Job {

@@ -3,7 +3,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import { load, Machine, root } from "./machine";
+import { load } from "../../helpers/load";
+import { Machine, root } from "./machine";
 
 interface Job {
   readonly strategy?: { readonly matrix: { readonly command: readonly string[] } };
