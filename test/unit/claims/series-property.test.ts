@@ -147,13 +147,14 @@ describe("the outcome of work that is up to ten times as long, and has up to ten
     );
   });
 
+  const periodic = anySeries.map((one) => ({
+    ...one,
+    jobs: 80,
+    each: 1 + (one.each % 3),
+    pause: 1 + (one.pause % 7),
+  }));
+
   it("passes periodic work that misses or repeats a turn, however long the test goes on after the drill", () => {
-    const periodic = anySeries.map((one) => ({
-      ...one,
-      jobs: 80,
-      each: 1 + (one.each % 3),
-      pause: 1 + (one.pause % 7),
-    }));
     for (const seconds of [0.5, 30])
       holdsFor(
         periodic,
@@ -163,12 +164,6 @@ describe("the outcome of work that is up to ten times as long, and has up to ten
   });
 
   it("passes periodic work if the test ends by its own clock, long after the baselines got the file", () => {
-    const periodic = anySeries.map((one) => ({
-      ...one,
-      jobs: 80,
-      each: 1 + (one.each % 3),
-      pause: 1 + (one.pause % 7),
-    }));
     const steady = periodic.filter(({ isNumbered, mistake }) => !isNumbered || mistake === "none");
     holdsFor(
       steady,

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/records/holds/hold";
 import { newOwnership } from "../../../core/lifetime/ownership";
 import type { Purpose } from "../../../core/records/holds/purpose";
 import { lockHolderOf } from "../../../core/system/lock-file";
-import { locksFolder, stateDir } from "../../../core/system/paths";
+import { locksFolder } from "../../../core/system/paths";
 import { ownProcess } from "../../../core/system/process-name";
 import { until } from "../../helpers/until";
 import { withEnv } from "../../helpers/with-env";
@@ -25,13 +24,6 @@ function canHold(purpose: Purpose, options: Parameters<typeof holdCluster>[2] = 
     if (error instanceof ClusterHeldError) return false;
     throw error;
   }
-}
-
-function writeState(file: string, content: object): string {
-  const whole = path.join(stateDir(), file);
-  mkdirSync(path.dirname(whole), { recursive: true });
-  writeFileSync(whole, JSON.stringify(content));
-  return whole;
 }
 
 describe("holding a cluster", () => {
@@ -109,7 +101,11 @@ describe("holding a cluster", () => {
     assert.ok(!canHold("reset", { nested: true }));
     test.release();
     assert.ok(!canHold("removal", { nested: true }));
-    writeState("stacks/a/cluster.json", { schema: 1, name: "a", ownership: { owner: ownProcess() } });
+    scratch.file("mesos-matrix/stacks/a/cluster.json", {
+      schema: 1,
+      name: "a",
+      ownership: { owner: ownProcess() },
+    });
     assert.ok(canHold("removal", { nested: true }));
   });
 
@@ -151,7 +147,7 @@ describe("holding a cluster", () => {
       ["stacks/a/drills/lock", "leader-dies", "fault"],
     ] as const)
       it(`takes "${work}" in ${file} for ${purpose}`, () => {
-        writeState(file, { process: ownProcess(), work });
+        scratch.file(`mesos-matrix/${file}`, { process: ownProcess(), work });
         assert.deepEqual(
           holdersOf("a").map((holder) => holder.purpose),
           [purpose],
@@ -161,7 +157,7 @@ describe("holding a cluster", () => {
       });
 
     it("takes the lock that its caretaker checks, for a warm cluster that it created", async () => {
-      const lock = writeState("warm/a.json", {}).replace(/json$/, "claim");
+      const lock = scratch.file("mesos-matrix/warm/a.json", {}).replace(/json$/, "claim");
       const hold = holdCluster("a", "test");
       assert.equal(lockHolderOf(lock)?.work, "test");
       assert.ok(canHold("reset", { nested: true }));

@@ -8,6 +8,7 @@ import {
   lossesOfRemoval,
   reconciled,
   revised,
+  together,
   withImpact,
 } from "../../../core/update/losses/impacts";
 import { impactsOnNodes, shownVolume } from "../../../core/update/losses/nodes";
@@ -36,10 +37,6 @@ function lines({ losses, kept }: Impact): string[] {
   }
   for (const held of kept) add(`${held.node ?? "cluster"} keeps #`, name(held));
   return [...groups].map(([group, texts]) => group.replace("#", texts.join(" ")));
-}
-
-function merged(impacts: readonly Impact[]): Impact {
-  return { losses: impacts.flatMap(({ losses }) => losses), kept: impacts.flatMap(({ kept }) => kept) };
 }
 
 const transition = (before: ClusterPlan, after: ClusterPlan, lost: readonly string[] = []) => ({
@@ -360,7 +357,9 @@ describe("the impact of an update on nodes", () => {
   ] of rows)
     it(`if ${what}`, () => {
       const plan = planOf(from);
-      const found = lines(merged(impactsOnNodes(transition(before(plan), after(planAfter(plan, to)), lost))));
+      const found = lines(
+        together(impactsOnNodes(transition(before(plan), after(planAfter(plan, to)), lost))),
+      );
       assert.deepEqual(
         found.filter((line) => line.startsWith(node ?? "")),
         expected,

@@ -209,55 +209,39 @@ describe("the explanation of a failure in a run's reports", () => {
     );
   });
 
-  it("is a cause after two failed attempts, unless the test also failed once in the passing cell", () => {
-    const attempts = [
-      {
-        verdict: "failed" as const,
-        reason: "",
-        started: "2026-01-31T12:00:00.000Z",
-        seconds: 1,
-        testTail: [],
-      },
-    ];
+  const attempts = [
+    {
+      verdict: "failed" as const,
+      reason: "",
+      started: "2026-01-31T12:00:00.000Z",
+      seconds: 1,
+      testTail: [],
+    },
+  ];
+  function failedTwice(id: string, here: Partial<CellResult>, there: Partial<CellResult>): RunReport {
     const [failed, record] = fails();
     const [passed, usual] = passes();
-    const tableWith = (id: string, other: CellResult): string => {
-      const report = run(id, [other, usual], [{ ...failed, attempts }, record]);
-      mkdirSync(path.join(report.out, failed.name, "attempt-1"));
-      writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(record!));
-      return verdictTable(withDifferences(report, confirm));
-    };
+    const report = run(id, [{ ...passed, ...there }, usual], [{ ...failed, ...here, attempts }, record]);
+    mkdirSync(path.join(report.out, failed.name, "attempt-1"));
+    writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(record!));
+    return withDifferences(report, confirm);
+  }
+
+  it("is a cause after two failed attempts, unless the test also failed once in the passing cell", () => {
     assert.match(
-      tableWith("a", passed),
+      verdictTable(failedTwice("a", {}, {})),
       /^ {2}cause: Mesos sent TASK_STARTING.*\n.*, as in an earlier attempt;.*\n {2}\S/m,
     );
     assert.match(
-      tableWith("b", { ...passed, verdict: "flaky", attempts }),
+      verdictTable(failedTwice("b", {}, { verdict: "flaky", attempts })),
       /^ {2}lead: Mesos sent TASK_STARTING/m,
     );
   });
 
   describe("if something else differed too", () => {
-    const attempts = [
-      {
-        verdict: "failed" as const,
-        reason: "",
-        started: "2026-01-31T12:00:00.000Z",
-        seconds: 1,
-        testTail: [],
-      },
-    ];
     const writing = (...writable: string[]): Partial<CellResult> => ({
       setup: { project: "", command: "", cluster: "", system: "", tool: "", ownParts: [], writable },
     });
-    function failedTwice(id: string, here: Partial<CellResult>, there: Partial<CellResult>): RunReport {
-      const [failed, record] = fails();
-      const [passed, usual] = passes();
-      const report = run(id, [{ ...passed, ...there }, usual], [{ ...failed, ...here, attempts }, record]);
-      mkdirSync(path.join(report.out, failed.name, "attempt-1"));
-      writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(record!));
-      return withDifferences(report, confirm);
-    }
 
     it("stays a lead if the cells share a writable folder, which every report names", () => {
       const table = verdictTable(failedTwice("a", writing("./spare/a"), writing("./spare")));
