@@ -68,7 +68,7 @@ function rowOf({ action, reasons, losses, dangers, briefs, partners }: Attribute
   const partner = [...partners].find((other) => other.losses.length + other.dangers.size > 0);
   const shared =
     partner && grave.length + fitting.length === 0
-      ? [`Shares the effects of another row: ${partner.action}.`]
+      ? [`Its effects are listed under "${partner.action}".`]
       : [];
   const more = fitting.length < lesser.length ? ["…"] : [];
   const effects = [...grave, ...fitting, ...shared, ...new Set(notes), ...more];

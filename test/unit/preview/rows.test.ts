@@ -80,7 +80,7 @@ describe("the rows of an update", () => {
 
   it("do not leave an edit without effects if another one changes the same containers", () => {
     const [, second] = rowsAfter({ tls: true, authentication: true }, {});
-    assert.deepEqual(second?.effects, ["Shares the effects of another row: Turn on TLS."]);
+    assert.deepEqual(second?.effects, ['Its effects are listed under "Turn on TLS".']);
   });
 
   it("say that a value has changed if they cannot show how", () => {
