@@ -19,7 +19,7 @@ import { editedPlan } from "../update/edited-plan";
 import { unresolvedInputs } from "../plan/sample-inputs";
 import { noteLine } from "../model/spec/rule";
 import { earlierAgentNotes } from "../kept/agent-rights";
-import { taskNetworkNotes, unwrappedAgentNotes } from "../kept/container-settings";
+import { taskNetworkNotes, unwrappedAgentNotes, zookeeperCrashNotes } from "../kept/container-settings";
 import type { PlanInputs } from "../model/inputs";
 import type { ClusterPlan } from "../model/plan";
 import { certificateNotes } from "../kept/certificate-names";
@@ -168,5 +168,6 @@ export function keptNotes(spec: ClusterSpec, inputs: PlanInputs, plan: ClusterPl
     ...unwrappedAgentNotes(plan),
     ...taskNetworkNotes(plan),
     ...certificateNotes(plan),
+    ...zookeeperCrashNotes(plan),
   ];
 }

@@ -8,6 +8,8 @@ import { withPreviousCertificate } from "./certificate-names";
 import { withoutUnmountedVolumes, withPreviousDisks } from "./disks";
 import { withPreviousImageVolumes } from "./image-volumes";
 import { lacksResolver, renewalRemedy } from "./withheld-features";
+import { list } from "../base/text";
+import { cgroupCrashFlags, crashingZookeeper } from "../mesos/services/zookeeper-java";
 import { dockerWrapper, mountedClient } from "../model/node-paths";
 
 type Renewals = Pick<PlanInputs, "renewAgents" | "renewCertificates">;
@@ -26,7 +28,8 @@ export function withEarlierSettings(
     if (old === undefined) return container;
     if (container.role === "user")
       return withPreviousDefaults(withPreviousImageVolumes(container, plan, deployed), old);
-    if (container.role === "zookeeper") return withPreviousDefaults(withPreviousWords(container, old), old);
+    if (container.role === "zookeeper")
+      return withPreviousDefaults(withPreviousZookeeper(container, old), old);
     const agent =
       renewAgents === true ? container : withPreviousCgroups(withPreviousWrapper(container, old), old);
     return withPreviousDefaults(
@@ -105,16 +108,34 @@ function withPreviousWrapper(container: ContainerPlan, old: ContainerPlan): Cont
   return { ...container, uploads, argv };
 }
 
-/** Lets a warm cluster of an earlier release match a new plan, which differs only in ZooKeeper's four-letter words. */
-export function withEarlierWords(plan: ClusterPlan, warm: ClusterPlan): ClusterPlan {
+/** Lets a warm cluster of an earlier release match a new plan, which differs only in ZooKeeper's settings. */
+export function withEarlierZookeepers(plan: ClusterPlan, warm: ClusterPlan): ClusterPlan {
   const containers = plan.containers.map((container) => {
     const old = warm.containers.find(({ key, role }) => key === container.key && role === "zookeeper");
-    return old === undefined ? container : withPreviousWords(container, old);
+    return old === undefined ? container : withPreviousZookeeper(container, old);
   });
   return { ...plan, containers };
 }
 
-/** Leaves a ZooKeeper server with the four-letter words that it was created with. */
+/** Warns about servers that lack the flags without which their Java crashes on a current kernel. */
+export function zookeeperCrashNotes({ cluster, containers, images }: ClusterPlan): string[] {
+  const version = crashingZookeeper(images.zookeeper?.reference ?? "");
+  const keys = containers
+    .filter(({ role, env }) => role === "zookeeper" && env.JVMFLAGS?.includes(cgroupCrashFlags) !== true)
+    .map(({ key }) => key);
+  if (version === undefined || keys.length === 0) return [];
+  const line = version.replace(/\.\d+$/, "");
+  return [
+    `warning: an earlier release created ${list(keys)} of ${cluster}: the Java in zookeeper:${version} may crash on Linux 6.12 or later\n` +
+      `to avoid that, change ZooKeeper's image, as in zookeeper: {version: "${line}", image: apache}`,
+  ];
+}
+
+/** Leaves a ZooKeeper server with the four-letter words and the JVM flags that it was created with. */
+function withPreviousZookeeper(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
+  return withPreviousJvmFlags(withPreviousWords(container, old), old);
+}
+
 function withPreviousWords(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
   const setting = /^4lw\.commands\.whitelist=.*$/m;
   const [previous] = old.uploads.flatMap((one) =>
@@ -125,6 +146,12 @@ function withPreviousWords(container: ContainerPlan, old: ContainerPlan): Contai
     "content" in upload ? { ...upload, content: upload.content.replace(setting, previous) } : upload,
   );
   return { ...container, uploads };
+}
+
+function withPreviousJvmFlags(container: ContainerPlan, { env: { JVMFLAGS } }: ContainerPlan): ContainerPlan {
+  if (JVMFLAGS === undefined || container.env.JVMFLAGS !== `${JVMFLAGS} ${cgroupCrashFlags}`)
+    return container;
+  return { ...container, env: { ...container.env, JVMFLAGS } };
 }
 
 /** Leaves an agent in the cgroup namespace that it was created in. */

@@ -153,6 +153,12 @@ const steps = [
     byNameOnly: true,
   },
   {
+    name: "old-java",
+    why: "a Java that crashes on a current kernel, to test ZooKeeper's flags",
+    ...buildTools.toolStep("old-java"),
+    byNameOnly: true,
+  },
+  {
     name: "s3-pulumi",
     group: "builds",
     why: "the slim Pulumi CLI with its S3 driver, for that test",

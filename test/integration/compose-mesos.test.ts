@@ -7,6 +7,7 @@ import { keepingWithoutNames } from "../../core/kept/withheld-features";
 import { planned } from "../../automation/cli/info/plan";
 import { composeMesosRefusal } from "../../core/update/compose-mesos";
 import { loadMatrixFile } from "../../core/config/files/load";
+import { cgroupCrashFlags } from "../../core/mesos/services/zookeeper-java";
 import { fourLetterWords } from "../../core/plan/containers/zookeeper";
 import { ConfigError } from "../../core/validation/problem";
 import type { ClusterSpec } from "../../core/model/spec/spec";
@@ -220,9 +221,11 @@ describe("the Mesos in a Compose file", function () {
   it("changes no container of a matrix file of 459712c7 that lists services", () => {
     const folder = path.join(root, "test/fixtures/stored/459712c7/services");
     const { cluster } = loadMatrixFile(path.join(folder, "matrix.yaml")).cells[0] ?? assert.fail();
-    // That release had fewer four-letter words, and no log rotation.
-    const stored = readFileSync(path.join(folder, "containers.json"), "utf8");
-    const released: unknown = JSON.parse(stored.replace("srvr,ruok,mntr", fourLetterWords.join(",")));
+    // That release had fewer four-letter words and JVM flags, and no log rotation.
+    const stored = readFileSync(path.join(folder, "containers.json"), "utf8")
+      .replace("srvr,ruok,mntr", fourLetterWords.join(","))
+      .replace("maxNotificationInterval=1000", `$& ${cgroupCrashFlags}`);
+    const released: unknown = JSON.parse(stored);
     const containers = planned(cluster).containers.map((one) => ({ ...one, logging: undefined }));
     assert.deepEqual(JSON.parse(JSON.stringify(containers)), released);
   });

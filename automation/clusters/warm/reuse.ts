@@ -1,7 +1,7 @@
 import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
 import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/model/inputs";
-import { withEarlierWords } from "../../../core/kept/container-settings";
+import { withEarlierZookeepers } from "../../../core/kept/container-settings";
 import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/records/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
@@ -31,7 +31,7 @@ export async function matchingChange(
     const change = await planAs(name, ownership);
     const existing = localPlan(name);
     if (existing === undefined) return undefined;
-    const plan = withEarlierWords(change.after.plan, existing);
+    const plan = withEarlierZookeepers(change.after.plan, existing);
     return same(plan, existing) ? { ...change, after: { ...change.after, plan } } : undefined;
   } catch (error) {
     // Treat a precondition error as a mismatch, such as a change to the configured subnet. A real problem is not

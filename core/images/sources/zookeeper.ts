@@ -29,10 +29,7 @@ import { ownImage } from "./user-image";
 /** The ZooKeeper version in Debian 12. */
 const packaged = "3.8.0";
 
-/**
- * Recommends the release line, whose image is still rebuilt. The Java in the official image of 3.8.0 itself crashes under
- * cgroup v2 on Linux 6.12 and later (https://github.com/thingsboard/thingsboard/issues/12773).
- */
+/** Recommends the release line, whose image is still rebuilt. */
 export const zookeeperRemedy = `without a registry, use ${builtZookeepers().join(", ")}, or a line, as in zookeeper: {version: "${defaultZookeeper}"}`;
 
 /**

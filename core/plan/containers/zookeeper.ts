@@ -1,5 +1,6 @@
 import type { ClusterSpec } from "../../model/spec/spec";
 import { defaultZookeeper, zookeeperTraits } from "../../mesos/services/zookeeper";
+import { cgroupCrashFlags } from "../../mesos/services/zookeeper-java";
 import type { NodePlace } from "../../placement/addresses-and-ports";
 import type { UploadPlan } from "../../model/plan";
 import { firstMembers, membersProgram, membersScript } from "./zookeeper-members";
@@ -14,7 +15,8 @@ const tick = { default: 2000, fast: 500 };
  */
 export const zookeeperJvmFlags =
   "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " +
-  "-Dzookeeper.cnxTimeout=1000 -Dzookeeper.fastleader.maxNotificationInterval=1000";
+  "-Dzookeeper.cnxTimeout=1000 -Dzookeeper.fastleader.maxNotificationInterval=1000 " +
+  cgroupCrashFlags;
 
 /**
  * The commands that only read (zookeeperAdmin, "The Four Letter Words"). A release ignores those that it lacks. The others are

@@ -132,6 +132,8 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
     case "flag":
       return flagReason(difference, all, owner);
     case "variable":
+      // The config cannot set these flags. A server gets new ones only if it is replaced for another reason.
+      if (owner.role === "zookeeper" && name === "JVMFLAGS") return [];
       return name === "SIMULATED_MESOS" || name === "SIMULATED_MARATHON"
         ? []
         : [{ what: `${name} ${howChanged(from, to)}`, key: `${owner.name}.env.${name}` }];

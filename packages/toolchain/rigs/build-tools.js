@@ -52,6 +52,8 @@ const allTools = {
   act: fromConda("act", "0.2.87"),
   actionlint: fromConda("actionlint", "1.7.12"),
   moto: fromPython("moto"),
+  // It has the same cgroup bug as the 11.0.16 of ZooKeeper's images, which conda-forge lacks.
+  "old-java": fromConda("openjdk", "17.0.3"),
 };
 
 /** Programs that the soak suite takes from PATH, and the Debian packages that provide them. */
@@ -78,7 +80,7 @@ async function installTools(tools, onProgress) {
 
 /**
  * Checks for some tools and installs them, as a step of the set-up.
- * @param {("act" | "actionlint" | "compose" | "gradle" | "moto" | "pytest")[]} names
+ * @param {("act" | "actionlint" | "compose" | "gradle" | "moto" | "old-java" | "pytest")[]} names
  */
 function toolStep(...names) {
   const tools = Object.fromEntries(

@@ -182,7 +182,7 @@ const soak = {
   variations: dockerSuite(
     "further variations of the earlier tiers' tests",
     "test/soak",
-    [...forSlowTests, ...only("lab-stable,gradle,compose")],
+    [...forSlowTests, ...only("lab-stable,gradle,compose,old-java")],
     { tag: "@soak" },
   ),
   pairs: {
