@@ -6,12 +6,13 @@ import { cgroupV1Boot, hostRequirements, refusesOldClients } from "../../core/me
 import { blocker, good, warning, type DoctorFinding } from "./finding";
 import type { EngineSummary, Machine } from "./machine";
 import { podmanFindings } from "./podman";
+import { launchScript } from "../../core/system/launch";
 import { setUpCommand } from "../../core/system/set-up-command";
 import { count } from "../../core/base/text";
 
 const GIB = 2 ** 30;
 const oldestNode = "22.12.0";
-const oldestPulumi = "3.207.0";
+const { oldestPulumi } = launchScript("layout");
 const wantedPlugins: Readonly<Record<string, string>> = { docker: "5.2.0", command: "1.2.1" };
 /** The plugins that only `target: gcp` needs. */
 const cloudPlugins: Readonly<Record<string, string>> = { gcp: "9.37.0", tls: "5.6.1" };

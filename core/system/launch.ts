@@ -16,6 +16,7 @@ export interface Scripts<Decision = unknown> {
     readonly environmentOf: (decision: Decision) => Record<string, string>;
     readonly markedAsOurs: (variables: Record<string, string>) => Record<string, string>;
   };
+  readonly layout: { readonly oldestPulumi: string };
   readonly lock: {
     readonly tryLock: <Holder>(
       file: string,

@@ -8,6 +8,7 @@ const scripts = {
   backend: require("../../core/launch/backend"),
   "chosen-tools": require("../../core/launch/chosen-tools"),
   environment: require("../../core/launch/environment"),
+  layout: require("../../core/launch/layout"),
   lock: require("../../core/launch/lock"),
   login: require("../../core/launch/login"),
   "node-version": require("../../core/launch/node-version"),

@@ -6,7 +6,7 @@
 const fs = require("node:fs");
 const timers = require("node:timers");
 const { parseArgs } = require("node:util");
-const { versions } = require("../../core/launch/layout");
+const { versions, oldestPulumi } = require("../../core/launch/layout");
 const { nodeProblem } = require("../../core/launch/node-version");
 const { Precondition } = require("../../core/launch/precondition");
 const { packagesPresent, installPackages } = require("../../core/launch/packages");
@@ -27,6 +27,7 @@ const { provideTestImages } = require("./rigs/test-images");
 const buildTools = require("./rigs/build-tools");
 const { binaries } = require("./pulumi-builds/binaries");
 const { buildGoBinary, goBinaryPath } = require("./pulumi-builds/go-build");
+const { oldestPulumiRoot, provideOldestPulumi } = require("./rigs/oldest-pulumi");
 const { toilPresent, provideToil } = require("./rigs/toil");
 
 /**
@@ -172,6 +173,14 @@ const steps = [
     why: "the slim Pulumi CLI with its client of Pulumi Cloud, for the tests against an imitation",
     present: () => fs.existsSync(goBinaryPath(binaries.cloudPulumi)),
     provide: () => buildGoBinary(binaries.cloudPulumi).then(() => undefined),
+    byNameOnly: true,
+  },
+  {
+    name: "oldest-pulumi",
+    group: "builds",
+    why: `the Pulumi CLI ${oldestPulumi}, to test the oldest version that we accept`,
+    present: () => oldestPulumiRoot() !== undefined,
+    provide: provideOldestPulumi,
     byNameOnly: true,
   },
   {

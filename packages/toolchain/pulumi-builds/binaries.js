@@ -7,8 +7,11 @@ const { root, versions } = require("../../../core/launch/layout");
 /**
  * The linker flags that set the version of the Pulumi CLI and its language host. The two versions must match,
  * because the programs compare them.
+ * @param {string} version
  */
-const stamp = `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${versions.pulumi}`;
+const versionStamp = (version) =>
+  `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`;
+const stamp = versionStamp(versions.pulumi);
 
 /** @typedef {"docker" | "command"} Plugin */
 
@@ -83,4 +86,4 @@ const binaries = {
   },
 };
 
-module.exports = { binaries };
+module.exports = { binaries, versionStamp };

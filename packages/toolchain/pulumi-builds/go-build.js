@@ -22,11 +22,12 @@ const { writeOverlay } = require("./overlay");
  */
 
 /**
- * Returns GOOS and GOARCH for a binary. They are always set, in case the user has configured Go to
+ * Returns the variables of a build. GOOS and GOARCH are always set, in case the user has configured Go to
  * cross-compile.
- * @param {GoBinary} binary
+ * @param {Pick<GoBinary, "system">} binary
  */
-const machine = ({ system = process.platform }) => ({
+const goEnvironment = ({ system = process.platform }) => ({
+  ...goSettings.env,
   GOOS: system,
   GOARCH: process.arch === "x64" ? "amd64" : process.arch,
 });
@@ -92,7 +93,7 @@ async function buildGoBinary(binary) {
       ["go", "build", ...goSettings.words, ...overlay, ...binary.flags, "-o", draft, binary.package],
       {
         cwd: binary.module,
-        env: { ...machine(binary), ...goSettings.env },
+        env: goEnvironment(binary),
         timeout: 1800,
       },
     );
@@ -127,4 +128,4 @@ function sources(folder) {
     });
 }
 
-module.exports = { goSettings, goBinaryPath, buildGoBinary, placeBinary };
+module.exports = { goSettings, goEnvironment, goBinaryPath, buildGoBinary, placeBinary };

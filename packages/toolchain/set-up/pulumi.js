@@ -16,7 +16,8 @@ const { errorLines, requireGo } = require("./download-failure");
 const { fetchThroughProxy } = require("./proxy");
 const { providePlugins, ownPluginsPresent } = require("./plugins");
 
-const downloadedPulumi = path.join(ownPulumiHome, "versions", versions.pulumi);
+const downloadedRoot = (/** @type {string} */ version) => path.join(ownPulumiHome, "versions", version);
+const downloadedPulumi = downloadedRoot(versions.pulumi);
 const downloadedPulumiPresent = () => complete(downloadedPulumi);
 
 /**
@@ -146,9 +147,10 @@ async function ownPulumi(onProgress, full, pinned) {
   const why = pinned ? "" : ` (there is none yet of ${oldestPulumi} or newer)`;
   onProgress(`getting the Pulumi CLI ${versions.pulumi}${why}`);
   const hasCurl = (await run(["curl", "--version"])).code !== 127;
-  const failure = hasCurl ? await fetchByNpm() : "Pulumi's installer needs curl, which is not on PATH";
-  if (failure === undefined && downloadedPulumiPresent()) return downloadedPulumi;
-  const obstacle = failure ?? `npm's ${installer} did not put the Pulumi CLI into ${downloadedPulumi}`;
+  const obstacle = hasCurl
+    ? await fetchByNpm(versions.pulumi)
+    : "Pulumi's installer needs curl, which is not on PATH";
+  if (obstacle === undefined) return downloadedPulumi;
   await requireGo(obstacle, [
     hasCurl
       ? "https://www.pulumi.com/docs/iac/download-install/   # fix the download or install Pulumi, then run the set-up again"
@@ -173,33 +175,47 @@ async function ownPulumi(onProgress, full, pinned) {
 /** Pulumi's official npm package, which can download any version of the CLI. */
 const installer = "pulumi@3.265.0";
 
-/** @returns {Promise<string | undefined>} the reason, if the download fails */
-async function fetchByNpm() {
+/** @param {string} version @returns {Promise<string | undefined>} the reason, if the download fails */
+async function fetchByNpm(version) {
   const env = {
     PULUMI_HOME: ownPulumiHome,
-    PULUMI_VERSION: versions.pulumi,
+    PULUMI_VERSION: version,
     PULUMI_SKIP_UPDATE_CHECK: "true",
     ...fetchThroughProxy(process.env),
   };
   const command = ["npm", "exec", "--yes", `--package=${installer}`, "--", "pulumi", "version"];
   const ended = await run(command, { env, timeout: 600 });
-  return ended.code === 0
-    ? undefined
-    : `npm's ${installer} cannot download the Pulumi CLI:\n${errorLines(ended)}`;
+  if (ended.code !== 0) return `npm's ${installer} cannot download the Pulumi CLI:\n${errorLines(ended)}`;
+  const folder = downloadedRoot(version);
+  return complete(folder) ? undefined : `npm's ${installer} did not put the Pulumi CLI into ${folder}`;
 }
 
 /** @param {import("../pulumi-builds/go-build").GoBinary} cli */
 async function build(cli) {
   const folder = builtRoot(cli);
-  const bin = path.join(folder, "bin");
-  placeBinary(await buildGoBinary(cli), bin);
-  placeBinary(await buildGoBinary(binaries.language), path.join(folder, "host"));
-  fs.copyFileSync(hostScript, path.join(bin, "pulumi-language-nodejs"));
+  placeBinary(await buildGoBinary(cli), path.join(folder, "bin"));
+  await placeLanguageHost(folder);
   return folder;
+}
+
+/** Adds our build of the language host to a built CLI. @param {string} folder */
+async function placeLanguageHost(folder) {
+  placeBinary(await buildGoBinary(binaries.language), path.join(folder, "host"));
+  fs.copyFileSync(hostScript, path.join(folder, "bin", "pulumi-language-nodejs"));
 }
 
 /** @param {string} folder */
 const complete = (folder) =>
   ["pulumi", "pulumi-language-nodejs"].every((name) => fs.existsSync(path.join(folder, "bin", name)));
 
-module.exports = { pulumiPresent, providePulumi, isSuitable, downloadedPulumi, downloadedPulumiPresent };
+module.exports = {
+  pulumiPresent,
+  providePulumi,
+  isSuitable,
+  downloadedPulumi,
+  downloadedPulumiPresent,
+  downloadedRoot,
+  fetchByNpm,
+  placeLanguageHost,
+  complete,
+};

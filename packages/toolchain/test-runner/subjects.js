@@ -149,7 +149,13 @@ const subjects = {
   ],
   "core/kept/": [...stored, "explore"],
   "core/lifetime/": [named("housekeeping owner program-expiry")],
-  "core/launch/": [...basics, named("package pulumi- installed-library"), "install", "current"],
+  "core/launch/": [
+    ...basics,
+    named("package pulumi- installed-library"),
+    "install",
+    "current",
+    "oldest-pulumi",
+  ],
   "core/mesos/": [...basics, named("apache-flags"), "releases", "simulator-all", "explore"],
   "core/mesos/services/": [services],
   "core/model/": [...stored, "api", "explore"],
@@ -168,6 +174,7 @@ const subjects = {
   "core/redaction/": [named("secrets"), "pairs"],
   "core/placement/": hosts,
   "core/pulumi/": [
+    "oldest-pulumi",
     ...stored,
     named(
       "accidents locked-stack moved-helpers plugin-downloads protected pulumi- shared-backend stack-state storage",

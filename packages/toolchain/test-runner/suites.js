@@ -261,6 +261,11 @@ const soak = {
     ]),
     borrows: (file) => file === "test/e2e/package.test.ts",
   },
+  "oldest-pulumi": dockerSuite(
+    "a program and our commands on the oldest CLI and SDK",
+    "test/soak/oldest-pulumi",
+    [...productWithImages, ...only("oldest-pulumi")],
+  ),
   current: nodeSuite(
     "a fresh clone on the newest Docker, without root",
     "test/soak/current/main.ts",
@@ -328,6 +333,7 @@ const soakMinutes = {
   "build-tools": 12,
   "old-images": 7,
   install: 43,
+  "oldest-pulumi": 10,
   current: 22,
   podman: 52,
   "docker-29": 17,

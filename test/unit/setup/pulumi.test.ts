@@ -86,6 +86,12 @@ describe("Pulumi setup", () => {
       assert.ok(!isSuitable(version), version);
   });
 
+  it("has the same minimum for the CLI as package.json has for the SDK", () => {
+    const { oldestPulumi } = load("core/launch/layout.js") as { oldestPulumi: string };
+    const { dependencies } = load("package.json") as { dependencies: Record<string, string> };
+    assert.equal(dependencies["@pulumi/pulumi"], `^${oldestPulumi}`);
+  });
+
   it("uses the first suitable CLI on PATH together with the user's own plugins", async () => {
     const PATH = [
       pulumi("old", "v3.99.0"),
