@@ -158,6 +158,7 @@ const subjects = {
   ],
   "core/mesos/": [...basics, named("apache-flags"), "releases", "simulator-all", "explore"],
   "core/mesos/services/": [services],
+  "core/mesos/services/zookeeper-java": [named("zookeeper-java")],
   "core/model/": [...stored, "api", "explore"],
   "core/observation/": [named("agents closed-endpoints failover services"), "releases"],
   "core/plan/": [...basics, ...stored, "explore"],
@@ -171,6 +172,7 @@ const subjects = {
   "core/plan/containers/disks": [named("data-store")],
   "core/plan/containers/security": [named("secured"), "secured"],
   "core/plan/containers/user-containers": [containers],
+  "core/plan/containers/zookeeper": [named("zookeeper-java")],
   "core/redaction/": [named("secrets"), "pairs"],
   "core/placement/": hosts,
   "core/pulumi/": [
