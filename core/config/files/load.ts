@@ -361,7 +361,7 @@ export function defaultCluster(
     return parseCluster(text, "command line", options);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    throw new ConfigError(error.problems.map(withoutFile));
+    throw new ConfigError(error.problems.map((one) => withoutFile(one, overrides.isUpgrade)));
   }
 }
 

@@ -11,8 +11,9 @@ const options: readonly (readonly [key: RegExp, option: string])[] = [
 ];
 
 /** Rewords a problem of a cluster that was described by options alone, so that the user has no keys to edit. */
-export function withoutFile(problem: Problem): Problem {
-  const path = options.find(([key]) => key.test(problem.path))?.[1] ?? problem.path;
+export function withoutFile(problem: Problem, isUpgrade = false): Problem {
+  const option = options.find(([key]) => key.test(problem.path))?.[1];
+  const path = isUpgrade && option === "--mesos" ? "--to" : (option ?? problem.path);
   const remedy = problem.cure
     .replace(/, or allow: \[[\w-]+\]$/, "")
     .replaceAll(/\bimage: (?=\w+\b)/g, "--image ");

@@ -59,6 +59,10 @@ describe("the advice for a cluster without a file", () => {
     assert.match(advice({}, { masters: 2 }), /^--masters: .*\n {2}write 1 or 3\n/);
   });
 
+  it("names the option of upgrade for its version", () => {
+    assert.match(advice({ version: "1.10", isUpgrade: true }), /^--to: /);
+  });
+
   it("says how to get a file if only a key helps", () => {
     assert.match(advice({ version: "1.8.99" }), /^--mesos: [^]*\n {2}.*mesos-matrix init cluster\.yaml$/);
   });
