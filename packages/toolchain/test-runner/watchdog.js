@@ -30,6 +30,7 @@ function watchMocha() {
     current = this;
     thread.postMessage(this.fullTitle());
     run.call(this, (error) => {
+      current = undefined;
       thread.postMessage(undefined);
       done(error);
     });

@@ -47,7 +47,8 @@ function bracketed(text: string): string | undefined {
  * @param read checks a file's text, and throws a ConfigError
  */
 export function badSuggestions(problem: Problem, text: string, read: (text: string) => unknown): string[] {
-  const document = parseDocument(text, { logLevel: "silent" });
+  // The parser's check for duplicate keys is quadratic, and some tests have 20,000 keys.
+  const document = parseDocument(text, { logLevel: "silent", uniqueKeys: false });
   // An edit through an alias belongs at its anchor, and a remedy with a caveat does not claim to be enough.
   const isIndirect = /: \*\w/.test(text) || /It is a flag of|which other versions have/.test(problem.cure);
   if (problem.path === "" || document.errors.length > 0 || isIndirect) return [];
