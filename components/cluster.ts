@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type * as settings from "./program/from-settings";
-import type { ClusterSettingsAdvice } from "./advice.generated";
+import type { Advice, ClusterSettingsAdvice } from "./advice.generated";
 import type { ClusterArgs } from "./settings/args";
 import type { ClusterSpec } from "../core/model/spec/spec";
 import { mastersVersion, zookeeperUrl } from "../core/plan/cluster";
@@ -62,6 +62,8 @@ export class Cluster extends pulumi.ComponentResource {
   readonly leader: pulumi.Output<string>;
   /** The URL of the master that was leading when the cluster became ready. */
   readonly leaderUrl: pulumi.Output<string>;
+  /** The same as `leaderUrl`. */
+  readonly masterUrl: pulumi.Output<string>;
   /** The command that opens the cluster in a browser. Export it beside the URLs, which a host's firewall blocks. */
   readonly connectCommand: pulumi.Output<string>;
   /** Every container by node: `zookeeper-1`, `master-1`, `agent-1`, ... */
@@ -91,6 +93,11 @@ export class Cluster extends pulumi.ComponentResource {
    */
   constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions);
   /* eslint-disable @typescript-eslint/unified-signatures -- of four overloads, the compiler reports only on the last */
+  /**
+   * Accepts nothing, and only words the compiler's error.
+   * @hidden
+   */
+  constructor(name: Advice<"put a name before the settings, like new Cluster('ci', { mesos: '1.11.0' })">);
   /** @hidden */
   constructor(name: string, args: GivenSpec, opts?: pulumi.ComponentResourceOptions);
   /** @hidden */
@@ -106,7 +113,8 @@ export class Cluster extends pulumi.ComponentResource {
    * @internal
    */
   constructor(name: string, args: AlreadyPlanned);
-  constructor(name: string, args: object, opts?: pulumi.ComponentResourceOptions) {
+  constructor(...given: unknown[]) {
+    const [name, args, opts] = given as [string, object, pulumi.ComponentResourceOptions?];
     const source =
       args instanceof AlreadyPlanned ? args : fromSettings({ kind: "Cluster", name }, args, opts);
     super(clusterType, name, source.inputs, withPlanHidden(source.options));
@@ -125,6 +133,7 @@ export class Cluster extends pulumi.ComponentResource {
     this.leaderUrl = output(({ leader, masterUrls }) =>
       leader.apply((key) => pulumi.output(masterUrls[key] ?? "")),
     );
+    this.masterUrl = this.leaderUrl;
     this.connectCommand = output(({ plan }) => connectCommandOf(plan.cluster));
     this.containers = output(({ containers }) => containers);
     this.network = output(({ network }) => network);

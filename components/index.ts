@@ -1,6 +1,9 @@
 /** The exports of `mesos-matrix`: components for your own Pulumi program (docs/library.md). */
 import "../core/system/node-check";
 import "./program/link-installation";
+import { forwardScriptFunctions } from "./program/script-functions";
+
+forwardScriptFunctions(exports as object);
 
 export { Cluster } from "./cluster";
 export { GcpHosts } from "./hosts/gcp-hosts";

@@ -47,7 +47,7 @@ type Remedies = (readonly [key: string, remedy: string])[];
 const preamble = [
   `import type { ${Object.values(argumentTypes).join(", ")} } from "./settings/args";`,
   'import type { DeepInput, Inputs } from "./settings/inputs";',
-  "declare class Advice<Remedy> { protected readonly remedy: Remedy; }",
+  "export declare class Advice<Remedy> { protected readonly remedy: Remedy; }",
   // Only a union keeps the name of its alias. The second member adds no value.
   "type WriteItLike<_Example, Value> = Value | Extract<Promise<never>, Value>;",
   "type Item<List> = Extract<List, readonly unknown[]>[number];",

@@ -9,6 +9,7 @@ import { lastingName } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSource } from "./spec-from-argument";
+import { refuseWrongNames } from "./wrong-names";
 import { onMachineOf } from "../../core/hosts/machines/of-cluster";
 
 /** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
@@ -52,5 +53,11 @@ export async function connectCluster(
     }),
   ).catch(rethrowForThisShell);
   const { endpoints, env } = value;
-  return { leaderUrl: urlOf(endpoints.leader), endpoints, env, close, [Symbol.asyncDispose]: close };
+  return refuseWrongNames("connectCluster", {
+    leaderUrl: urlOf(endpoints.leader),
+    endpoints,
+    env,
+    close,
+    [Symbol.asyncDispose]: close,
+  });
 }

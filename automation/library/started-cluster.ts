@@ -17,6 +17,7 @@ import { ClusterError } from "./lending/cluster-error";
 import type { BorrowedCluster } from "./lending/lend";
 import type { Opened } from "./lending/open";
 import type { ScriptCaller } from "./progress";
+import { refuseWrongNames } from "./wrong-names";
 
 /** A cluster that is ready. */
 export interface RunningCluster {
@@ -168,7 +169,7 @@ export function startedCluster(
     await close();
   };
 
-  return {
+  return refuseWrongNames<StartedCluster>("startCluster", {
     name,
     reused,
     get endpoints() {
@@ -244,7 +245,7 @@ export function startedCluster(
       }),
     stop,
     [Symbol.asyncDispose]: stop,
-  };
+  });
 }
 
 function withNodeDown(endpoints: Endpoints, key: string): Endpoints {

@@ -23,9 +23,14 @@ export const mesosVersionRule: Rule<string> = (version) => {
     ? newestRelease()
     : bare.replace(/^(\d+\.\d+)(?:\.[x*])?$/, "$1.0");
   if (findVersion(full) !== undefined) {
+    // Pulumi's config has dropped the zero of an unquoted 1.10 before a program reads it as text.
+    const withZero = /^\d+\.\d$/.test(version) ? findVersion(`${version}0.0`) : undefined;
     return {
       message: `${show(version)} is not a Mesos version (three numbers, plus -rc1, -rc2, ... for a candidate)`,
-      remedy: `write "${full}"`,
+      remedy:
+        withZero === undefined
+          ? `write "${full}"`
+          : `write "${version}0.0" for ${version}0, which loses its zero without quotes, or "${full}" if you meant that`,
     };
   }
   // A new candidate is near no known version, so correct its spelling: 1.12-RC1, 1.12.0.rc1.

@@ -83,6 +83,14 @@ function remedyFor(stray: Stray, schemas: readonly z.ZodType[]): Remedy {
   if (known.includes("apiVersion") && ["axes", "test"].includes(key))
     return { remedy: "only a matrix has it, so write kind: Matrix, with both axes and test" };
   const free = known.filter((one) => siblings[one] === undefined);
+  // The remedy for `image` moves both.
+  if (
+    key === "version" &&
+    typeof value === "string" &&
+    free.includes("mesos") &&
+    siblings.image !== undefined
+  )
+    return remedyFor({ ...stray, key: "image", value: siblings.image }, schemas);
   const near = nearest(key, known);
   const renamed = (names: readonly string[]): Remedy | undefined =>
     names.flatMap((name) => withName(stray, name, schemas) ?? []).at(0);

@@ -12,6 +12,7 @@ const withMesos = (settings: string): string => program(`mesos: "1.11.0", ${sett
 
 const mistakes: readonly (readonly [code: string, advice: string])[] = [
   [program('version: "1.11.0", image: "apache"'), "like mesos: { version: '1.11.0', image: 'apache' }"],
+  [program('mesos: "1.11.0"').replace('"ci", ', ""), "put a name before the settings"],
   [program("mesos: 1.11"), `WriteItLike<"mesos: '1.11.0'"`],
   [
     program('mesos: { version: "1.11.0", masters: { count: 3 } }'),
@@ -87,7 +88,7 @@ describe("the compiler's advice on a cluster's settings", () => {
     });
 
   it("suggests only settings that the schema accepts", () => {
-    const [, top] = readFileSync(path.join(packageRoot, "components/advice.generated.ts"), "utf8").split(
+    const [, , top] = readFileSync(path.join(packageRoot, "components/advice.generated.ts"), "utf8").split(
       "export declare class",
     );
     const examples = [...top!.matchAll(/(?:, like |WriteItLike<")(\w+): ([^"]*)"/g)].flatMap(

@@ -15,6 +15,18 @@ const TEST = "test: { command: [a] }";
 const remedies = (read: () => unknown): string[] => [...new Set(refusals(read).map(({ cure }) => cure))];
 
 describe("the only remedy for a cluster's mistake keeps the user's value", () => {
+  it("for a version and an image that belong below mesos", () =>
+    assert.deepEqual(
+      remedies(() => cluster(clusterFile("version: 1.10.0\nimage: apache"))),
+      ['remove it, and write mesos: { version: "1.10.0", image: apache }'],
+    ));
+
+  it("for a version that has lost its zero on the way", () =>
+    assert.match(
+      remedies(() => cluster(clusterFile('mesos: "1.1"'))).join(),
+      /^write "1\.10\.0" for 1\.10, /,
+    ));
+
   const app = (fields: string): string => `marathon: "1.8.244"\napps: [{ id: /a, ${fields} }]`;
 
   for (const [keys, remedy] of [

@@ -89,6 +89,18 @@ describe("startCluster in a matrix", () => {
     assert.deepEqual([started.name, started.leaderUrl], ["cell", "http://127.0.0.1:9"]);
   });
 
+  it("names the right member for a guessed one, and hides the guesses", async () => {
+    using out = new Scratch();
+    out.file("cluster.json", '{ "cluster": "cell" }');
+    using _cell = inCell(out.path);
+    await using started = await startCluster(cluster, { useCell: true });
+    const read = (name: string): unknown => Reflect.get(started, name);
+    assert.throws(() => read("destroy"), /the result has no destroy\n {2}write stop\(\) instead$/);
+    assert.throws(() => read("masterUrl"), /write leaderUrl instead$/);
+    assert.equal("destroy" in { ...started }, false);
+    assert.equal(Object.assign(started, { url: "mine" }).url, "mine");
+  });
+
   it("otherwise warns that the cell is not tested", async () => {
     using _cell = inCell("gone");
     const warned = once(process, "warning");

@@ -35,7 +35,7 @@ const wrongKeys: Mistakes = [
   ["kind", cluster('target: { hosts: ["a"] }')],
   ["host", cluster('target: { kind: "ssh", host: ["a"] }')],
   ["port", cluster('containers: { db: { image: "postgres:16", port: 5432 } }')],
-  ["masterUrl", `${cluster("")}.masterUrl`],
+  ["agentUrl", `${cluster("")}.agentUrl`],
   ["region", 'new mesos.GcpHosts("pool", { count: 3 })'],
   ["machinetype", 'new mesos.GcpHosts("pool", { region: "europe-west1", machinetype: "e2-small" })'],
   ["mesoss", 'mm.runMatrix({ axes: { mesoss: ["1.11.0"] }, test })'],

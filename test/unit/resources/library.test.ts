@@ -139,6 +139,7 @@ describe("component construction through the package's public exports", () => {
         "1.11.0",
         "http://127.0.0.1:32768",
       ]);
+      assert.equal(await promiseOf(cluster.masterUrl), "http://127.0.0.1:32768");
     },
     async MesosCluster() {
       let cluster!: library.MesosCluster;
