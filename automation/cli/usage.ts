@@ -74,10 +74,13 @@ export function usageRemedy(
     return undefined;
   const rest = given.toSpliced(given.indexOf(verb), 1);
   const most = command.registeredArguments.length;
-  if (error.includes("too many") && most > 0 && !given.includes("--"))
-    return other(
-      `${verb} takes ${most === 1 ? "one at a time" : "no more"}, as in: ${commandLine(given.filter((word) => !command.args.slice(most).includes(word)))}`,
-    );
+  if (error.includes("too many") && most > 0 && !given.includes("--")) {
+    const line = command.args
+      .slice(most)
+      .reduce((left, word) => left.toSpliced(left.lastIndexOf(word), 1), given);
+    const limit = most === 1 ? "one at a time" : `at most ${most} arguments`;
+    return other(`${verb} takes ${limit}, as in: ${commandLine(line)}`);
+  }
   const values = error.includes("missing required argument") ? leftOut(command, candidates) : [];
   if (values.length === 0)
     return other(`for example: ${completed(error, command, given) ?? exampleOf(verb)}`);

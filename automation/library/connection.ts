@@ -9,7 +9,7 @@ import { lastingName } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSource } from "./spec-from-argument";
-import { refuseWrongNames } from "./wrong-names";
+import { warnOfWrongNames } from "./wrong-names";
 import { onMachineOf } from "../../core/hosts/machines/of-cluster";
 
 /** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
@@ -53,7 +53,7 @@ export async function connectCluster(
     }),
   ).catch(rethrowForThisShell);
   const { endpoints, env } = value;
-  return refuseWrongNames("connectCluster", {
+  return warnOfWrongNames("connectCluster", {
     leaderUrl: urlOf(endpoints.leader),
     endpoints,
     env,

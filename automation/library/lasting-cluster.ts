@@ -34,7 +34,7 @@ import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSettings } from "../../components/settings/cluster.generated";
 import { asSetting, clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { previewInChild } from "./preview-process";
-import { refuseWrongNames } from "./wrong-names";
+import { warnOfWrongNames } from "./wrong-names";
 
 /** The options of {@link upCluster} and {@link previewCluster}. */
 export interface UpOptions extends ProgressOptions {
@@ -197,7 +197,7 @@ async function checkAndUp(cluster: ClusterSource, options: UpOptions): Promise<U
   const { up, prepared } = await applyUp(planned, caller).catch(rethrowForThisShell);
   if (up.kind === "ready") {
     const endpoints = await readyEndpoints(prepared, up.leader);
-    return refuseWrongNames("upCluster", {
+    return warnOfWrongNames("upCluster", {
       name: spec.name,
       changes: change.diff.changes,
       endpoints,

@@ -21,7 +21,7 @@ import {
 import type { RunMatrixSettings } from "./matrix-settings";
 import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
 import { isMatrixSpec, matrixFrom, type MatrixSource } from "./spec-from-argument";
-import { refuseWrongNames } from "./wrong-names";
+import { warnOfWrongNames } from "./wrong-names";
 import { parseRunOn } from "../../core/config/targets/run-on";
 
 /**
@@ -69,7 +69,7 @@ async function checkAndRun(matrix: MatrixSource, options: RunMatrixOptions): Pro
     const report = await (reporter === "silent"
       ? runMatrixSpec(spec, work)
       : runInTerminal(spec, work, reporter === "verbose"));
-    return refuseWrongNames("runMatrix", report);
+    return warnOfWrongNames("runMatrix", report);
   } catch (error) {
     return rethrowForThisShell(
       error instanceof ConfigError ? new ConfigError(error.problems.map(inScriptTerms)) : error,

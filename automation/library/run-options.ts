@@ -87,7 +87,7 @@ export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
         },
       },
       {},
-      (axis, value) => `write only: ${patterns(axis, value)} instead`,
+      (axis, value) => (isMapping(value) ? undefined : `write only: ${patterns(axis, value)} instead`),
     ),
     concurrency: {
       wanted: 'a whole number from 1, or "auto"',

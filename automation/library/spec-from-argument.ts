@@ -13,7 +13,7 @@ import {
 import { clusterSchema } from "../../core/config/cluster/cluster-schema";
 import { documentKind, oneCluster, versionIn } from "../../core/config/files/wrong-kind";
 import { readSource } from "../../core/config/yaml/source";
-import { inlineYaml } from "../../core/validation/reshape";
+import { inlineYaml, withoutFreeText } from "../../core/validation/reshape";
 import { inJavaScript, withLiterals } from "../../core/validation/script-hints";
 import { entryFor } from "../../core/validation/unknown-key";
 import { parseMatrix } from "../../core/config/matrix/matrix";
@@ -119,7 +119,7 @@ function withScriptRemedy<Spec>(call: string, file: string, load: (file: string)
     const version = show(versionIn(value));
     const settings =
       kind === "Matrix"
-        ? inlineYaml(oneCluster(value), [])
+        ? inlineYaml(withoutFreeText(oneCluster(value)), [])
         : `{ cluster: ${show(file)}, axes: { mesos: [${version}] }, test: { command: [npm, test] } }`;
     const other = kind === "Matrix" ? "runMatrix" : "startCluster";
     const cure = `pass ${settings} to ${call} instead, or pass the file to ${other}`;

@@ -17,7 +17,7 @@ import { ClusterError } from "./lending/cluster-error";
 import type { BorrowedCluster } from "./lending/lend";
 import type { Opened } from "./lending/open";
 import type { ScriptCaller } from "./progress";
-import { refuseWrongNames } from "./wrong-names";
+import { warnOfWrongNames } from "./wrong-names";
 
 /** A cluster that is ready. */
 export interface RunningCluster {
@@ -169,7 +169,7 @@ export function startedCluster(
     await close();
   };
 
-  return refuseWrongNames<StartedCluster>("startCluster", {
+  return warnOfWrongNames<StartedCluster>("startCluster", {
     name,
     reused,
     get endpoints() {

@@ -36,7 +36,7 @@ export const mesosVersionRule: Rule<string> = (version) => {
   // A new candidate is near no known version, so correct its spelling: 1.12-RC1, 1.12.0.rc1.
   const [, line, patch = ".0", candidate] = /^(\d+\.\d+)(\.\d+)?[-._ ]?rc[-._ ]?(\d+)$/i.exec(bare) ?? [];
   const meant = `${line ?? ""}${patch}-rc${Number(candidate)}`;
-  const named = (version.match(/\d+\.\d+\.\d+(?:-rc\d+)?/g) ?? []).filter(
+  const named = (version.slice(0, 200).match(/\d+\.\d+\.\d+(?:-rc\d+)?/g) ?? []).filter(
     (one) => findVersion(one) !== undefined,
   );
   if (named.length > 1)

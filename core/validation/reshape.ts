@@ -17,7 +17,9 @@ const LONGEST_TEXT = 160;
 
 /** Returns the value itself if it is valid, else a valid value with the same contents, or undefined. */
 export function reshaped(value: unknown, schemas: readonly z.ZodType[]): unknown {
-  if (value === undefined || JSON.stringify(value).length > LARGEST_VALUE) return undefined;
+  // A script's value may be a function, or contain itself.
+  const text = orUndefined((): string | undefined => JSON.stringify(value));
+  if (text === undefined || text.length > LARGEST_VALUE) return undefined;
   return search(value, schemas, MOST_STEPS);
 }
 
@@ -27,6 +29,25 @@ export function inlineYaml(value: unknown, path: Path): string {
   const texts = [9, 3, 2, 1].map((depth) => flow(value, isPrivate, depth));
   return texts.find((text) => text.length <= LONGEST_TEXT) ?? "...";
 }
+
+/**
+ * Replaces the free text in settings with `...`, because a remedy that repeats valid settings could print a secret in them.
+ * @param own the keys that the remedy is about, which stay
+ */
+export function withoutFreeText(value: unknown, own: readonly string[] = []): unknown {
+  if (Array.isArray(value)) return value.map((item) => withoutFreeText(item, own));
+  if (!isMapping(value)) return typeof value === "string" ? "..." : value;
+  const isKept = (key: string, inner: unknown): boolean =>
+    own.includes(key) || (typeof inner === "string" && plainKeys.test(key));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, inner]) => [
+      key,
+      isKept(key, inner) ? inner : withoutFreeText(inner, own),
+    ]),
+  );
+}
+
+const plainKeys = /^(?:version|image|kind|region|resources|containerizers|timings|mesos|marathon|zookeeper)$/;
 
 function search(value: unknown, schemas: readonly z.ZodType[], steps: number): unknown {
   const isValid = (one: unknown): boolean => schemas.some((schema) => accepts(schema, one));
@@ -153,7 +174,7 @@ function mayBeSecret(key: string | number): boolean {
 function flow(value: unknown, isPrivate: boolean, depth: number): string {
   if (typeof value !== "object" || value === null) {
     const isReference = /^(?:https?:\/\/)?\$\{MESOS_MATRIX_\w+\}$/.test(String(value));
-    if ((isPrivate && !isReference) || /:\S*@/.test(String(value))) return "...";
+    if (value === "..." || (isPrivate && !isReference) || /:\S*@/.test(String(value))) return "...";
     return typeof value === "string" ? yamlText(value) : String(value);
   }
   if (depth === 0) return "...";

@@ -8,7 +8,7 @@ import { hintOf } from "./hints";
 import { nearest } from "../base/nearest";
 import { enumValuesOf } from "./coercion";
 import { meantBy, sharingWords, wordsInName } from "./other-words";
-import { inlineYaml, reshaped } from "./reshape";
+import { inlineYaml, reshaped, withoutFreeText } from "./reshape";
 import { alternativesOf, keysOf, pathsIn, schemasAt } from "./schema-walk";
 
 /** An unknown key. Its paths are those of `home`, the schema of the whole document, and have 0 for every index. */
@@ -121,7 +121,9 @@ function withOtherValue({ value, parent }: Stray, name: string, schemas: readonl
   const [example] = schemas
     .flatMap((one) => schemasAt(one, [name]))
     .flatMap((one) => hintOf(one)?.example ?? []);
-  const isSwitch = example !== undefined && (value === true || (example === "true" && value !== false));
+  const isOff = value === false || (typeof value === "string" && /^(?:none|no|off|disabled)$/.test(value));
+  if (example === "true" && isOff) return { remedy: "remove it: that is the default" };
+  const isSwitch = example !== undefined && (value === true || example === "true");
   return {
     remedy: isSwitch ? `write ${name}: ${example} instead` : `did you mean ${name}?`,
     fills: [[...parent, name]],
@@ -149,7 +151,7 @@ function asCompound(stray: Stray, schemas: readonly z.ZodType[]): Remedy | undef
     const fitting = reshaped(whole, below(section));
     if (fitting === undefined) return [];
     return {
-      remedy: `remove it, and write ${section}: ${inlineYaml(fitting, [section])}`,
+      remedy: `remove it, and write ${section}: ${inlineYaml(withoutFreeText(fitting, Object.keys(inner)), [section])}`,
       fills: [[...parent, section]],
     };
   });
@@ -177,13 +179,13 @@ function inAgents({ key, known, siblings }: Stray, schemas: readonly z.ZodType[]
       groups.map((group) => ({ ...group, ...Object.fromEntries(entries) })),
       agents,
     );
-  const own = Object.entries(siblings).filter(
-    (entry) => !known.includes(entry[0]) && withEntries([entry]) !== undefined,
-  );
-  const fitting = own.some(([name]) => name === key) ? withEntries(own) : undefined;
+  const fits = (entry: [string, unknown]): boolean =>
+    !known.includes(entry[0]) && withEntries([entry]) !== undefined;
+  // Look at the other keys last, because a file may have thousands of unknown ones.
+  const fitting = fits([key, siblings[key]]) ? withEntries(Object.entries(siblings).filter(fits)) : undefined;
   return fitting === undefined
     ? undefined
-    : { remedy: `remove it, and write agents: ${inlineYaml(fitting, [])}` };
+    : { remedy: `remove it, and write agents: ${inlineYaml(withoutFreeText(fitting, [key]), [])}` };
 }
 
 /** Returns a section's value with a lone version spelt out. A misplaced `version` counts as that of Mesos. */
@@ -196,7 +198,9 @@ function shortForm(siblings: Mapping, section: string): unknown {
 /** Recognises what users ask of a cluster with a key, and get in another way. */
 function asClusterWish({ key, value, known, parent, siblings }: Stray): Remedy | undefined {
   const isCluster = known.includes("masters");
-  if (/^(?:host|published|fixed)?.?ports?$/i.test(key) && (isCluster || parent.at(-1) === "masters"))
+  // A range is one of the agents' resources.
+  const isPort = /^(?:host|published|fixed)?.?ports?$/i.test(key) && !/\d-\d/.test(show(value));
+  if (isPort && (isCluster || parent.at(-1) === "masters"))
     return { remedy: "remove it: each cluster gets free ports, unless you pass --fixed-ports to up" };
   const [, region] =
     /^([a-z]+-[a-z]+\d+)(?:-[a-z])?$/.exec(key === "zone" && typeof value === "string" ? value : "") ?? [];
@@ -207,7 +211,7 @@ function asClusterWish({ key, value, known, parent, siblings }: Stray): Remedy |
   if (!isCluster) return undefined;
   if (/^(?:ha|high.?availability)$/i.test(key) && value === true)
     return { remedy: "remove it, and write masters: { count: 3 }" };
-  return [value].flat().includes("marathon")
+  return [value].flat().includes("marathon") && nearest(key, known) === undefined
     ? { remedy: 'remove it, and write marathon: "1.8.244"' }
     : undefined;
 }

@@ -17,7 +17,15 @@ class CurrentFolder extends Folder {
 /** Creates an empty folder. It is removed after the closing hooks of the `describe`, which can therefore use it. */
 export function useScratch(scope: Scope = "test"): Folder {
   const folder = new CurrentFolder();
-  useDisposable(scope, () => (folder.current = new Scratch()));
+  const [atStart, atEnd] =
+    scope === "test" ? [beforeEach, "afterEach" as const] : [before, "afterAll" as const];
+  // Mocha runs hooks in the order of their declaration, so the closing hook is declared only when the suite starts.
+  before(function () {
+    this.runnable().parent?.[atEnd](() => folder.current?.[Symbol.dispose]());
+  });
+  atStart(() => {
+    folder.current = new Scratch();
+  });
   return folder;
 }
 
@@ -28,19 +36,12 @@ export function useStateFolder(scope: Scope = "test"): Folder {
   return folder;
 }
 
+/** The variables are restored before the closing hooks that follow, because Mocha skips the rest if one of them fails. */
 export function useEnv(variables: () => Parameters<typeof withEnv>[0], scope: Scope = "test"): void {
-  useDisposable(scope, () => withEnv(variables()));
-}
-
-function useDisposable(scope: Scope, create: () => Disposable): void {
-  const atStart = scope === "test" ? beforeEach : before;
-  const atEnd = scope === "test" ? "afterEach" : "afterAll";
-  let created: Disposable | undefined;
-  // Mocha runs hooks in the order of their declaration, so the closing hook is declared only when the suite starts.
-  before(function () {
-    this.runnable().parent?.[atEnd](() => created?.[Symbol.dispose]());
-  });
+  const [atStart, atEnd] = scope === "test" ? [beforeEach, afterEach] : [before, after];
+  let changed: Disposable | undefined;
   atStart(() => {
-    created = create();
+    changed = withEnv(variables());
   });
+  atEnd(() => changed?.[Symbol.dispose]());
 }

@@ -247,7 +247,9 @@ function withOwnVersions(fault: Fault, matrix: unknown): Fault {
   const mesos = valueAt(matrix, ["cluster", "mesos"]);
   const versions = [valueAt(mesos, ["version"]) ?? mesos].flat();
   const isMissing = fault.path.join() === "axes" && valueAt(matrix, ["axes"]) === undefined;
-  return isMissing && versions.every((one) => typeof one === "string" && isVersion(one))
+  return isMissing &&
+    versions.length > 0 &&
+    versions.every((one) => typeof one === "string" && isVersion(one))
     ? { ...fault, remedy: `add axes: ${inlineYaml({ mesos: versions }, [])}` }
     : fault;
 }

@@ -31,7 +31,8 @@ export function unexpandedVariables(env: Readonly<Record<string, unknown>> = {})
 /** Warns of another tool's placeholder for the master or the version, such as `${{ matrix.mesos }}`. */
 function placeholderWarnings(key: string, text: string): string[] {
   const [written, name] =
-    /(?:\$?\{\{ ?|\$\{)(?:matrix\.|cluster\.)?(master|mesos|version) ?\}\}?/.exec(text) ?? [];
+    /(?:\$\{\{ ?(?:matrix\.)?|(?:\{\{ ?|\$\{)(?:matrix|cluster)\.)(master|mesos|version) ?\}\}?/.exec(text) ??
+    [];
   if (written === undefined || key === "build") return [];
   const ours = name === "master" ? "MASTER" : "MESOS_VERSION";
   return [`test.${key}: ${show(written)} reaches the test unchanged\n  write \${MESOS_MATRIX_${ours}}`];

@@ -169,8 +169,10 @@ function movingRemedy(name: string, key: string, value: unknown): string {
     .replace(/^(?:mesos.?)?version$/i, "mesos.version");
   if (!/^[\w.[\]]+$/.test(setting) || !keysOf(clusterSchema).includes(setting.split(/[.[]/)[0] ?? ""))
     return rule;
+  // One command can set neither a mapping nor an encrypted value again.
+  if (typeof value === "object") return rule;
   // Any other value may be a secret.
-  const text = ["string", "number", "boolean"].includes(typeof value) ? String(value) : "";
+  const text = typeof value === "string" ? value : JSON.stringify(value ?? "");
   const isPlain = isKnownVersion(text) || IMAGES.includes(text) || /^(?:\d{1,3}|true|false)$/.test(text);
   const path = setting
     .replace(/^mesos$/, "mesos.version")
@@ -178,7 +180,7 @@ function movingRemedy(name: string, key: string, value: unknown): string {
     .replace(/^masters$/, "masters.count");
   if (!isPlain && path !== setting) return rule;
   const set = advise("pulumi", "config", "set", "--path", `${key}.${path}`, isPlain ? text : "VALUE");
-  return `${rule}\n  run: ${advise("pulumi", "config", "rm", name)} && ${set}`;
+  return `${rule}\n  run: ${set} && ${advise("pulumi", "config", "rm", name)}`;
 }
 
 function isKnownVersion(value: unknown): boolean {

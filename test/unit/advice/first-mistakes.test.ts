@@ -93,7 +93,12 @@ describe("the advice for an incomplete command line", () => {
       [],
       "write command: [npm, test] under test in a matrix file, and run: mesos-matrix run 'my matrix.yaml'",
     ],
-    ["drill a agent-lost agent-1", [], "drill takes no more, as in: mesos-matrix drill a agent-lost"],
+    [
+      "drill a agent-lost agent-1",
+      [],
+      "drill takes at most 2 arguments, as in: mesos-matrix drill a agent-lost",
+    ],
+    ["logs a leader leader", [], "logs takes at most 2 arguments, as in: mesos-matrix logs a leader"],
     ["status a --colour", ["a"], "leave it out; status takes --task, --json"],
     ["down a --dry-run", ["a"], "down has no dry run; to see what the cluster has: mesos-matrix status a"],
   ] as const)

@@ -227,9 +227,52 @@ describe("the remedy for a stack's config keeps the user's version", () => {
   it("if it was set without --path", () =>
     assert.match(
       remedies(() => stack(`config:\n  ${KEY}.mesos.version: 1.8.1\n`)).join(),
-      /pulumi config set --path mesos-matrix:cluster\.mesos\.version 1\.8\.1$/,
+      /pulumi config set --path mesos-matrix:cluster\.mesos\.version 1\.8\.1 && pulumi config rm \S+$/,
     ));
 
   it("if it has a key of its own", () =>
     assert.match(remedies(() => stack("config:\n  shop:mesosVersion: 1.8.1\n")).join(), /mesos: "1\.8\.1"/));
+});
+
+describe("a remedy", () => {
+  for (const keys of [
+    `agents: [{ flags: { docker_config: '{"auths":{"r":{"auth":"S3CRET"}}}' } }]\nagentCount: 2`,
+    'agents: [{ install: "curl -u S3CRET a" }]\ncpus: 2',
+  ])
+    it(`does not repeat the free text of other settings in ${JSON.stringify(keys)}`, () => {
+      const [remedy] = remedies(() => cluster(clusterFile(`${MESOS}\n${keys}`)));
+      assert.match(remedy!, /^remove it, and write agents: .*: \.\.\..*2/);
+      assert.doesNotMatch(remedy!, /S3CRET/);
+    });
+
+  it("does not replace an encrypted value with a plain one", () =>
+    assert.doesNotMatch(
+      remedies(() => stack("config:\n  mesos-matrix:registry.password: { secure: v1:a:b }\n")).join(),
+      /config (?:rm|set)/,
+    ));
+
+  for (const [keys, remedy] of [
+    ["auth: none", /^remove it: that is the default$/],
+    ["nam: marathon", /^did you mean name\?$/],
+    ['ports: "[31000-32000]"', /resources: "?ports:\[31000-32000\]/],
+  ] as const)
+    it(`does not contradict ${keys}`, () =>
+      assert.match(remedies(() => cluster(clusterFile(`${MESOS}\n${keys}`))).join(), remedy));
+
+  it("is not given for another program's own placeholder", () => {
+    const text = matrixFile(MESOS, `${AXES}\ntest: { command: [mvn, "-Dv=\${version}", "{{master}}"] }`);
+    assert.deepEqual(matrix(text).notes ?? [], []);
+  });
+
+  it("is found for an unknown option that is no data", () =>
+    assert.rejects(
+      runMatrix({ axes: { mesos: ["1.11.0"] }, test: { command: ["a"] } }, { onTimeout: () => 0 } as object),
+      { name: "ConfigError" },
+    ));
+
+  // If each key's remedy looked at all the other keys, this test would time out.
+  it("is found for each of 400 unknown keys", () => {
+    const keys = Array.from({ length: 400 }, (_, i) => `qqq${i}: 1`).join("\n");
+    assert.throws(() => cluster(clusterFile(`${MESOS}\n${keys}`)), { name: "ConfigError" });
+  });
 });

@@ -531,6 +531,8 @@ const lookalikes: readonly (readonly [what: string, Evidence])[] = [
       tasks: [failedOnPurpose],
     }),
   ],
+  ["a log line about a setting", failedWith("1.11.0", "INFO MESOS: framework role not set, using *")],
+  ["a variable with a fallback", failedWith("1.11.0", "MESOS_MASTER not set, using MESOS_MATRIX_MASTER")],
   ["a variable named like an enum value", failedWith("1.4.3", "KeyError: 'HOST_PATH'")],
   ["a task state that the cluster's Mesos release supports", failedWith("1.5.2", "no TASK_STARTING came")],
   [

@@ -130,10 +130,16 @@ export const testCauses: readonly Cause[] = [
     title: "a test that reads the master's address from a variable that is not set",
     source: "messages of Python, Ruby and shells",
     find: ({ test }) => {
+      if (test?.outcome?.contact === "framework") return undefined;
       const variable =
-        /\b(?!MESOS_MATRIX_)(?:[A-Z]+_)*(?:MASTER|MESOS)(?:_(?:UR[LI]|ADDR|ADDRESS|ENDPOINT))?\b/.source;
-      const complaint = /^(?=.*(?:KeyError|unbound variable|not set|must be set)).*?/.source;
-      const [, name] = firstMatch(test?.lines ?? [], new RegExp(`${complaint}(${variable})`)) ?? [];
+        /\b(?!MESOS_MATRIX_)(?:[A-Z]+_){0,5}(?:MASTER|MESOS)(?:_(?:UR[LI]|ADDR|ADDRESS|ENDPOINT))?\b/.source;
+      const complaint =
+        /['"]?:? (?:unbound variable|(?:parameter |is |environment variable (?:is )?)?not set|must be set)\b(?!, using)/
+          .source;
+      const pattern = new RegExp(
+        `(?<=(?:KeyError:|key not found:) ['"])${variable}|${variable}(?=${complaint})`,
+      );
+      const [name] = firstMatch(test?.lines ?? [], pattern) ?? [];
       if (name === undefined) return undefined;
       const value = `${/UR[LI]$/.test(name) ? "http://" : ""}\${MESOS_MATRIX_MASTER}`;
       return `the test reads ${name}, which is not set\n  write env: { ${name}: "${value}" } under test:`;
