@@ -83,7 +83,25 @@ export function deploy(
   const last = accepted.then((found) => found?.apps ?? stored.command);
   return {
     output: <T>(pick: Picker<T>) =>
-      pulumi.output(last.then((command) => dependingOnlyOn(command, lift(pick)))) as pulumi.Output<T>,
+      warningOfText(
+        pulumi.output(last.then((command) => dependingOnlyOn(command, lift(pick)))) as pulumi.Output<T>,
+        cluster,
+      ),
     registered: { plan: stored.plan, leader: lift(({ leader }) => leader) },
   };
+}
+
+/** In a template string, Pulumi puts its advice in place of an output's value, where a preview hides it or cuts it off. */
+function warningOfText<T>(output: pulumi.Output<T>, cluster: pulumi.Resource): pulumi.Output<T> {
+  const { toString } = output as { readonly toString: () => string };
+  return Object.assign(output, {
+    toString: (): string => {
+      const remedy = "write pulumi.interpolate`...` around it instead, or use it inside apply";
+      void pulumi.log.warn(
+        `an output of the cluster was used as a string, which lacks its value\n${remedy}`,
+        cluster,
+      );
+      return toString.call(output);
+    },
+  });
 }

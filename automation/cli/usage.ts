@@ -2,6 +2,7 @@
 import * as path from "node:path";
 import type { Command } from "commander";
 import { advise, type Verb } from "../../core/base/advice";
+import { shellWord } from "../../core/base/shell";
 import { oneOf, printable } from "../../core/base/text";
 import { show, yamlText } from "../../core/validation/fault";
 import { meantBy } from "../../core/validation/other-words";
@@ -144,8 +145,7 @@ function elsewhere(
   const output = given.includes("--json") ? given[given.indexOf("--json") + 1] : undefined;
   if (error.includes("too many") && output?.endsWith(".json") === true)
     return `--json prints to standard output, so write --json > ${printable(output)}`;
-  if (/^(?:exec|ssh|shell|attach)$/.test(word))
-    return `each node is a container, so use: docker exec -it ${printable(next ?? "NAME")}-master-1 bash`;
+  if (/^(?:exec|ssh|shell|attach)$/.test(word)) return execRemedy(given.slice(at + 1));
   if (word === "restart")
     return `kill stops a node and starts it again: ${commandLine(["kill", next ?? "NAME", given[at + 2] ?? "leader"])}`;
   if (/^(?:scale|resize)$/.test(word))
@@ -201,6 +201,14 @@ function elsewhere(
   const hasFile = given.some((one) => /\.ya?ml$/.test(one));
   const create = hasFile ? "" : `\nto create a file: ${advise("init", "cluster.yaml")}`;
   return `leave it out, and write this under ${section} in the file: ${entry}${create}`;
+}
+
+/** @param args a cluster's name, and perhaps a node and a command */
+function execRemedy(args: readonly string[]): string {
+  const [name = "NAME", ...rest] = args.filter((word) => !/^(?:--|-it|-ti)$/.test(word));
+  const [node, ...command] = /^[a-z]+-\d+$/.test(rest[0] ?? "") ? rest : ["master-1", ...rest];
+  const words = [`${name}-${node ?? ""}`, ...(command.length === 0 ? ["bash"] : command)];
+  return `each node is a container, so use: docker exec -it ${printable(words.map((word) => shellWord(withoutPassword(word))).join(" "))}`;
 }
 
 /** Answers a `run` that has the test's command on the command line. */

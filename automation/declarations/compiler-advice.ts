@@ -67,7 +67,9 @@ export function adviceDeclarations(): string[] {
     const members = declaredKeys(type).map(([key, schema]) => {
       const plain = memberType(schema, type.changes?.[key], scope);
       for (const section of sectionsIn(plain)) names.add(section);
-      const example = quoted(entry(key, schema));
+      // Pulumi's config is the usual source of a string where a number belongs.
+      const fromConfig = plain === "number" ? ", or read it with config.requireNumber" : "";
+      const example = quoted(entry(key, schema) + fromConfig);
       // A target's `kind` must stay a literal, to tell the kinds apart.
       const text =
         key === "kind" ? plain : `WriteItLike<${example}, ${withAdvice(plain, `${own}["${key}"]`)}>`;

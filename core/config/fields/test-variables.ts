@@ -18,10 +18,17 @@ export function testValueRule(value: string): Finding | undefined {
   const [wrong = own] = unknownTokens(value, testVariables);
   if (wrong === undefined) return undefined;
   const prefixed = wrong.replace(/^MESOS_(?!MATRIX_)/, "MESOS_MATRIX_");
+  // Our variables have an address without its scheme.
+  const address = prefixed
+    .replace(/_(?:HTTP_)?UR[LI]$/, "")
+    .replace(/^MESOS_MATRIX(?:_LEADER)?$/, "MESOS_MATRIX_MASTER");
+  const isUrl = address !== prefixed && address === "MESOS_MATRIX_MASTER" && !value.includes("://");
   return {
     message: `${show(`\${${wrong}}`)} is not a variable that tests get`,
     remedy: testVariables.includes(prefixed)
       ? `write \${${prefixed}}`
-      : tokenRemedy(wrong, testVariables, "names"),
+      : isUrl
+        ? `write http://\${${address}}`
+        : tokenRemedy(wrong, testVariables, "names"),
   };
 }

@@ -28,6 +28,7 @@ const mistakes: readonly (readonly [code: string, advice: string])[] = [
   [withMesos("agents: { count: 2 }"), `WriteItLike<"agents: [{ count: 2`],
   [withMesos("agents: [{ count: 1, cpus: 1, mem: 512 }]"), "write it like resources: 'cpus:1;mem:512'"],
   [withMesos("agents: [{ resources: { cpus: 1 } }]"), `WriteItLike<"resources: 'cpus:1;mem:512'"`],
+  [withMesos('agents: [{ count: "2" }]'), "count: 2, or read it with config.requireNumber"],
   [withMesos("readyTimeout: 60"), `WriteItLike<"readyTimeout: '2m'"`],
   [withMesos('target: "gcp"'), "{ kind: 'gcp', region: 'europe-west1' }"],
   [withMesos('target: { kind: "ssh", hosts: [{ host: "a" }] }'), "write address instead"],

@@ -98,6 +98,7 @@ describe("the advice for an incomplete command line", () => {
       [],
       "drill takes at most 2 arguments, as in: mesos-matrix drill a agent-lost",
     ],
+    ["exec a agent-1 ls /", [], "each node is a container, so use: docker exec -it a-agent-1 ls /"],
     ["logs a leader leader", [], "logs takes at most 2 arguments, as in: mesos-matrix logs a leader"],
     ["status a --colour", ["a"], "leave it out; status takes --task, --json"],
     ["down a --dry-run", ["a"], "down has no dry run; to see what the cluster has: mesos-matrix status a"],

@@ -259,6 +259,17 @@ describe("a remedy", () => {
     it(`does not contradict ${keys}`, () =>
       assert.match(remedies(() => cluster(clusterFile(`${MESOS}\n${keys}`))).join(), remedy));
 
+  it("has the scheme for a guessed variable with a URL", () => {
+    const text = matrixFile(
+      MESOS,
+      `${AXES}\ntest: { command: [a], env: { M: "\${MESOS_MATRIX_MASTER_URL}" } }`,
+    );
+    assert.deepEqual(
+      remedies(() => matrix(text)),
+      ["write http://${MESOS_MATRIX_MASTER}"],
+    );
+  });
+
   it("is not given for another program's own placeholder", () => {
     const text = matrixFile(MESOS, `${AXES}\ntest: { command: [mvn, "-Dv=\${version}", "{{master}}"] }`);
     assert.deepEqual(matrix(text).notes ?? [], []);

@@ -1,5 +1,6 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 // Import only what the package exports, so that each test is a program that a user could write.
 import * as library from "../../../components/index";
@@ -321,4 +322,23 @@ describe("a wrong argument from JavaScript", () => {
       });
     });
   }
+});
+
+describe("an output of a cluster", () => {
+  afterEach(() => mock.restoreAll());
+
+  it("warns if it is used as a string, and only then", async () => {
+    const warnings: string[] = [];
+    mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));
+    await graphOf(async () => {
+      const { leaderUrl } = new library.Cluster("ci", { mesos: "1.11.0" });
+      assert.match(await promiseOf(pulumi.interpolate`${leaderUrl}/state`), /^http:.*\/state$/);
+      assert.deepEqual(warnings, []);
+      assert.match(
+        (leaderUrl as { toString(): string }).toString(),
+        /Calling \[toString\] on an \[Output<T>\]/,
+      );
+    });
+    assert.match(warnings.join(), /used as a string.*\nwrite pulumi\.interpolate/);
+  });
 });
