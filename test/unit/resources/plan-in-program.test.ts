@@ -1,217 +1,227 @@
-// planChange and the stack's readers are replaced. test/integration/library-updates.test.ts runs them.
+// Programs on Pulumi's mocks. test/integration/library-updates.test.ts runs them with Pulumi itself.
 import assert from "node:assert/strict";
-import * as pulumi from "@pulumi/pulumi";
-import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
-import type { RuleNote } from "../../../core/model/spec/spec";
-import { assessChange, diffWithStack } from "../../../core/update/assessment";
-import type { Deployed } from "../../../core/model/cluster-change";
-import { existingCluster } from "../../../core/update/existing/existing";
-import { LABEL } from "../../../core/model/labels";
-import { requestFor } from "../../../core/update/request";
-import { replace } from "../../helpers/replace";
-import { useFakeMachine } from "../fake/machine";
-import { withEnv } from "../../helpers/with-env";
-import { planOf, specOf } from "../plan/edits";
-import { deployedWith } from "../plan/requests";
+import { rmSync } from "node:fs";
 import { mock } from "node:test";
-import * as appImages from "../../../core/change/app-images";
+import * as pulumi from "@pulumi/pulumi";
+import { plannedCluster } from "../../../components/cluster";
 import * as clusterArgs from "../../../components/cluster-args";
-import * as declared from "../../../core/inventory/declarations";
-import * as declaredClusters from "../../../components/program/declared-clusters";
-import * as drift from "../../../core/change/drift";
-import * as expiry from "../../../core/lifetime/planned-expiry";
-import * as firewalls from "../../../core/hosts/restore-firewalls";
-import * as forgottenProcesses from "../../../core/change/forgotten-processes";
-import * as health from "../../../core/checks/failing-nodes";
-import * as hostConnections from "../../../components/hosts/connections";
-import * as imageRepair from "../../../core/change/restore-images";
-import * as inState from "../../../core/inventory/deployed";
-import * as lostPlan from "../../../components/program/plan-recovery";
-import * as notes from "../../../core/change/notes";
-import * as openPorts from "../../../core/hosts/open-ports";
-import * as planner from "../../../core/change/change";
-import * as previewNotes from "../../../components/program/preview-notes";
-import * as programRecord from "../../../core/records/program-record";
-import * as programStack from "../../../core/inventory/program-stack";
-import * as updateSteps from "../../../components/program/update-steps";
+import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
+import { notesVariable, readNotes } from "../../../components/program/preview-notes";
+import * as wait from "../../../core/base/wait";
+import { ownershipIn } from "../../../core/model/identity";
+import { LABEL } from "../../../core/model/labels";
+import { clusterType } from "../../../core/model/logical-names";
+import type { ClusterPlan } from "../../../core/model/plan";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
+import { programPlace, programPlan, programRegistry } from "../../../core/records/program-record";
+import { replace } from "../../helpers/replace";
+import { graphOf, type MockStack, type Registered } from "../../helpers/resource-graph";
+import { withEnv } from "../../helpers/with-env";
+import { json } from "../fake/docker";
+import { useFakeMachine } from "../fake/machine";
+import { specOf } from "../plan/edits";
+import { labelList, resource } from "../state/fixtures";
 
-interface Stack {
-  readonly deployed?: Deployed;
-  readonly labels?: Record<string, string>;
-  readonly declarations?: object;
-  readonly displaced?: object[];
-  readonly hasSteps?: boolean;
-  readonly isPreview?: boolean;
-  readonly warnings?: RuleNote[];
-  readonly isQuiet?: boolean;
+interface Program extends MockStack {
+  /** The labels in the stack's config. */
+  readonly configured?: object;
+  readonly hasComponent?: boolean;
+  /** The rest of the program. */
+  readonly next?: () => Promise<unknown>;
 }
 
-const component = { name: "mesos", cluster: {} as pulumi.Resource };
-const twoAgents = { agents: [{ count: 2 }] };
-const deployed = deployedWith(planOf(twoAgents));
+interface Created {
+  readonly resources: readonly Registered[];
+  readonly plan: ClusterPlan;
+}
 
-/** Plans in a program whose stack is as given, and returns what it logged, recorded and passed on. */
-async function inProgram(
-  settings: object,
-  stack: Stack = {},
-  configured = {},
-  own: typeof component | null = component,
-) {
-  const logs: string[] = [];
-  const steps: string[] = [];
-  for (const level of ["info", "warn"] as const)
-    mock.method(pulumi.log, level, (line: string) => Promise.resolve(logs.push(`${level}: ${line}`)));
-  mock.method(pulumi.runtime, "isDryRun", () => stack.isPreview === true);
-  replace(hostConnections, "ownStack", () => "org/project/dev");
-  const sources = replace(inState, "readDeployed", () => stack.deployed);
-  replace(inState, "readSnapshot", () => stack.labels && { labels: stack.labels, containers: new Map() });
-  replace(declared, "readDeclarations", () => stack.declarations ?? {});
-  replace(expiry, "plannedExpiry", ({ ttl }) => (ttl === undefined ? undefined : "from the ttl"));
-  replace(declaredClusters, "displacedClusters", () => stack.displaced ?? []);
-  replace(updateSteps, "programUpdate", () => ({
-    isRetry: false,
-    begin: stack.hasSteps === true ? () => Promise.resolve() : undefined,
-  }));
-  replace(drift, "downWarning", () =>
-    Promise.resolve(stack.isQuiet === true ? undefined : "something has drifted"),
-  );
-  const noted = [
-    replace(declaredClusters, "noteCluster", () => undefined),
-    replace(previewNotes, "noteChange", () => undefined),
-  ];
-  const step = (name: string) => (): undefined => void steps.push(name);
-  replace(programStack, "recordOwnPlace", step("recordOwnPlace"));
-  replace(firewalls, "restoreFirewalls", step("restoreFirewalls"));
-  replace(imageRepair, "restoreImages", step("restoreImages"));
-  replace(appImages, "pullOnHosts", step("pullOnHosts"));
-  replace(appImages, "restartOutdatedApps", step("restartOutdatedApps"));
-  replace(forgottenProcesses, "killUntrackedProcesses", step("killUntrackedProcesses"));
-  replace(programRecord, "recordProgramPlan", step("recordProgramPlan"));
-  replace(programRecord, "recordProgramRegistry", step("recordProgramRegistry"));
-  const planned = replace(planner, "planChange", (spec, options) => {
-    const after = { spec, ownership: options.ownership, plan: planOf(settings) };
-    const review = { refused: [], warnings: [] };
-    options.onReview?.({ ...review, warnings: stack.warnings ?? [] });
-    return assessChange(requestFor(spec, options), {
-      after,
-      review,
-      diff: diffWithStack(options.deployed, after),
-      existing: existingCluster(options.deployed, after.plan),
-      tasksAtRisk: [],
-      needsRefresh: true,
-    });
-  });
-  const passed = replace(clusterArgs, "resourceArgs", () => ({}));
-  const args = await planInProgram(specOf(settings), configured, own ?? undefined);
-  if (stack.isQuiet !== true) await args.warnOfDrift?.({}, pulumi.output("master-1"));
-  await new Promise(setImmediate);
-  return {
-    args,
-    steps,
-    noted,
-    sources,
-    log: logs.join("\n"),
-    options: planned.map((call) => call[1]),
-    own: passed[0]![1],
+const twoAgents = { agents: [{ count: 2, resources: "cpus:1;mem:512" }] };
+const web = { id: "/web", container: { docker: { image: "nginx" } } };
+const onHost = { target: { kind: "ssh", hosts: ["192.0.2.1"] }, marathon: "1.8.244", apps: [web] };
+
+const logs: string[] = [];
+
+/** Plans in a program, and returns the result and the log. */
+async function inProgram(settings: object, { configured = {}, hasComponent, next, ...stack }: Program = {}) {
+  logs.length = 0;
+  let args!: clusterArgs.ResourceArgs;
+  let cluster!: pulumi.Resource;
+  const program = async (): Promise<void> => {
+    cluster = new pulumi.ComponentResource(clusterType, "mesos");
+    const component = hasComponent === false ? undefined : { name: "mesos", cluster };
+    args = await planInProgram(specOf(settings), configured, component);
+    await args.warnOfDrift?.({}, pulumi.output("master-1"));
+    await next?.();
   };
+  await graphOf(program, {}, undefined, stack);
+  return { args, cluster, log: logs.join("\n") };
+}
+
+/** Declaring a cluster's resources is slow, so tests share the stacks. */
+const created: Record<string, Created> = {};
+
+async function firstUpdate(spec: ClusterSpec, labels: object): Promise<Created> {
+  let plan!: ClusterPlan;
+  const resources = await graphOf(async () => {
+    const { update: _, warnOfDrift: __, ...args } = await planInProgram(spec, labels);
+    plannedCluster(spec.name, { ...args, shortDiff: false });
+    plan = args.plan;
+  });
+  return { resources, plan };
+}
+
+function withoutPlan(resources: readonly Registered[]): Registered[] {
+  return resources.filter(({ type, urn }) => type !== clusterType && !urn.includes("StoredPlan"));
 }
 
 describe("planning in a Pulumi program", () => {
-  useFakeMachine("test");
+  const machine = useFakeMachine("test");
+  beforeEach(() => {
+    machine.hasImages = true;
+    for (const level of ["info", "warn"] as const)
+      mock.method(pulumi.log, level, (line: string) => Promise.resolve(logs.push(`${level}: ${line}`)));
+  });
 
-  const labels = { [LABEL.run]: "old-run", [LABEL.cell]: "old-cell" };
-  const config = { run: "configured", expires: "from the config" };
+  /** Deploys a cluster as a colleague would, who leaves no record on this machine. */
+  async function create(settings: object, labels = {}, name = "test"): Promise<Created> {
+    const key = JSON.stringify([settings, labels, name]);
+    const stack = (created[key] ??= await firstUpdate({ ...specOf(settings), name }, labels));
+    machine.deploy(stack.plan);
+    rmSync(machine.at("mesos-matrix/programs"), { recursive: true, force: true });
+    return stack;
+  }
+
+  const old = { run: "old-run", cell: "old-cell" };
+  const config = { run: "configured", expires: "2031-01-01T00:00:00.000Z" };
+  const inAnHour = "2030-01-01T01:00:00.000Z";
   const owners = [
-    ["a new cluster", {}, {}, {}, ["stack-test", "test", undefined]],
-    ["a new cluster with a ttl", { ttl: "1h" }, {}, {}, ["stack-test", "test", "from the ttl"]],
+    ["a new cluster", {}, undefined, {}, ["stack-test", "test", undefined]],
+    ["a new cluster with a ttl", { ttl: "1h" }, undefined, {}, ["stack-test", "test", inAnHour]],
     [
       "a new cluster with labels in the config",
       { ttl: "1h" },
-      {},
+      undefined,
       config,
-      ["configured", "test", "from the config"],
+      ["configured", "test", config.expires],
     ],
-    [
-      "an existing cluster that never expires",
-      {},
-      { deployed, labels },
-      config,
-      ["old-run", "old-cell", undefined],
-    ],
+    ["an existing cluster that never expires", {}, old, config, ["old-run", "old-cell", undefined]],
     [
       "an existing cluster that expires",
       {},
-      { deployed, labels: { ...labels, [LABEL.expires]: "soon" } },
+      { ...old, expires: inAnHour },
       config,
-      ["old-run", "old-cell", "from the config"],
+      ["old-run", "old-cell", config.expires],
     ],
   ] as const;
-  for (const [title, settings, stack, configured, expected] of owners)
+  for (const [title, settings, labels, configured, expected] of owners)
     it(`labels ${title}`, async () => {
-      const { run, cell, expires } = (await inProgram(settings, stack, configured)).options[0]!.ownership;
+      mock.timers.enable({ apis: ["Date"], now: Date.parse("2030-01-01T00:00:00Z") });
+      const stack = labels && (await create({}, labels));
+      const { run, cell, expires } = ownershipIn(
+        (await inProgram(settings, { ...stack, configured })).args.plan,
+      );
       assert.deepEqual([run, cell, expires], expected);
     });
 
   it("gives a cluster without a component the labels that the program names", async () => {
-    const { run, expires } = (await inProgram({}, { deployed, labels }, config, null)).options[0]!.ownership;
+    const { args } = await inProgram(
+      {},
+      { ...(await create({}, old)), configured: config, hasComponent: false },
+    );
+    const { run, expires } = ownershipIn(args.plan);
     assert.deepEqual({ run, expires }, config);
   });
 
   it("warns about a danger and about drift, with the harmless edits below the dangerous ones", async () => {
-    const { log } = await inProgram({ marathon: "1.8.244" }, { deployed });
+    const stack = await create(twoAgents);
+    machine.engines.local = machine.engines.local!.filter(({ name }) => name !== "test-master-1");
     assert.match(
-      log,
-      /^warn: this change to test is dangerous:\n {2}! Remove agent-2[^]*\* Add Marathon[^]*tasks-lost[^]*^warn: something has drifted/m,
+      (await inProgram({ marathon: "1.8.244" }, stack)).log,
+      /^warn: this change to test is dangerous:\n {2}! Remove agent-2[^]*\* Add Marathon[^]*tasks-lost[^]*^warn: master-1 of test is down/m,
     );
   });
 
   for (const isDeleted of [true, false])
     it(`${isDeleted ? "warns if" : "does not warn unless"} a new cluster takes the place of another`, async () => {
-      const displaced = [
-        { plan: { ...deployed.plan, cluster: "old" }, isDeleted: Promise.resolve(isDeleted) },
-      ];
-      assert.equal((await inProgram({}, { displaced })).log.includes("to keep it, set name: old"), isDeleted);
-      assert.doesNotMatch((await inProgram(twoAgents, { deployed, displaced })).log, /set name: old/);
+      const { resources } = await create({}, {}, "old");
+      const next = async () => isDeleted || planInProgram({ ...specOf({}), name: "old" }, {});
+      const { log } = await inProgram({}, { resources, next });
+      assert.equal(log.includes("to keep it, set name: old"), isDeleted);
+      const both = [...resources, ...(await create({})).resources];
+      assert.doesNotMatch((await inProgram({}, { resources: both, next })).log, /set name: old/);
     });
 
-  const first = ["recordOwnPlace", "restoreFirewalls", "restoreImages"];
-  const last = ["recordProgramPlan", "recordProgramRegistry"];
+  /** Gives the host something to repair, and returns a function that lists the records and repairs so far, in order. */
+  function watchSteps(): () => string[] {
+    const steps = new Set<string>();
+    const records = { place: programPlace, plan: programPlan, registry: programRegistry };
+    const note = (...step: string[]): undefined => {
+      for (const [record, read] of Object.entries(records)) if (read("test") !== undefined) steps.add(record);
+      for (const one of step) steps.add(one);
+    };
+    for (const one of machine.engines.h1 ?? []) if (one.name === "test-agent-1") one.state = "exited";
+    machine.onHost = (_, command) => {
+      if (command.includes(" apply ")) note("firewall");
+      return {};
+    };
+    machine.on(/^docker pull/, () => note("refresh"));
+    machine.on(/^h1: docker image inspect sha256:/, () => note("images"));
+    machine.on(
+      /^h1: docker image inspect nginx/,
+      json([{ Id: "sha256:old", RepoDigests: ["nginx@sha256:old"] }]),
+    );
+    machine.on(/^h1: docker pull nginx/, () => note("pull"));
+    machine.on(/^h1: docker container ls .*name=\^\/\?mesos-/, () => note("outdated apps"));
+    machine.on(/^h1: docker run .*--pid host/, () => note("kill"));
+    return () => (note(), [...steps]);
+  }
+
+  const withRegistry = { ...onHost, registry: "registry.invalid:5000" };
+  const first = ["place", "firewall", "images"];
+  const last = ["plan", "registry"];
   const updates = [
-    ["nothing in a preview", { deployed, isPreview: true }, "", []],
-    ["the records and repairs for a new cluster", {}, "", [...first, "recordProgramRegistry"]],
+    ["nothing in a preview", { isPreview: true }, {}, "", []],
+    ["only the records for a new cluster", undefined, {}, "", ["place", "registry"]],
     [
       "the end of forgotten processes, if the update has no steps of its own",
-      { deployed },
+      {},
+      {},
       "",
-      [...first, "killUntrackedProcesses", ...last],
+      [...first, "kill", ...last],
     ],
-    ["no such end if it has", { deployed, hasSteps: true }, "", [...first, ...last]],
+    ["no such end if it has", {}, twoAgents, "", [...first, ...last]],
     [
       "new images for the apps on request",
-      { deployed, hasSteps: true },
+      {},
+      twoAgents,
       "true",
-      [...first, "pullOnHosts", "restartOutdatedApps", ...last],
+      ["refresh", ...first, "pull", "outdated apps", ...last],
     ],
   ] as const;
-  for (const [title, stack, refresh, expected] of updates)
+  for (const [title, existing, edit, refresh, expected] of updates)
     it(`does, before Pulumi's own steps, ${title}`, async () => {
+      const stack = existing && { ...existing, ...(await create(withRegistry)) };
       using _env = withEnv({ [refreshVariable]: refresh });
-      const { steps, options } = await inProgram(twoAgents, stack);
-      assert.deepEqual([steps, options[0]!.refresh], [expected, refresh !== ""]);
+      const steps = watchSteps();
+      await inProgram({ ...withRegistry, ...edit }, stack);
+      assert.deepEqual(steps(), expected);
     });
 
   for (const isEarlier of [true, false])
     it(`declares a cluster as ${isEarlier ? "an earlier release" : "this release"} did`, async () => {
-      const declarations = {
-        adoptUnprefixed: isEarlier,
-        ownProvider: isEarlier,
-        atRoot: isEarlier,
-        shortDiff: !isEarlier,
+      const keysAtRoot = {
+        type: "command:local:Command",
+        urn: "urn:pulumi:dev::p::command:local:Command::test/keys",
       };
-      const { args, own } = await inProgram({}, { declarations });
-      assert.deepEqual(own, {
+      const outputs = { labels: labelList({ [LABEL.cluster]: "other" }) };
+      const unprefixed = resource("docker:index/container:Container", "master-1", { outputs });
+      const resources = isEarlier ? [...(await create({})).resources, keysAtRoot] : [unprefixed];
+      // Only Google's machines would show both options.
+      const { mock: passed } = mock.method(clusterArgs, "resourceArgs");
+      const { args, cluster } = await inProgram({}, { resources: resources as Registered[] });
+      assert.deepEqual(passed.calls[0]!.arguments[1], {
         adoptUnprefixed: isEarlier,
-        parent: isEarlier ? undefined : component.cluster,
+        parent: isEarlier ? undefined : cluster,
       });
       assert.deepEqual(
         [args.adoptUnprefixed, args.acceptsProvider, args.shortDiff],
@@ -220,51 +230,64 @@ describe("planning in a Pulumi program", () => {
     });
 
   it("plans again from the containers if the stack has lost its plan, but records only a stored plan", async () => {
-    replace(lostPlan, "recovered", () => deployed);
-    const { options, log, steps } = await inProgram(twoAgents, { labels });
-    assert.deepEqual(
-      options.map((one) => one.deployed),
-      [undefined, deployed],
-    );
+    const { log, args } = await inProgram(twoAgents, {
+      resources: withoutPlan((await create(twoAgents)).resources),
+    });
     assert.match(log, /rebuilt from the containers/);
-    assert.ok(!steps.includes("recordProgramPlan"));
+    assert.deepEqual([args.update?.begin, programPlan("test")], [undefined, undefined]);
   });
 
   it("then refuses to replace a container unless it is failing", async () => {
-    const attempt = (failing: string[]) => {
-      replace(lostPlan, "recovered", () => deployed);
-      replace(health, "failingNodes", (_, keys) => new Set(failing.filter((key) => keys.has(key))));
-      replace(lostPlan, "recoveryRefusal", (_, __, keys) =>
-        keys.has("agent-2") ? undefined : "agent-2 would be replaced",
-      );
-      return inProgram(twoAgents, { labels });
-    };
-    await assert.rejects(attempt([]), /agent-2 would be replaced/);
-    assert.equal((await attempt(["agent-2"])).options.length, 2);
+    // An unhealthy node would get 15 seconds to recover.
+    replace(wait, "waitUntil", async (read) => ({ value: await read() }));
+    const { resources, plan } = await create({});
+    const attempt = () =>
+      inProgram({ masters: { env: { GLOG_v: "1" } } }, { resources: withoutPlan(resources) });
+    assert.match((await attempt()).log, /rebuilt from the containers/);
+    for (const node of plan.readiness.nodes)
+      await machine.serve(node, () => ({ "master/elected": 1, version: "1.11.0" }));
+    await assert.rejects(attempt(), /master-1 would be replaced/);
   });
 
   it("reads its own stack, logs nothing if nothing changes, and leaves notes for a preview", async () => {
-    const { log, noted, sources } = await inProgram(twoAgents, { deployed, isQuiet: true });
-    assert.deepEqual([log, sources, noted.map((calls) => calls.length)], ["", [["test", "program"]], [1, 1]]);
+    const stack = await create(twoAgents);
+    using _env = withEnv({ [notesVariable]: machine.at("bin") });
+    const { log } = await inProgram(twoAgents, stack);
+    const noted = readNotes(machine.at("bin")).planned.map(({ diff }) => diff.operations);
+    assert.deepEqual([log, noted], ["", [[]]]);
   });
 
   it("warns about the rules' findings, and lists the ports that are open on ssh hosts", async () => {
-    const warnings = [
-      { rule: "some-rule", path: "agents", message: "a doubt", cure: "check it" },
-    ] as RuleNote[];
-    replace(openPorts, "openPortsOf", () => ({ lines: ["open:", "80"] }));
-    assert.match((await inProgram({}, { warnings })).log, /^warn: .*a doubt[^]*^info: open:\n80$/m);
+    const apps = [
+      {
+        id: "/web",
+        cmd: "sleep 1",
+        labels: { HAPROXY_GROUP: "external" },
+        portDefinitions: [{ port: 10080 }],
+      },
+    ];
+    const { log } = await inProgram({
+      ...onHost,
+      apps,
+      loadBalancer: { image: "haproxy" },
+      masters: { env: { MESOS_TYPO: "1" } },
+    });
+    assert.match(
+      log,
+      /^warn: .*MESOS_TYPO[^]*^info: .* ports open on h1 .*: 10080 \(\/web\)\n {2}to close them/m,
+    );
   });
 
   it("says that a new ttl has no effect on a cluster that never expires", async () => {
-    replace(notes, "ttlNotes", () => ["the ttl is ignored"]);
-    assert.match((await inProgram(twoAgents, { deployed })).log, /the ttl is ignored/);
-    replace(notes, "ttlNotes", () => ["the ttl is ignored"]);
-    assert.doesNotMatch((await inProgram({ ttl: "1h" })).log, /the ttl is ignored/);
+    assert.match((await inProgram({ ttl: "1h" }, await create({}))).log, /a new ttl has no effect/);
+    machine.engines = {};
+    assert.doesNotMatch((await inProgram({ ttl: "1h" }, await create({}, config))).log, /ttl/);
   });
 
   it("takes a cluster for new if its remains are no cluster", async () => {
-    replace(lostPlan, "recovered", () => undefined);
-    assert.equal((await inProgram(twoAgents, { labels })).options.length, 1);
+    const resources = (await create(twoAgents)).resources.filter(({ type }) =>
+      /:(Volume|Network)$/.test(type),
+    );
+    assert.doesNotMatch((await inProgram(twoAgents, { resources })).log, /rebuilt/);
   });
 });
