@@ -25,26 +25,20 @@ import * as health from "../../../core/checks/failing-nodes";
 import * as images from "../../../core/images/resolve";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as rollout from "../../../core/readiness/rollout/rollout";
-import * as abandoned from "../../../automation/operations/abandoned";
 import * as agreement from "../../../automation/preview/agreement";
 import * as appGuard from "../../../core/apps/guard";
 import * as appUpdates from "../../../core/apps/apply";
 import * as ask from "../../../core/observation/ask";
-import * as clusterArgs from "../../../components/cluster-args";
-import * as declared from "../../../core/inventory/declarations";
-import * as declaredClusters from "../../../components/program/declared-clusters";
 import * as hostConnections from "../../../components/hosts/connections";
 import * as inPulumi from "../../../automation/preview/pulumi";
 import * as inState from "../../../core/inventory/deployed";
 import * as requests from "../../../core/apps/requests";
-import * as secrets from "../../../core/system/secrets";
 import * as stackRemains from "../../../core/inventory/stack-remains";
 import * as stacks from "../../../core/pulumi/stack";
-import * as updateSteps from "../../../components/program/update-steps";
 import { batchesOf } from "../../helpers/batches";
 
 const some = <T>(...values: T[]) => fc.constantFrom(...values);
-const acls = { acls: { file: "acls.json" } };
+const acls = (role: string) => ({ acls: { file: `${role}.json` } });
 const app = (id: string, more = {}): object => ({ id, cmd: "sleep 1", ...more });
 const stateful = { container: { volumes: [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }] } };
 const marathon = {
@@ -54,13 +48,18 @@ const marathon = {
 const parts = {
   masters: fc.record({
     count: some(1, 3),
-    flags: some<object>({}, acls, acls),
+    flags: some<object>({}, acls("masters"), acls("masters")),
     env: some<object>({}, {}, { GLOG_v: "1" }),
   }),
   agents: fc.tuple(
     fc.record({
       count: some(1, 2),
-      flags: some<object>({}, acls, { ...acls, gc_delay: "1weeks" }, { gc_delay: "1weeks" }),
+      flags: some<object>(
+        {},
+        acls("agents"),
+        { ...acls("agents"), gc_delay: "1weeks" },
+        { gc_delay: "1weeks" },
+      ),
     }),
   ),
   containers: fc.dictionary(
@@ -82,7 +81,7 @@ const situations = fc.record({
   first: settings,
   failed: fc.option(edits, { freq: 2 }),
   edit: edits,
-  changedFiles: fc.subarray(["masters.flags.acls", "agents[0].flags.acls"]),
+  changedFiles: fc.subarray(["masters", "agents"]),
   confirm: fc.oneof(
     some([]),
     fc.subarray(["tasks-lost", "data-deleted", "quorum-loss", "marathon-state-loss"]),
@@ -121,19 +120,17 @@ function setUp(
   replace(health, "failingNodes", () => new Set<string>());
   replace(rollout, "pendingAgents", () => Promise.resolve(new Map()));
   replace(inState, "readDeployed", () => deployed);
-  replace(abandoned, "deployedUnlessAbandoned", () => deployed);
   replace(inState, "readIdentity", () => ({
     identity: {},
     ownIds: { identities: [], dockerIds: ["test-master-1"] },
   }));
   replace(inState, "readSnapshot", () => snapshot);
   replace(stackRemains, "snapshotOfCli", () => snapshot);
-  replace(secrets, "readContents", (contents) => ({
-    secrets: {},
-    files: Object.fromEntries(
-      contents.map(({ name }) => [name, changedFiles.includes(name) ? "new" : "old"]),
-    ),
-  }));
+  // The real reader refuses ACLs that are not JSON.
+  for (const { uploads } of snapshot.containers.values())
+    for (const [file, text] of uploads) if (text === "old") (uploads as Map<string, string>).set(file, "{}");
+  for (const role of ["masters", "agents"] as const)
+    machine.file(`${role}.json`, changedFiles.includes(role) ? '{"permissive":true}' : "{}");
   const slaves = newest.readiness.nodes
     .filter(({ role }) => role === "agent")
     .map(({ key, address, port }) => ({
@@ -154,10 +151,6 @@ function setUp(
   replace(inPulumi, "pulumiPreview", () => []);
   replace(agreement, "compareWithPulumi", () => ({ more: [], disagreements: [] }));
   replace(hostConnections, "ownStack", () => "org/project/dev");
-  replace(declared, "readDeclarations", () => ({}));
-  replace(clusterArgs, "resourceArgs", () => ({}));
-  replace(updateSteps, "programUpdate", () => ({}));
-  replace(declaredClusters, "noteCluster", () => undefined);
   mock.method(pulumi.runtime, "isDryRun", () => true);
   mock.method(pulumi.log, "info", () => Promise.resolve());
   return (isCli) => {
@@ -225,7 +218,7 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
           seen.add(hasRows(first) ? "an applied volume" : "a leftover volume");
         }
         if (
-          changedFiles.includes("agents[0].flags.acls") &&
+          changedFiles.includes("agents") &&
           [stored, last].every(({ agents }) => "acls" in agents[0].flags)
         ) {
           assert.ok(all.includes("tasks-lost"));
