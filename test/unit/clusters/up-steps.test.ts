@@ -1,105 +1,139 @@
-// planChange and the worker are replaced, because only the choice of steps matters here. test/e2e/up.test.ts runs them.
+// The worker is replaced, and so are the steps that wait for Mesos and Marathon. test/e2e/up.test.ts runs them.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import type { Caller } from "../../../automation/operations/caller";
 import { applyUp, planUp, type UpRequest } from "../../../automation/operations/up";
 import type { UpJob } from "../../../automation/worker/protocol";
-import type { Deployed } from "../../../core/model/cluster-change";
+import { ownershipIn } from "../../../core/model/identity";
 import type { ClusterPlan } from "../../../core/model/plan";
+import { readRecord, recordCluster } from "../../../core/records/cluster-record";
+import { holdCluster, holdersOf } from "../../../core/records/holds/hold";
 import { replace } from "../../helpers/replace";
+import { withEnv } from "../../helpers/with-env";
+import { json } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
-import { deployedWith, ownership } from "../plan/requests";
+import { ownership } from "../plan/requests";
+import { recordOf, resource, stateOf, team } from "../state/fixtures";
 import * as abandoned from "../../../automation/operations/abandoned";
 import * as appImages from "../../../core/change/app-images";
-import * as clusterRecord from "../../../core/records/cluster-record";
-import * as holding from "../../../core/records/holds/hold";
 import * as inStages from "../../../automation/clusters/update/in-stages";
-import * as inState from "../../../core/inventory/deployed";
-import * as lease from "../../../core/lifetime/lease";
 import * as planner from "../../../core/change/change";
-import * as plugins from "../../../core/pulumi/plugins";
 import * as proof from "../../../automation/clusters/update/prove-again";
 import * as workers from "../../../automation/worker/spawn";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
-const settings = { marathon: "1.8.244", apps: [{ id: "/web", cmd: "sleep 1", cpus: 0.1, mem: 32 }] };
-const plan = planOf(settings);
-const deployed = deployedWith(plan);
-const expiring = deployedWith(plan, { ownership: { ...ownership, expires: "2030-01-01T00:00:00Z" } });
+const apps = [{ id: "/web", container: { docker: { image: "nginx" } }, cpus: 0.1, mem: 32 }];
+const settings = { marathon: "1.8.244", apps, containers: { db: { image: "postgres" } } };
+const given = { file: "cluster.yaml" } as UpRequest["given"];
 const ready = { kind: "ready", leader: "master-1" } as const;
 
+/** How the existing cluster's settings differ from the file's. */
+const deployed = { containers: {} };
+const unchanged = {};
+const expiring = { ...deployed, ttl: "1m" };
+const needsStages = { agents: [{ env: { GLOG_v: "1" } }] };
+
 interface World {
-  readonly deployed?: Deployed;
-  readonly unchanged?: boolean;
-  readonly recorded?: ClusterPlan;
+  readonly deployed?: object;
+  /** Whether the cluster's objects have been removed. */
+  readonly isGone?: boolean;
+  readonly record?: "missing" | "outdated";
   readonly outcome?: UpOutcome;
-  readonly stages?: number;
+  /** Whether the worker records the plan, as it does before it starts Pulumi. Default: true. */
+  readonly begins?: boolean;
   readonly isOvertaken?: boolean;
+  /** Whether this process holds the cluster already. */
+  readonly isHeld?: boolean;
   readonly appProblem?: string;
   readonly died?: string;
 }
 
-/** Plans and applies a request, and returns the steps that could change something. */
-async function up(request: Partial<UpRequest>, world: World = {}) {
-  const steps: string[] = [];
-  const step =
-    <T>(name: string, answer: T) =>
-    (): T => (steps.push(name), answer);
-  const outcome = world.outcome ?? ready;
-  const installed = replace(plugins, "installPlugins", () => undefined);
-  const holds = replace(holding, "holdCluster", () => ({ [Symbol.dispose]: () => undefined }));
-  const lines: string[] = [];
-  const report =
-    (kind: string) =>
-    (line = "") =>
-      void lines.push(`${kind} ${line}`.trim());
-  replace(inState, "localPlan", () => world.recorded);
-  replace(inState, "unchangedStack", () => (world.isOvertaken === true ? undefined : {}));
-  replace(inStages, "findStages", () => Array.from({ length: world.stages ?? 0 }, () => ({})));
-  replace(workers, "withSignalForwarding", () =>
-    world.died === undefined ? { answer: outcome } : { died: world.died },
-  );
-  const found = replace(abandoned, "deployedUnlessAbandoned", () => world.deployed);
-  const planning = replace(planner, "planChange", (spec, options) => ({
-    before: options.deployed,
-    after: { spec, plan },
-    diff: { changes: [], operations: [] },
-    unchanged: world.unchanged === true,
-  }));
-  const jobs = replace(workers, "startWorker", step("startWorker", {}));
-  replace(proof, "proveAgain", step("proveAgain", outcome));
-  const staged = replace(inStages, "applyInStages", step("applyInStages", outcome));
-  replace(appImages, "pullOnHosts", step("pullOnHosts", undefined));
-  replace(appImages, "restartOutdatedApps", step("restartOutdatedApps", world.appProblem));
-  const records = replace(clusterRecord, "changeRecord", step("changeRecord", undefined));
-  replace(lease, "extendCluster", step("extendCluster", "tomorrow"));
-  const caller = {
-    signal: new AbortController().signal,
-    onProgress: report("say"),
-    warn: report("warn"),
-    working: report("working"),
-    rest: report("rest"),
-  } as unknown as Caller;
-  const planned = await planUp(specOf(settings), { given: undefined, ...request }, caller);
-  const applied = await applyUp(planned, caller);
-  return {
-    planned,
-    applied,
-    steps,
-    installed,
-    holds,
-    lines,
-    records,
-    staged: staged[0]?.[2],
-    onNews: jobs[0]?.[1] as (news: { text: string; warning?: boolean }) => void,
-    isToStay: found[0]![1],
-    options: planning[0]![1],
-    job: jobs[0]?.[0] as UpJob | undefined,
-  };
-}
-
 describe("mesos-matrix up", () => {
   const machine = useFakeMachine("test");
+  beforeEach(() => {
+    machine.hasImages = true;
+    process.env.PULUMI_BACKEND_URL = team;
+    for (const plugin of ["docker", "command"]) machine.program(`bin/pulumi-resource-${plugin}`, "");
+    machine.on(
+      /^docker image inspect nginx/,
+      json([{ Id: "sha256:old", RepoDigests: ["nginx@sha256:old"] }]),
+    );
+  });
+
+  /** Deploys a cluster whose stack is in a shared backend. */
+  async function deploy({ deployed, record, isGone }: World, caller: Caller): Promise<ClusterPlan> {
+    const { plan } = (await planUp(specOf({ ...settings, ...deployed }), { given: undefined }, caller)).change
+      .after;
+    const outputs = { stdin: JSON.stringify(plan.readiness) };
+    const check = resource("command:local:Command", "test/ready", { outputs });
+    machine.addStack("test", { resources: [...stateOf(plan).resources, check] }, team);
+    if (isGone !== true) machine.deploy(plan);
+    if (record !== "missing")
+      machine.record(recordOf(record === "outdated" ? { ...plan, apps: [] } : plan, { backend: team }));
+    return plan;
+  }
+
+  /** Plans and applies a request, and returns the steps that could change something, in order. */
+  async function up(request: Partial<UpRequest>, world: World = {}) {
+    const lines: string[] = [];
+    const report =
+      (kind: string) =>
+      (line = "") =>
+        void lines.push(`${kind} ${line}`.trim());
+    const caller = {
+      signal: new AbortController().signal,
+      onProgress: report("say"),
+      warn: report("warn"),
+      working: report("working"),
+      rest: report("rest"),
+    } as unknown as Caller;
+    const before = world.deployed && (await deploy(world, caller));
+    lines.length = 0;
+
+    const steps = new Set<string>();
+    const holds: Record<string, string[]> = {};
+    const step =
+      <T>(name: string, answer: T) =>
+      (): T => {
+        if (readRecord("test")?.given !== undefined) steps.add("record");
+        holds[name] = holdersOf("test").map(({ purpose }) => purpose);
+        steps.add(name);
+        return answer;
+      };
+    const outcome = world.outcome ?? ready;
+    const jobs = replace(workers, "startWorker", (job) => {
+      if (world.begins !== false) recordCluster((job as UpJob).change.after);
+      return step("worker", {})();
+    });
+    replace(workers, "withSignalForwarding", () =>
+      world.died === undefined ? { answer: outcome } : { died: world.died },
+    );
+    replace(proof, "proveAgain", step("check", outcome));
+    const staged = replace(inStages, "applyInStages", step("stages", outcome));
+    if (world.appProblem !== undefined)
+      replace(appImages, "restartOutdatedApps", step("restart", world.appProblem));
+    machine.on(/^docker pull nginx/, step("pull", undefined));
+    machine.on(/^docker container ls .*name=\^\/\?mesos-/, step("restart", undefined));
+    machine.on(/^docker volume create .* test-until-/, step("extend", undefined));
+
+    const planned = await planUp(specOf(settings), { given, ...request }, caller);
+    if (world.isOvertaken === true) machine.addStack("test", stateOf(planned.change.after.plan), team);
+    using _hold = world.isHeld === true ? holdCluster("test", "update") : undefined;
+    const applied = await applyUp(planned, caller);
+    if (readRecord("test")?.given !== undefined) steps.add("record");
+    return {
+      before,
+      planned,
+      applied,
+      steps: [...steps],
+      holds,
+      lines,
+      staged: staged[0]?.[2],
+      onNews: jobs[0]?.[1] as (news: { text: string; warning?: boolean }) => void,
+      job: jobs[0]?.[0] as UpJob | undefined,
+    };
+  }
 
   const lives = [
     ["a new cluster", {}, {}, { keep: false, isTemporary: false, isToStay: true }],
@@ -119,27 +153,35 @@ describe("mesos-matrix up", () => {
     [
       "a cluster of which nothing is left",
       { hasTest: true },
-      { deployed: { ...deployed, ownership: undefined } },
+      { deployed, isGone: true },
       { keep: false, isTemporary: true, isToStay: false },
     ],
   ] as const;
   for (const [title, request, world, expected] of lives)
     it(`${expected.isTemporary ? "ties" : "does not tie"} ${title} to its process`, async () => {
-      const { planned, isToStay, options, job } = await up(request, world);
+      const { mock: found } = mock.method(abandoned, "deployedUnlessAbandoned");
+      const { planned, job } = await up(request, world);
+      const isToStay = found.calls.at(-1)!.arguments[1];
       assert.deepEqual({ keep: planned.keep, isTemporary: planned.isTemporary, isToStay }, expected);
       assert.deepEqual(
-        [options.ownership.owner !== undefined, job?.keepFailed],
+        [ownershipIn(planned.change.after.plan).owner !== undefined, job?.keepFailed],
         [expected.isTemporary, expected.keep],
       );
     });
 
   it("keeps an existing cluster's labels, and passes the flags on to the planner", async () => {
-    const { options } = await up({ refreshImages: true, fixedPorts: true, isUpgrade: true }, { deployed });
-    assert.deepEqual(
-      [options.ownership, options.refresh, options.fixedPorts, options.inStages],
-      [deployed.ownership, true, true, true],
+    const { mock: planning } = mock.method(planner, "planChange");
+    const { before, planned } = await up(
+      { refreshImages: true, fixedPorts: true, isUpgrade: true },
+      { deployed },
     );
-    const plain = (await up({}, { deployed })).options;
+    const options = planning.calls.at(-1)!.arguments[1];
+    assert.deepEqual(
+      [planned.change.after.plan.labels, options.refresh, options.fixedPorts, options.inStages],
+      [before!.labels, true, true, true],
+    );
+    await up({});
+    const plain = planning.calls.at(-1)!.arguments[1];
     assert.deepEqual([plain.refresh, plain.inStages], [false, false]);
   });
 
@@ -158,106 +200,87 @@ describe("mesos-matrix up", () => {
     });
 
   const failed = { kind: "not-ready", message: "no" } as const;
-  const other = planOf({});
   const ways = [
-    ["runs Pulumi for a change", {}, { deployed }, ["startWorker", "changeRecord"], "ready"],
-    [
-      "only checks an unchanged cluster",
-      {},
-      { deployed, unchanged: true, recorded: plan },
-      ["proveAgain", "changeRecord"],
-      "ready",
-    ],
-    [
-      "does so without a record too",
-      {},
-      { deployed, unchanged: true },
-      ["proveAgain", "changeRecord"],
-      "ready",
-    ],
+    ["runs Pulumi for a change", {}, { deployed }, ["worker", "record"], "ready"],
+    ["only checks an unchanged cluster", {}, { deployed: unchanged }, ["check", "record"], "ready"],
+    ["does so without a record too", {}, { deployed: unchanged, record: "missing" }, ["check"], "ready"],
     [
       "runs Pulumi if a colleague's change has outdated the record",
       {},
-      { deployed, unchanged: true, recorded: other },
-      ["startWorker", "changeRecord"],
+      { deployed: unchanged, record: "outdated" },
+      ["worker", "record"],
       "ready",
     ],
     [
       "upgrades in one update if it has no stages",
       { isUpgrade: true },
       { deployed },
-      ["startWorker", "changeRecord"],
+      ["worker", "record"],
       "ready",
     ],
     [
       "upgrades in stages otherwise",
       { isUpgrade: true },
-      { deployed, stages: 2 },
-      ["applyInStages", "changeRecord"],
+      { deployed: needsStages },
+      ["stages", "record"],
       "ready",
     ],
-    [
-      "uses no stages for other updates",
-      {},
-      { deployed, stages: 2 },
-      ["startWorker", "changeRecord"],
-      "ready",
-    ],
+    ["uses no stages for other updates", {}, { deployed: needsStages }, ["worker", "record"], "ready"],
     [
       "does not upgrade a cluster that another command has changed",
       { isUpgrade: true },
-      { deployed, stages: 2, isOvertaken: true, recorded: plan },
+      { deployed: needsStages, isOvertaken: true },
       [],
       "locked",
     ],
     [
       "records the file of a failed update that has begun",
       {},
-      { deployed, outcome: failed, recorded: plan },
-      ["startWorker", "changeRecord"],
+      { deployed, outcome: failed },
+      ["worker", "record"],
       "not-ready",
     ],
     [
       "keeps the earlier file if it has not",
       {},
-      { deployed, outcome: failed, recorded: other },
-      ["startWorker"],
+      { deployed, outcome: failed, begins: false },
+      ["worker"],
       "not-ready",
     ],
     [
       "extends an existing cluster",
       { ttl: 60 },
       { deployed: expiring },
-      ["startWorker", "changeRecord", "extendCluster"],
+      ["worker", "record", "extend"],
       "ready",
     ],
-    ["does not extend a new one", { ttl: 60 }, {}, ["startWorker", "changeRecord"], "ready"],
+    ["does not extend a new one", { ttl: 60 }, {}, ["worker", "record"], "ready"],
     [
       "does not extend one that failed",
       { ttl: 60 },
-      { deployed: expiring, outcome: failed },
-      ["startWorker"],
+      { deployed: expiring, outcome: failed, begins: false },
+      ["worker"],
       "not-ready",
     ],
     [
       "restarts apps with new images after the update",
       { refreshImages: true },
-      { deployed },
-      ["pullOnHosts", "startWorker", "changeRecord", "restartOutdatedApps"],
+      { deployed, isHeld: true },
+      ["pull", "worker", "record", "restart"],
       "ready",
     ],
     [
       "fails if they do not come back",
       { refreshImages: true },
       { deployed, appProblem: "no" },
-      ["pullOnHosts", "startWorker", "changeRecord", "restartOutdatedApps"],
+      ["pull", "worker", "record", "restart"],
       "not-ready",
     ],
     [
       "restarts none after a failed update",
       { refreshImages: true },
-      { deployed, outcome: failed },
-      ["pullOnHosts", "startWorker"],
+      { deployed, outcome: failed, begins: false },
+      ["pull", "worker"],
       "not-ready",
     ],
   ] as const;
@@ -268,7 +291,7 @@ describe("mesos-matrix up", () => {
     });
 
   it("returns the plan that the worker used, if it had to choose another subnet", async () => {
-    const moved = { spec: specOf({}), ownership, plan: other };
+    const moved = { spec: specOf({}), ownership, plan: planOf({}) };
     assert.equal((await up({}, { outcome: { ...ready, moved } })).applied.prepared, moved);
   });
 
@@ -286,27 +309,30 @@ describe("mesos-matrix up", () => {
   });
 
   it("installs the plugins of the target", async () => {
-    assert.deepEqual((await up({})).installed[0]?.[0], ["local"]);
+    using _env = withEnv({ PULUMI_HOME: machine.path, PULUMI_IGNORE_AMBIENT_PLUGINS: "true" });
+    machine.on(/^pulumi plugin install/, {});
+    await up({});
+    assert.deepEqual(
+      machine.pulumiCalls.flatMap((call) => /^plugin install resource (\w+)/.exec(call)?.[1] ?? []),
+      ["docker", "command"],
+    );
   });
 
   it("lets --ttl override the file, and records the file", async () => {
-    const given = { file: "cluster.yaml" } as UpRequest["given"];
-    const { planned, records, lines } = await up({ ttl: 60, given }, { deployed: expiring });
-    assert.deepEqual([planned.spec.ttl, records], [60, [["test", { given }]]]);
+    const { planned, lines } = await up({ ttl: 600 }, { deployed: expiring });
+    const record = readRecord("test");
+    assert.deepEqual([planned.spec.ttl, record?.given], [600, given]);
     assert.deepEqual(lines, [
       "working looking for the images of test",
       "working updating test",
       "rest",
-      "say test lives until tomorrow",
+      `say test lives until ${record?.extended}`,
     ]);
   });
 
   it("holds the cluster through all stages of an upgrade, and while it restarts apps", async () => {
-    const { holds, staged } = await up({ isUpgrade: true, refreshImages: true }, { deployed, stages: 2 });
-    assert.deepEqual(holds, [
-      ["test", "update"],
-      ["test", "update", { nested: true }],
-    ]);
+    const { holds, staged } = await up({ isUpgrade: true, refreshImages: true }, { deployed: needsStages });
+    assert.deepEqual([holds.stages, holds.restart, holdersOf("test")], [["update"], ["update"], []]);
     assert.equal(staged?.to, "1.11.0");
   });
 
