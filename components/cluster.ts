@@ -41,6 +41,7 @@ type GivenSpec = Omit<ClusterSpec, "confirm">;
  * const cluster = new Cluster("ci", { mesos: "1.11.0", agents: [{ count: 2 }] });
  * export const master = cluster.masterUrls["master-1"];
  */
+// eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- `masterUrl` is defined below
 export class Cluster extends pulumi.ComponentResource {
   /** The cluster's name in Docker, and for `mesos-matrix logs` and other commands. */
   readonly clusterName: pulumi.Output<string>;
@@ -62,8 +63,6 @@ export class Cluster extends pulumi.ComponentResource {
   readonly leader: pulumi.Output<string>;
   /** The URL of the master that was leading when the cluster became ready. */
   readonly leaderUrl: pulumi.Output<string>;
-  /** The same as `leaderUrl`. */
-  readonly masterUrl: pulumi.Output<string>;
   /** The command that opens the cluster in a browser. Export it beside the URLs, which a host's firewall blocks. */
   readonly connectCommand: pulumi.Output<string>;
   /** Every container by node: `zookeeper-1`, `master-1`, `agent-1`, ... */
@@ -133,7 +132,6 @@ export class Cluster extends pulumi.ComponentResource {
     this.leaderUrl = output(({ leader, masterUrls }) =>
       leader.apply((key) => pulumi.output(masterUrls[key] ?? "")),
     );
-    this.masterUrl = this.leaderUrl;
     this.connectCommand = output(({ plan }) => connectCommandOf(plan.cluster));
     this.containers = output(({ containers }) => containers);
     this.network = output(({ network }) => network);
@@ -155,6 +153,20 @@ export class Cluster extends pulumi.ComponentResource {
     await this.#declared;
   }
 }
+
+// A released subclass may have its own `masterUrl`. It can replace this one, whether as a field or as a getter.
+export interface Cluster {
+  /** The same as `leaderUrl`. */
+  readonly masterUrl: pulumi.Output<string>;
+}
+Object.defineProperty(Cluster.prototype, "masterUrl", {
+  get(this: Cluster) {
+    return this.leaderUrl;
+  },
+  set(this: Cluster, value: unknown) {
+    Object.defineProperty(this, "masterUrl", { value, writable: true, enumerable: true });
+  },
+});
 
 /** Loads the schemas on first use, because the workers of a matrix get a finished plan. */
 const fromSettings: typeof settings.fromSettings = (...args) =>

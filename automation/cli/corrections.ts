@@ -157,6 +157,9 @@ function optionEdits(line: Line, at: number, command: Command, options: readonly
   const without = line.toSpliced(at, 1);
   if (looksLikeFile(next) && /^(?:f|c|file|config|matrix|cluster)$/.test(name))
     return [verb === "start" ? without.with(without.indexOf(verb), "up") : without];
+  // `start` is for a stopped node.
+  if (verb === "start" && /^(?:mesos|image|masters|agents|ttl)$/.test(name))
+    return [line.with(line.indexOf(verb), "up")];
   if (verb === "up" && /^(?:dry(?:.?run)?|plan|preview|check|diff)$/.test(name))
     return [without.with(without.indexOf(verb), "preview")];
   if (/^(?:agent|master|zookeeper)$/.test(name) && /^\d+$/.test(next) && /^(?:kill|logs|start)$/.test(verb))

@@ -125,6 +125,7 @@ describe("the advice for an incomplete command line", () => {
     ["run m.yaml -w --versions 1.4.3,1.8.1", "run m.yaml --watch --only mesos=1.4.3 --only mesos=1.8.1"],
     ["run m.yaml --dry", "run m.yaml --dry-run"],
     ["run --retry m.yaml", "run --retry 1 m.yaml"],
+    ["start --mesos 1.11.0 --name a", "up --mesos 1.11.0 --name a"],
     ["start -f cluster.yaml", "up cluster.yaml"],
     ["ls -o json", "ls --json"],
     ["status a --tsk", "status a --task"],

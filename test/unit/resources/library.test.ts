@@ -327,6 +327,21 @@ describe("a wrong argument from JavaScript", () => {
 describe("an output of a cluster", () => {
   afterEach(() => mock.restoreAll());
 
+  it("leaves masterUrl to a subclass that has its own", async () => {
+    class WithGetter extends library.Cluster {
+      override get masterUrl(): pulumi.Output<string> {
+        return pulumi.output("mine");
+      }
+    }
+    await graphOf(async () => {
+      const assigned = Object.assign(new library.Cluster("b", { mesos: "1.11.0" }), {
+        masterUrl: pulumi.output("set"),
+      });
+      const urls = [new WithGetter("a", { mesos: "1.11.0" }).masterUrl, assigned.masterUrl];
+      assert.deepEqual(await promiseOf(pulumi.all(urls)), ["mine", "set"]);
+    });
+  });
+
   it("warns if it is used as a string, and only then", async () => {
     const warnings: string[] = [];
     mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));
