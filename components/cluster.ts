@@ -155,6 +155,7 @@ export class Cluster extends pulumi.ComponentResource {
 }
 
 // A released subclass may have its own `masterUrl`. It can replace this one, whether as a field or as a getter.
+// eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- see the class
 export interface Cluster {
   /** The same as `leaderUrl`. */
   readonly masterUrl: pulumi.Output<string>;
