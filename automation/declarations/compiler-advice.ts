@@ -211,7 +211,7 @@ function belongingAtTop(): Remedies {
 }
 
 function entry(key: string, schema: z.ZodType): string {
-  // Whoever gets a cluster's target wrong wants another than the default, which is the key's own example.
+  // The key's own example is the default, which a user who sets the target does not want.
   if (schema === shapeOf(clusterSchema).target)
     return 'target: { kind: "ssh", hosts: ["192.0.2.10"] } or { kind: "gcp", region: "europe-west1" }';
   return `${key}: ${sourceText(exampleOf(schema))}`;

@@ -21,7 +21,7 @@ async function main(verb: string): Promise<void> {
     retire({ ...order, host: hosts[0] }, verb === "refuse"),
     waitForNetwork(process.env[newClusterVariable] ?? ""),
   ]);
-  for (const name of stopped) process.stderr.write(`${name} is no longer planned: stopped\n`);
+  for (const name of stopped) process.stderr.write(`stopped ${name}, which the update removes or replaces\n`);
 }
 
 /**

@@ -17,13 +17,13 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
     await lab[Symbol.asyncDispose]();
   });
 
-  it("continues with the next cell after the restart interrupts a test", async () => {
+  it("runs the interrupted cell again, and goes on", async () => {
     using scratch = new Scratch();
     const host = lab.host(1);
     const begun = scratch.at("begun");
     const again = scratch.at("again");
     const script = `case $MESOS_MATRIX_MESOS_VERSION in
-      1.7.3) touch ${begun}; until test -e ${again}; do sleep 0.2; done; echo "the cluster went away"; exit 9 ;;
+      1.7.3) test -e ${begun} && exit 0; touch ${begun}; until test -e ${again}; do sleep 0.2; done; echo "the cluster went away"; exit 9 ;;
     esac`;
     const file = scratch.file(
       "m.yaml",
@@ -52,13 +52,13 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
     await host.startEngine();
     writeFileSync(again, "");
     const { code, stdout, stderr } = await running.ended;
-    assert.equal(code, 3, stderr + stdout);
+    assert.equal(code, 0, stderr + stdout);
     const report = reportOf(stdout);
     assert.deepEqual(
       report.cells.map(({ verdict }) => verdict),
-      ["error", "passed"],
+      ["passed", "passed"],
     );
-    assert.equal(report.cells[0]?.reason, "the Docker engine restarted while the cell ran");
+    assert.match(stderr, /^mesos=1\.7\.3: lost with h1, and will start again$/m);
     const label = `label=mesos-matrix.run=${report.run}`;
     assert.equal(await host.must("docker", "ps", "--all", "--quiet", "--filter", label), "");
     assert.equal(await host.must("docker", "volume", "ls", "--quiet", "--filter", label), "");
