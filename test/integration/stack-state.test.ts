@@ -215,7 +215,8 @@ for (const [kind, start] of Object.entries(backends))
           await once(events, "killed");
         });
         const update = assert.rejects(stack.up(), /SIGKILL/);
-        await once(events, "running");
+        // If the update ends before it runs the program, fail with its error.
+        await Promise.race([once(events, "running"), update]);
         const refusal = async (machine: string): Promise<string> => {
           using _ = onMachine(machine);
           const error = await state.claimStack(known).catch((thrown: unknown) => thrown);

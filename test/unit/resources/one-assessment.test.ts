@@ -1,7 +1,6 @@
 // Runs the preview, `mesos-matrix up` and a Pulumi program up to their verdicts, each through its own entry point.
 // The readers of the stack, of Mesos and of Marathon are replaced, because the property has 200 runs.
 import assert from "node:assert/strict";
-import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
 import type { Caller } from "../../../automation/operations/caller";
@@ -151,8 +150,8 @@ function setUp(
   replace(inPulumi, "pulumiPreview", () => []);
   replace(agreement, "compareWithPulumi", () => ({ more: [], disagreements: [] }));
   replace(hostConnections, "ownStack", () => "org/project/dev");
-  mock.method(pulumi.runtime, "isDryRun", () => true);
-  mock.method(pulumi.log, "info", () => Promise.resolve());
+  replace(pulumi.runtime, "isDryRun", () => true);
+  replace(pulumi.log, "info", () => Promise.resolve());
   return (isCli) => {
     const { backend: _, ...rest } = deployed;
     deployed = isCli ? { ...rest, backend: "file://private" } : rest;
@@ -193,7 +192,7 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
         assert.deepEqual(deletionsOf(change), deletionsOf({ diff: change.diff }));
         choose(false);
         const warnings: string[] = [];
-        mock.method(pulumi.log, "warn", (line: string) => Promise.resolve(warnings.push(line)));
+        replace(pulumi.log, "warn", (line) => void warnings.push(line));
         await planInProgram(spec, { run: ownership.run });
 
         const shown = textPreview(report);
