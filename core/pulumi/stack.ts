@@ -12,6 +12,7 @@ import {
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../model/inputs";
 import { typeAndName } from "../model/logical-names";
+import { separateEngineConnections } from "./engine-connections";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../base/errors";
@@ -49,6 +50,7 @@ const commands = new Map<string | undefined, Promise<PulumiCommand>>();
 function pulumiCommand(): Promise<PulumiCommand> {
   const root = environment().MESOS_MATRIX_PULUMI_ROOT;
   prepareState();
+  separateEngineConnections();
   const command =
     commands.get(root) ??
     PulumiCommand.get(root === undefined ? {} : { root }).then(withShortErrors, (error: unknown) => {
