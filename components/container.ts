@@ -1,7 +1,7 @@
 import { LABEL } from "../core/model/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { serviceAddress } from "../core/plan/cluster";
+import { serviceAddress } from "../core/model/service-addresses";
 import { privateVariables } from "../core/plan/containers/user-containers";
 import { asCreated, asRecreated } from "../core/plan/living-containers";
 import { logSettings } from "../core/model/log-rotation";

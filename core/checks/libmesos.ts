@@ -13,7 +13,7 @@ import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../model/plan";
 import { isDefaultBridgeRouted } from "./engine-access";
 import { selectedMachine } from "../system/machine-selection";
 import { asCreated } from "../plan/living-containers";
-import { mastersVersion } from "../plan/cluster";
+import { mastersVersion } from "../model/node-settings";
 import { libmesosMountPoint } from "../model/node-paths";
 
 type Environment = Readonly<Record<string, unknown>>;

@@ -112,3 +112,8 @@ export function logsKeys({ env }: ContainerPlan): boolean {
 export function hasCgroupView({ uploads }: ContainerPlan): boolean {
   return uploads.some(({ path }) => path.startsWith(`${preloadFolder("cgroup-view")}/`));
 }
+
+/** The Mesos version that the user has asked for on the masters. */
+export function mastersVersion({ readiness }: ClusterPlan): string {
+  return readiness.nodes.find(({ role }) => role === "master")?.version ?? "";
+}

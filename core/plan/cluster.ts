@@ -1,6 +1,7 @@
 import { hasLeaderAddress } from "../model/spec/leader-address";
 import { zookeeperPathOf } from "../model/spec/zookeeper-path";
-import { leaderProxyOf, zookeeperPathIn } from "../model/node-settings";
+import { leaderProxyOf } from "../model/node-settings";
+import { zookeeperUrlAt } from "../model/service-addresses";
 import { LABEL, type Labels } from "../model/labels";
 import type { AgentGroupSpec, ClusterSpec } from "../model/spec/spec";
 import { logicalName, networkName, workDirKey } from "../model/logical-names";
@@ -28,7 +29,7 @@ import { localHost, sshHostPlan } from "../placement/host-choice";
 import { hostSetups } from "../placement/host-setups";
 import { nodeKey, placesOf, type NodePlace, type Places } from "../placement/addresses-and-ports";
 import { common, type Planned, published, readinessNode, volumePlan } from "./containers/container";
-import type { ClusterPlan, ContainerPlan, HostMountPlan, HostPlan, NetworkPlan } from "../model/plan";
+import type { ClusterPlan, HostMountPlan, HostPlan, NetworkPlan } from "../model/plan";
 import { flagOwners, userFlags, type UserFlags } from "./containers/user-flags";
 import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from "./containers/zookeeper";
 import { membersProgram } from "./containers/zookeeper-members";
@@ -97,17 +98,6 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),
     ...(inputs.earlierDefaults === true ? {} : { mesosDefaults: true }),
   };
-}
-
-/** The cluster's ZooKeeper URL, in the format that Mesos and schedulers expect. */
-export function zookeeperUrl(plan: Pick<ClusterPlan, "containers">): string {
-  const servers = plan.containers.filter(({ role }) => role === "zookeeper").map(serviceAddress);
-  return zookeeperUrlAt(servers, zookeeperPathIn(plan));
-}
-
-/** The `host:port` of the container's service inside the cluster. */
-export function serviceAddress({ address, listen }: Pick<ContainerPlan, "address" | "listen">): string {
-  return `${address}:${listen[0] ?? 0}`;
 }
 
 function networkPlan(spec: ClusterSpec, { subnet }: PlanInputs): NetworkPlan | undefined {
@@ -319,14 +309,4 @@ function zkOf(spec: ClusterSpec, places: Places): string {
     servers.map(({ address, ports }) => `${address}:${ports[0]}`),
     zookeeperPathOf(spec),
   );
-}
-
-/** Builds a ZooKeeper URL from `host:port` addresses. */
-export function zookeeperUrlAt(servers: readonly string[], path: string): string {
-  return `zk://${servers.join(",")}${path}`;
-}
-
-/** The Mesos version that the user has asked for on the masters. */
-export function mastersVersion({ readiness }: ClusterPlan): string {
-  return readiness.nodes.find(({ role }) => role === "master")?.version ?? "";
 }

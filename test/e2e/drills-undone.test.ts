@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../core/inventory/deployed";
-import { serviceAddress } from "../../core/plan/cluster";
+import { serviceAddress } from "../../core/model/service-addresses";
 import { assertRecovers, assertUndone, inEffect, patientCluster } from "../helpers/drills/interrupt";
 import { killWithWatchdog, marksOn } from "../helpers/drills/marks";
 import { bringUp } from "../helpers/drills/scenes";

@@ -8,7 +8,7 @@ import { localBase } from "../../core/images/debian-base";
 import { resolveImages } from "../../core/images/resolve";
 import { loadClusterFile } from "../../core/config/files/load";
 import { docker } from "../../core/engine/docker";
-import { serviceAddress } from "../../core/plan/cluster";
+import { serviceAddress } from "../../core/model/service-addresses";
 import { eventually } from "../helpers/mesos";
 import { cli, clustersIn, quietOptions, Scratch, start, succeeds, uniqueName } from "../helpers/harness";
 import { SteadyFramework } from "../helpers/steady-framework";

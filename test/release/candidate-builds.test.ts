@@ -8,7 +8,7 @@ import { deployedPlan } from "../../core/inventory/deployed";
 import type { CellResult } from "../../automation/report/run-report";
 import { readRunReport } from "../../automation/runs/results/run-folder";
 import { docker } from "../../core/engine/docker";
-import { serviceAddress } from "../../core/plan/cluster";
+import { serviceAddress } from "../../core/model/service-addresses";
 import { inOrder } from "../helpers/in-order";
 import { until } from "../helpers/until";
 import { AgentCluster } from "../helpers/agent-cluster";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../core/inventory/deployed";
-import { serviceAddress } from "../../core/plan/cluster";
+import { serviceAddress } from "../../core/model/service-addresses";
 import { queryLeader } from "../../core/observation/ask";
 import { bringUp } from "../helpers/drills/scenes";
 import { until } from "../helpers/until";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../core/inventory/deployed";
 import { docker } from "../../core/engine/docker";
-import { serviceAddress } from "../../core/plan/cluster";
+import { serviceAddress } from "../../core/model/service-addresses";
 import { queryLeader } from "../../core/observation/ask";
 import { until } from "../helpers/until";
 import { cli, patient, Scratch, start, uniqueName } from "../helpers/harness";

@@ -10,7 +10,7 @@ import { located } from "../../../core/records/host-addresses";
 import { type Endpoints, findEndpoints, republished } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
 import type { TunnelOpener } from "../../../core/ssh/tunnel-opener";
-import { serviceAddress, zookeeperUrlAt } from "../../../core/plan/cluster";
+import { serviceAddress, zookeeperUrlAt } from "../../../core/model/service-addresses";
 import { zookeeperPathIn } from "../../../core/model/node-settings";
 import { MachineDialer } from "../../../core/connection/machine-dialer";
 import { selectedMachine } from "../../../core/system/machine-selection";

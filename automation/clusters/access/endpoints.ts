@@ -1,4 +1,4 @@
-import { zookeeperUrl } from "../../../core/plan/cluster";
+import { zookeeperUrl } from "../../../core/model/service-addresses";
 import { connectCommandOf } from "../../../core/model/connect-command";
 import { mesosKind, type MesosKind } from "../../../core/model/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";

@@ -7,7 +7,7 @@ import { containerVariables } from "./container-endpoints";
 import { passwordVariable } from "./credentials";
 import type { Endpoints, ServiceEndpoint } from "./endpoints";
 import { isAddressVariable, testVariables } from "../../../core/model/spec/container-variables";
-import { mastersVersion } from "../../../core/plan/cluster";
+import { mastersVersion } from "../../../core/model/node-settings";
 
 /** The values of a test's variables that do not come from its cluster. */
 export interface TestIdentity {

@@ -1,7 +1,7 @@
 import { withHosts } from "../../../core/connection/host-links";
 import { marathonFailover } from "../../../core/mesos/services/marathon-exit-codes";
 import { agentsGoFirst } from "../../../core/mesos/upgrades";
-import { mastersVersion } from "../../../core/plan/cluster";
+import { mastersVersion } from "../../../core/model/node-settings";
 import { stepsOf } from "../../../core/update/changes/steps";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { changingPrograms } from "../../../core/plan/living-containers";

@@ -11,7 +11,7 @@ import type { Definitions } from "../exchange/capture/protobuf";
 import { cacheDir } from "../../../core/system/paths";
 import { replaceFile } from "../../../core/system/replace-file";
 import { tryReadJson } from "../../../core/system/try-read";
-import { mastersVersion } from "../../../core/plan/cluster";
+import { mastersVersion } from "../../../core/model/node-settings";
 
 /** Prints Mesos' library, or the master if it is linked statically. Debug sections come last, and are cut off. */
 const printLibrary = `

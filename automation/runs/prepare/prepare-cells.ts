@@ -23,7 +23,7 @@ import { prepareTest } from "../test/test-program";
 import { contentsOf, secretVariables } from "../../../core/plan/contents";
 import { selectedMachine } from "../../../core/system/machine-selection";
 import { shareLocalImages } from "../../../core/images/from-this-machine";
-import { sendTestFiles, type TestCopies } from "../test/test-copies";
+import type { TestCopies } from "../test/test-copies";
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;
@@ -95,8 +95,10 @@ export async function prepareCells(
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
   await prepareAppImages(clusters, options);
-  const isRemote = selectedMachine() !== undefined;
-  const testCopies = isRemote && testImage !== undefined ? await sendTestFiles(test, options) : undefined;
+  const needsCopies = selectedMachine() !== undefined && testImage !== undefined;
+  const testCopies = needsCopies
+    ? await (await import("../test/test-copies.js")).sendTestFiles(test, options)
+    : undefined;
   const libmesosOf = libmesosOnce(test, testImage, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {

@@ -7,7 +7,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import { testAddress } from "../../clusters/access/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";
-import { type CopiedMounts, copiedMounts, type TestCopies } from "./test-copies";
+import type { CopiedMounts, TestCopies } from "./test-copies";
 
 /** The settings of a test's container. */
 export interface TestContainer {
@@ -79,9 +79,11 @@ export async function createTestContainer(
   }
   const goesInside = (mount: MountSpec): boolean =>
     remote === undefined || mount.source === folders.out || remote.temporary.includes(mount);
+  // The code for copies takes long to load, and only another machine needs it.
+  const copies = remote && (await import("./test-copies.js"));
   const copied =
     remote &&
-    (await copiedMounts(
+    (await copies?.copiedMounts(
       mounts.filter((mount) => !goesInside(mount)),
       remote.copies,
       plan,

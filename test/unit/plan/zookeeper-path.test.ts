@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { changesBetween } from "../../../core/update/changes/changes";
-import { planCluster, zookeeperUrl } from "../../../core/plan/cluster";
+import { planCluster } from "../../../core/plan/cluster";
+import { zookeeperUrl } from "../../../core/model/service-addresses";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { pathChangeRefusal } from "../../../core/update/changes/zookeeper-path";

@@ -9,7 +9,6 @@ import { crashLoopWatch } from "./crash-loops";
 import { hiddenValues } from "./redaction";
 import { ownCrashWatch } from "./own-crashes";
 import { TestStatus } from "./status";
-import { upgradeDuringTest } from "./upgrade";
 
 /** Lists what accompanies a cell's test. They start in this order, and end in the opposite one. */
 export async function companionsOf(cell: Cell, recorder: Companion): Promise<Companions> {
@@ -17,8 +16,9 @@ export async function companionsOf(cell: Cell, recorder: Companion): Promise<Com
   if (!cell.isTestable) return new Companions([recorder]);
   const { job, plan } = cell;
   const status = new TestStatus(cell);
-  // Most cells have no drill, and its code takes long to load.
+  // Most cells have no drill and no upgrade, whose code takes long to load.
   const drill = job.drill && (await import("./drill.js")).drillDuringTest(cell, job.drill, status);
+  const upgrade = job.upgrade && (await import("./upgrade.js")).upgradeDuringTest(cell, job.upgrade, status);
   return new Companions([
     // It ends after the recorder, which delivers the last updates only then.
     ownCrashWatch(cell),
@@ -29,7 +29,7 @@ export async function companionsOf(cell: Cell, recorder: Companion): Promise<Com
     // A drill at a message may strike while the user's containers start.
     drill,
     hasUserContainers(plan) ? userContainers(cell, status, drill) : undefined,
-    job.upgrade && upgradeDuringTest(cell, job.upgrade, status),
+    upgrade,
     crashLoopWatch(cell),
   ]);
 }
