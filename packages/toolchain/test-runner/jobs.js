@@ -75,9 +75,19 @@ function script({ run, args }, ...argv) {
  */
 function inParallel(context, name, settings = {}) {
   const { files } = context;
-  return files.length === 0
-    ? []
-    : [{ name, alone: true, work: () => mocha({ ...context, stream: true }, files, settings, true) }];
+  const work = () => mocha({ ...context, stream: true }, forkingFirst(files), settings, true);
+  return files.length === 0 ? [] : [{ name, alone: true, work }];
+}
+
+/**
+ * Puts the files that start programs, such as git, first. The time to fork a process grows with its memory, and a
+ * worker's memory grows with every file.
+ * @param {string[]} files
+ */
+function forkingFirst(files) {
+  const signs = ["node:child_process", "machine.run(", "runProgram", "startProgram", '/repository"'];
+  const forking = files.filter((file) => signs.some((sign) => contains(file, sign)));
+  return [...new Set([...forking, ...files])];
 }
 
 /**

@@ -20,7 +20,7 @@ const { minutesOf } = require("./times");
  */
 
 /** @param {string} file @param {string} place */
-const isIn = (file, place) => `${file}/`.startsWith(`${place}/`);
+const isIn = (file, place) => file === place || (file[place.length] === "/" && file.startsWith(place));
 
 const exists = (/** @type {string} */ file) => fs.existsSync(path.join(root, file));
 
