@@ -16,7 +16,6 @@ import { serveJobs, type JobContext } from "./worker/serve";
 import { checkedApiVariable } from "../core/engine/docker";
 import { expectedFailure } from "../core/connection/failure";
 import { type Removal, removeCluster, type RemoveOptions } from "./clusters/removal/remove-cluster";
-import { outcomeOf } from "./runs/cell/judge";
 import { ClusterHeldError, holdCluster, workFor } from "../core/records/holds/hold";
 import { identityOf } from "../core/model/identity";
 import type { Namesake } from "../core/inventory/namesakes";
@@ -34,7 +33,9 @@ async function work(job: Job, context: JobContext): Promise<Answers[keyof Answer
   } catch (error) {
     if (error instanceof ClusterHeldError && job.kind !== "down") {
       const up = { kind: "locked" as const, message: error.message };
-      return job.kind === "cell" ? outcomeOf({ up, interrupted: false }, job.policy) : up;
+      if (job.kind !== "cell") return up;
+      // The judge takes long to load, which would delay every removal.
+      return (await import("./runs/cell/judge.js")).outcomeOf({ up, interrupted: false }, job.policy);
     }
     // Do not handle a cell job's error here, because the parent process saves the evidence and removes the cluster.
     const expected = job.kind === "cell" ? undefined : expectedFailure(error);
