@@ -87,7 +87,7 @@ function inParallel(context, name, settings = {}) {
 function forkingFirst(files) {
   const signs = ["node:child_process", "machine.run(", "runProgram", "startProgram", '/repository"'];
   const forking = files.filter((file) => signs.some((sign) => contains(file, sign)));
-  return [...new Set([...forking, ...files])];
+  return [...forking, ...files.filter((file) => !forking.includes(file))];
 }
 
 /**
@@ -123,6 +123,7 @@ async function mocha({ run, grep, stream }, files, { tag, env, hours = 1 }, isUn
     ...["--no-config", "--reporter", path.join(__dirname, "mocha-reporter.js")],
     ...["--require", path.join(__dirname, "process.js")],
     ...["--require", path.join(__dirname, isUnit ? "watchdog.js" : "clusters.js")],
+    ...(isUnit ? ["--require", path.join(__dirname, "leftover-mocks.js")] : []),
     ...(isUnit ? ["--parallel", "--jobs", String(Math.min(mostProcesses, files.length))] : []),
     ...(files.some(usesLab) ? ["--require", "./dist/test/lab/global-setup.js"] : []),
     ...["--forbid-only", "--timeout", "300000"],

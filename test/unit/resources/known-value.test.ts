@@ -13,6 +13,7 @@ describe("an output that is to depend on one resource alone", () => {
     last = new pulumi.ComponentResource("test:index:Part", "last");
   });
   afterEach(() => mock.reset());
+  after(() => pulumi.runtime.resetOptions("project", "stack", -1, "", "", false, ""));
 
   async function factsOf(value: pulumi.Input<string>): Promise<unknown[]> {
     const output = await dependingOnlyOn(
