@@ -15,7 +15,8 @@ const ca = authorityFile ? fs.readFileSync(authorityFile) : undefined;
 
 /** @param {http.RequestOptions} options @returns {http.ClientRequest} */
 function request(options) {
-  const all = { ...options, auth: principal ? `${principal}:${secret}` : undefined };
+  // Open a new connection each time, because a pooled connection could have died unnoticed.
+  const all = { ...options, agent: false, auth: principal ? `${principal}:${secret}` : undefined };
   if (scheme !== "https") return http.request(all);
   return https.request({ ...all, ca }).on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
     if (!/CERT|SIGNATURE/.test(error.code ?? "")) return;

@@ -115,8 +115,6 @@ function post(leader, call, headers, seconds) {
       method: "POST",
       path: "/api/v1/scheduler",
       headers: { "Content-Type": "application/json", Accept: "application/json", ...headers },
-      // Open a new connection each time, because a pooled connection could have died unnoticed.
-      agent: false,
       timeout: seconds * 1000,
     });
     request.on("timeout", () => {

@@ -29,4 +29,17 @@ describe("sample framework", () => {
     await ended;
     assert.equal(subscriptions, 2);
   });
+
+  // A pooled TLS connection to a master that has just restarted would be missing from the record of a drill.
+  it("opens a connection for each request while it looks for the leader", async () => {
+    let connections = 0;
+    await using master = createServer((request, response) => {
+      response.writeHead(request.url === "/redirect" ? 307 : 200, { location: `//${address}` }).end();
+    }).on("connection", () => connections++);
+    const address = `127.0.0.1:${await listen(master)}`;
+    const search = `require("./examples/node-framework/leader").findLeader(["${address}"])`;
+    const code = `${search}.then(() => setTimeout(() => ${search}, 50))`;
+    await once(spawn(process.execPath, ["-e", code], { cwd: root, env: {}, stdio: "inherit" }), "exit");
+    assert.equal(connections, 4);
+  });
 });

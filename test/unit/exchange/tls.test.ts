@@ -87,7 +87,10 @@ function packetsOf(sent: readonly Sent[], size?: number, ends = [client, master]
   return [...opening, ...middle, ...tcp.close()];
 }
 
-async function decode(packets: readonly Buffer[]): Promise<{ lines: string[]; messages: Message[] }> {
+async function decode(
+  packets: readonly Buffer[],
+  isRestart = false,
+): Promise<{ lines: string[]; messages: Message[] }> {
   const all: (Message | Gap)[] = [];
   const decoder = new Decoder({
     nodes: [master],
@@ -99,8 +102,9 @@ async function decode(packets: readonly Buffer[]): Promise<{ lines: string[]; me
     definitions: () => Promise.reject(new Error("none")),
     onLine: (line) => all.push(line),
   });
-  decoder.isOpen = true;
+  decoder.isOpen = isRestart;
   const sink = decoder.packetsOf("master-1", master);
+  decoder.isOpen = true;
   for (const packet of packets) sink.add(packet, Date.now());
   sink.end();
   await decoder.drain();
@@ -210,9 +214,12 @@ describe("the record of a TLS connection", function () {
   it("has a gap for a client that goes on using an older connection, but not for a node", async () => {
     const sent = await talk();
     const later = sent.slice(sent.findIndex((one) => "by" in one && one.bytes[0] === 23));
-    const from = async (address: string): Promise<string[]> =>
-      (await decode(packetsOf(later, undefined, [address, master]).slice(3))).lines;
+    const from = async (address: string, isRestart = false): Promise<string[]> =>
+      (await decode(packetsOf(later, undefined, [address, master]).slice(3), isRestart)).lines;
     assert.deepEqual(await from(client), [because("it is older than the recording")]);
+    assert.deepEqual(await from(client, true), [
+      because("it was opened just after a restart, before the recording resumed"),
+    ]);
     assert.deepEqual(await from("10.0.1.1:40000"), []);
   });
 

@@ -74,6 +74,11 @@ export class Decoder {
       onPart: (part) => this.#enqueue(part),
       onProblem: (problem) => this.gap(problems[problem][0], problems[problem][1], role === "agent"),
     };
+    // Only a restart begins a master's capture while the record is open.
+    const whyMissed =
+      this.isOpen && role === "master"
+        ? "it was opened just after a restart, before the recording resumed"
+        : "it is older than the recording";
     let logsKeys = false;
     const onUnreadable = (why: string | undefined): void => {
       const text =
@@ -97,7 +102,7 @@ export class Decoder {
           logged: outgoing ? 0 : 1,
           // A TLS connection can be read only from its handshake on, so one that the test opened earlier is a gap. On ssh
           // hosts it cannot be told from a node's, and is ignored.
-          isMissed: peers !== undefined && peer === undefined,
+          whyMissed: peers !== undefined && peer === undefined ? whyMissed : undefined,
           isIgnored: () => connection.isIgnored,
           onUnreadable,
         } as const;

@@ -33,8 +33,8 @@ export interface PlainConnection {
   readonly readers: readonly [Reader, Reader];
   /** The end whose secrets are logged. If it is the client, only the server's hello is captured. */
   readonly logged: TlsSide;
-  /** Whether to report a connection that is older than the capture, and still in use. */
-  readonly isMissed: boolean;
+  /** The reason that is reported for a connection that is older than the capture and still in use. Without one, it is ignored. */
+  readonly whyMissed: string | undefined;
   isIgnored(): boolean;
   onFailedHandshake(failure: FailedHandshake, at: number): void;
   /** @param why completes "a TLS connection cannot be decrypted, because". Undefined if its secret never came. */
@@ -123,14 +123,14 @@ export class TlsSession implements Waiter {
       bytes[0] === recordTypes.data &&
       ++this.#olderRequests > 1
     )
-      this.#fail("it is older than the recording");
+      this.#fail(this.#plain.whyMissed);
   }
 
   #classify(side: TlsSide, bytes: Buffer): void {
     if (side === 0 && (this.#fromStart ? bytes[0] === recordTypes.handshake : isClientHello(bytes)))
       this.#state = "tls";
     else if (this.#fromStart) this.#state = "plain";
-    else if (isRecord(bytes)) this.#state = this.#plain.isMissed ? "older" : "over";
+    else if (isRecord(bytes)) this.#state = this.#plain.whyMissed === undefined ? "over" : "older";
   }
 
   #lost(side: TlsSide): void {
