@@ -15,7 +15,7 @@ import {
   type DrillName,
   type DrillSpec,
 } from "../model/spec/drill-spec";
-import { buildMoment, messageSchema } from "./message-moment";
+import { buildMoment, messageSchema } from "./message-schema";
 import { absoluteId } from "../model/spec/app-definition";
 
 const defaultRecovery = 90;

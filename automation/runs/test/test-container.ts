@@ -79,16 +79,10 @@ export async function createTestContainer(
   }
   const goesInside = (mount: MountSpec): boolean =>
     remote === undefined || mount.source === folders.out || remote.temporary.includes(mount);
+  const outside = mounts.filter((mount) => !goesInside(mount));
   // The code for copies takes long to load, and only another machine needs it.
-  const copies = remote && (await import("./test-copies.js"));
   const copied =
-    remote &&
-    (await copies?.copiedMounts(
-      mounts.filter((mount) => !goesInside(mount)),
-      remote.copies,
-      plan,
-      signal,
-    ));
+    remote && (await (await import("./test-copies.js")).copiedMounts(outside, remote.copies, plan, signal));
   await create(copied?.mounts ?? []);
   // Exclude the run's folder, which may be inside the project. Its logs are still growing, and must not be
   // overwritten when files are copied back.

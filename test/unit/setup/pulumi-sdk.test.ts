@@ -46,6 +46,17 @@ describe("loading of the Pulumi SDK", () => {
       ["automation/runs/cell/run", "automation/clusters/update/up"],
       ["core/config/cluster/cluster-schema", "core/change/change", "core/gcp/project-check"],
     ],
+    [
+      "a cell",
+      ["automation/runs/cell/run"],
+      [
+        "core/plan/cluster",
+        "core/readiness/rollout/rollout",
+        ...["manifest", "mounts", "send", "volumes"].map((name) => `core/images/copies/${name}`),
+      ],
+    ],
+    ["a removal", ["automation/worker-main"], ["automation/runs/cell/judge", "../node_modules/zod"]],
+    ["the judge", ["automation/runs/cell/judge"], ["../node_modules/zod"]],
     ["a run", ["automation/cli/matrix/run"], ["automation/observation/evidence/keep", "core/hosts/prepare"]],
     [
       "the library",
