@@ -4,7 +4,7 @@ import * as runtimeState from "@pulumi/pulumi/runtime/state";
 import { typeAndName } from "../../core/model/logical-names";
 
 /** Gives a function its own Pulumi settings, as the Automation API does for a program. The SDK's types omit it. */
-const { withLocalStorage } = runtimeState as unknown as { withLocalStorage: <T>(work: () => T) => T };
+export const { withLocalStorage } = runtimeState as unknown as { withLocalStorage: <T>(work: () => T) => T };
 
 /** A resource that a Pulumi program registered with the mocks. */
 export interface Registered {

@@ -12,7 +12,6 @@ import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
-import * as sdkState from "@pulumi/pulumi/runtime/state";
 import { backendOf, localBackend } from "../../core/pulumi/backend-choice";
 import { StateFiles } from "../../core/pulumi/state-files";
 import { ownState } from "../../core/pulumi/program-state";
@@ -21,6 +20,7 @@ import { tryReadText } from "../../core/system/try-read";
 import { forgetStack } from "../helpers/forget-stack";
 import type { StackState } from "../../core/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
+import { withLocalStorage } from "../helpers/resource-graph";
 import { useScratch } from "../helpers/scratch";
 import { withEnv } from "../helpers/with-env";
 import { uniqueName } from "../helpers/harness";
@@ -131,8 +131,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
     await once(engine.listen(0, "127.0.0.1").unref(), "listening");
     const { port } = engine.address() as AddressInfo;
     await new Promise((closed) => engine.close(closed));
-    const { withLocalStorage, awaitFeatureSupport } = { ...sdkState, ...pulumi.runtime } as unknown as {
-      withLocalStorage: (run: () => Promise<void>) => Promise<void>;
+    const { awaitFeatureSupport } = pulumi.runtime as unknown as {
       awaitFeatureSupport: () => Promise<void>;
     };
     const firstCall = (): Promise<void> =>

@@ -19,7 +19,7 @@ const { minutesOf } = require("./times");
  * @property {string[]} [files] the test files to run, instead of the whole suite
  */
 
-/** @param {string} file @param {string} place */
+/** Builds no string, because selecting tests compares every file with every place. @param {string} file @param {string} place */
 const isIn = (file, place) => file === place || (file[place.length] === "/" && file.startsWith(place));
 
 const exists = (/** @type {string} */ file) => fs.existsSync(path.join(root, file));
