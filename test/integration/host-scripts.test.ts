@@ -271,12 +271,15 @@ needsLab.describe("host preparation", () => {
 
       assert.match(await lab.host(user).must("ip6tables-save"), /^:mesos-test-bar /m);
       const link = await linkLocal(user);
-      const probe = async (port: number): Promise<number[]> => {
-        const connect = ["timeout", "5", "bash", "-c", `exec 3<>/dev/tcp/${link}/${port}`];
-        return (await finish(["ip", "netns", "exec", peer, ...connect])).code === 0 ? [port] : [];
+      const probe = (port: number, seconds: number): Promise<Finished> => {
+        const connect = ["timeout", `${seconds}`, "bash", "-c", `exec 3<>/dev/tcp/${link}/${port}`];
+        return finish(["ip", "netns", "exec", peer, ...connect]);
       };
-      const open = await Promise.all([22, control, ...cluster].map(probe));
-      assert.deepEqual(open.flat(), [22, control], "the cluster's ports are closed over IPv6");
+      // Open ports get as long as over IPv4, since a busy machine can stall for seconds.
+      for (const port of [22, control]) await succeeds(probe(port, 30));
+      const tried = await Promise.all(cluster.map((port) => probe(port, 5)));
+      const open = cluster.filter((_, i) => tried[i]?.code === 0);
+      assert.deepEqual(open, [], "the cluster's ports are closed over IPv6");
 
       const once = await rules(user);
       assert.equal((await apply()).code, 0);
