@@ -52,7 +52,9 @@ describe("loading of the Pulumi SDK", () => {
       [
         "core/plan/cluster",
         "core/readiness/rollout/rollout",
-        ...["manifest", "mounts", "send", "volumes"].map((name) => `core/images/copies/${name}`),
+        ...readdirSync(path.join(packageRoot, "core/images/copies")).map(
+          (file) => `core/images/copies/${path.parse(file).name}`,
+        ),
       ],
     ],
     ["a removal", ["automation/worker-main"], ["automation/runs/cell/judge", "../node_modules/zod"]],
