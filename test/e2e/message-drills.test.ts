@@ -23,7 +23,7 @@ const cluster = { masters: { flags: patient } };
 describe("a drill at a message", function () {
   this.timeout(900_000);
 
-  needsClusters(4).it(
+  needsClusters(2).it(
     "sweeps a scheduler that saves too late: it survives a lost ACCEPT, but a crash after it only once corrected",
     async () => {
       await using folder = new RunFolder(false);
@@ -34,10 +34,10 @@ describe("a drill at a message", function () {
       const test = { env: { PIN: { secret: { file: folder.scratch.file("pin", "mand-") } } } };
       const crash = ["--only", "drill=scheduler-dies when=after ACCEPT"];
       const loss = ["--only", "drill=message-lost when=before ACCEPT"];
-      const [report, corrected] = await Promise.all([
-        folder.run(sweepFile({ axes, drill, test, mistake: "launch-before-save" }), ...crash, ...loss),
-        other.run(sweepFile({ axes, drill, test }), ...crash),
-      ]);
+      // A sweep mostly waits. Two at once would book every cluster, and leave the cores idle.
+      const mistaken = sweepFile({ axes, drill, test, mistake: "launch-before-save" });
+      const report = await folder.run(mistaken, ...crash, ...loss);
+      const corrected = await other.run(sweepFile({ axes, drill, test }), ...crash);
       assert.deepEqual([failuresIn(corrected), corrected.exitCode], [[], 0]);
       assert.deepEqual(
         corrected.cells.map((cell) => cell.drill?.claims.at(-1)?.outcome),
