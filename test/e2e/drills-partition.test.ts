@@ -44,7 +44,7 @@ describe("a drill that cuts off an agent", () => {
     assert.match(cell.testTail.join("\n"), /TASK_UNREACHABLE[^]*running after the drill/);
   });
 
-  it("fails a framework that leaves that task running", async () => {
+  it("fails a framework that leaves that task running @long", async () => {
     // A claim fails only once the recovery timeout is over, so this one is short.
     const { code, cell } = await partition("30s", "--mistake=no-kill");
     assert.equal(code, 5, cell.reason);

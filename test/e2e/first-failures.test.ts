@@ -104,7 +104,7 @@ describe("a crash of one of our own programs", () => {
   };
 
   for (const [what, program, bug, uris, record] of [
-    ["the fetcher", "fetcher", plant("fetcher.py", "uri = item"), [{ value: "/etc/hostname" }], true],
+    ["the fetcher @long", "fetcher", plant("fetcher.py", "uri = item"), [{ value: "/etc/hostname" }], true],
     ["an executor @soak", "executor", plant("command_executor.py", "self._settings = "), [], true],
     [
       "an executor's start, without a record @soak",

@@ -113,7 +113,7 @@ describe("a warm cluster with Marathon and Docker tasks", function () {
     }
   });
 
-  it("keeps nothing of its last test, and is removed when its idle timeout expires", async () => {
+  it("keeps nothing of its last test, and is removed when its idle timeout expires @long", async () => {
     const project = shared();
     write({ command: messyTest, test: { timeout: "3m" } });
     const [first] = await project.run();

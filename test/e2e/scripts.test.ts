@@ -188,7 +188,7 @@ describe("a script's lasting cluster", () => {
   const withAgents = (count: number): ClusterSettings => ({ ...settings, name, agents: [{ count }] });
   after(() => destroyCluster(name));
 
-  it("is created, shrinks only when the previewed danger is confirmed, and is destroyed", async () => {
+  it("is created, shrinks only when the previewed danger is confirmed, and is destroyed @long", async () => {
     const { endpoints, leaderUrl } = await upCluster(withAgents(2));
     assert.ok((await fetch(`${leaderUrl}/health`)).ok);
     assert.equal((await stateOf(endpoints.leader.published)).activated_slaves, 2);

@@ -9,7 +9,7 @@ import { cli, type Ended, root, succeeds, uniqueName } from "../helpers/harness"
 import { inOrder, standsAlone } from "../helpers/in-order";
 import { Project } from "../helpers/library-project";
 
-describe("a user's own program", function () {
+describe("a user's own program @long", function () {
   this.timeout(600_000);
   inOrder(this);
   const name = uniqueName("own");
@@ -115,7 +115,7 @@ describe("a user's own program", function () {
     assert.match(await command(3, "upgrade", "--to", "1.8.1"), /and run .*pulumi up --stack /);
   });
 
-  it("is told to refresh until it has, and not by the refresh itself @long", async () => {
+  it("is told to refresh until it has, and not by the refresh itself", async () => {
     write(cluster());
     // The master was killed above, and has another port now.
     const up = (...options: string[]): Promise<string> => project.must("up", "--yes", ...options);
@@ -126,7 +126,7 @@ describe("a user's own program", function () {
     assert.doesNotMatch(await up("--refresh"), /is down|up --refresh/);
   });
 
-  it("has nothing to change after `drill` and `start` @long", async () => {
+  it("has nothing to change after `drill` and `start`", async () => {
     const drill = await command(0, "drill", "agent-partitioned", "--when", "now", "--for", "2s");
     assert.match(drill, /agent-partitioned/);
     await docker(["kill", `${name}-agent-1`]);
@@ -135,7 +135,7 @@ describe("a user's own program", function () {
     await project.must("up", "--yes", "--skip-preview", "--expect-no-changes");
   });
 
-  describe("with an unknown setting @long", function () {
+  describe("with an unknown setting", function () {
     standsAlone(this);
 
     it("gets its cluster reported as unknown, not as deleted", async () => {

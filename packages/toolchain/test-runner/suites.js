@@ -259,7 +259,7 @@ const soak = {
       ...product,
       ...only("pytest,act"),
     ]),
-    borrows: (file) => file === "test/e2e/package.test.ts",
+    borrows: (file) => file === "test/release/package.test.ts",
   },
   "oldest-pulumi": dockerSuite(
     "a program and our commands on the oldest CLI and SDK",

@@ -1,4 +1,4 @@
-// test/integration/library-updates.test.ts uses real Pulumi and Docker.
+// test/release/library-updates.test.ts uses real Pulumi and Docker.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { programUpdate } from "../../../components/program/update-steps";

@@ -1,4 +1,4 @@
-// Programs on Pulumi's mocks. test/integration/library-updates.test.ts runs them with Pulumi itself.
+// Programs on Pulumi's mocks. test/release/library-updates.test.ts runs them with Pulumi itself.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { mock } from "node:test";

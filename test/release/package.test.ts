@@ -156,35 +156,32 @@ describe("the npm package installed in an empty project", function () {
     }
   }
 
-  needsClusters(2).it(
-    "runs the TypeScript example that puts two real clusters in one stack @long",
-    async () => {
-      const folder = path.join(project, "two-clusters");
-      cpSync(example("library"), folder, { recursive: true });
-      let clusters: string[] = [];
-      await deploy(folder, uniqueName("two"), async (outputs) => {
-        const { names, masters, zookeeper, leaderContainer } = outputs as Record<
-          "zookeeper" | "leaderContainer",
-          string
-        > & {
-          names: string[];
-          masters: Record<"oldest" | "newest", string>;
-        };
-        clusters = names;
-        const seen = [masters.oldest, masters.newest].map(async (url) => {
-          const state = (await (await fetch(`${url}/state`)).json()) as Record<string, unknown>;
-          return [state.cluster, state.version, state.activated_slaves];
-        });
-        assert.deepEqual(await Promise.all(seen), [
-          [names[0], "1.4.3", 1],
-          [names[1], "1.11.0", 2],
-        ]);
-        assert.match(zookeeper, /^zk:\/\/[\d.]+:2181\/mesos$/);
-        assert.equal(leaderContainer, `${names[1]}-master-1`);
+  needsClusters(2).it("runs the TypeScript example that puts two real clusters in one stack", async () => {
+    const folder = path.join(project, "two-clusters");
+    cpSync(example("library"), folder, { recursive: true });
+    let clusters: string[] = [];
+    await deploy(folder, uniqueName("two"), async (outputs) => {
+      const { names, masters, zookeeper, leaderContainer } = outputs as Record<
+        "zookeeper" | "leaderContainer",
+        string
+      > & {
+        names: string[];
+        masters: Record<"oldest" | "newest", string>;
+      };
+      clusters = names;
+      const seen = [masters.oldest, masters.newest].map(async (url) => {
+        const state = (await (await fetch(`${url}/state`)).json()) as Record<string, unknown>;
+        return [state.cluster, state.version, state.activated_slaves];
       });
-      for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-    },
-  );
+      assert.deepEqual(await Promise.all(seen), [
+        [names[0], "1.4.3", 1],
+        [names[1], "1.11.0", 2],
+      ]);
+      assert.match(zookeeper, /^zk:\/\/[\d.]+:2181\/mesos$/);
+      assert.equal(leaderContainer, `${names[1]}-master-1`);
+    });
+    for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
+  });
 
   it("runs the example Pulumi program from release 0.2.0 (24683eb) @soak", async () => {
     const folder = path.join(project, "released");
@@ -212,13 +209,13 @@ describe("the npm package installed in an empty project", function () {
     return stdout;
   }
 
-  needsClusters(2).it("runs the example of a scripted matrix @long", async () => {
+  needsClusters(2).it("runs the example of a scripted matrix", async () => {
     assert.match(await runExample("matrix.mjs"), /mesos=1\.4\.3 +passed[^]*mesos=1\.11\.0 +passed/);
     assert.match(readFileSync(path.join(project, "summary.md"), "utf8"), /2 of 2 cells passed/);
   });
 
   needsClusters(2).it(
-    "runs the example that deploys its own resources onto each cell's cluster @long",
+    "runs the example that deploys its own resources onto each cell's cluster",
     async () => {
       const folder = path.join(project, "own-resources");
       cpSync(example("scripts"), folder, { recursive: true });
@@ -269,7 +266,7 @@ describe("the npm package installed in an empty project", function () {
     return folder;
   }
 
-  it("has types for both modules under the tsconfig of pulumi new typescript @long", async () => {
+  it("has types for both modules under the tsconfig of pulumi new typescript", async () => {
     await compileLikeTemplate();
     // The template had these modules until 2026. With them, zod's declarations fail, so ours must not reach those.
     await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node");

@@ -104,7 +104,7 @@ describe("the resources that use a Cluster", function () {
     assert.deepEqual(await project.ids(), ids);
   });
 
-  describe("and then @long", function () {
+  describe("and then", function () {
     inOrder(this);
 
     it("stay when its parent is moved with an alias, and when that move is undone", async () => {

@@ -217,7 +217,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
   });
 
   // This suite comes last, because it leaves containers on the forgotten host.
-  describe("with an unreachable host @long", function () {
+  describe("with an unreachable host", function () {
     standsAlone(this);
 
     it('skips an unreachable host during "down" only if --forget-host is given', async () => {
