@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../core/images/debian-base";
@@ -13,6 +14,7 @@ import {
   succeeds,
   uniqueName,
 } from "../helpers/harness";
+import { record } from "../helpers/ledger";
 import { matrixFile } from "../helpers/matrix-file";
 
 interface Listed {
@@ -66,8 +68,9 @@ describe("mesos-matrix housekeeping", function () {
     string,
     string,
   ];
-  const task = "mesos-0123abcd-4567-89ab-cdef-0123456789ab";
-  const lookalike = "mesos-ffffffff-4567-89ab-cdef-0123456789ab";
+  // Mesos' form of name has no room for `uniqueName`'s prefix.
+  const task = record("names", `mesos-${randomUUID()}`);
+  const lookalike = record("names", `mesos-${randomUUID()}`);
 
   before(async () => {
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast", ttl: "2h" };
