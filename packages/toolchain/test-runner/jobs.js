@@ -100,11 +100,12 @@ function fileByFile(context, { tag, ...settings } = {}) {
   // One process is faster than one per file if few tests will run.
   if (grep !== undefined && files.length > 1)
     return [{ name: `tests that match ${grep}`, work: () => mocha(context, files, settings) }];
-  return files.map((file) =>
-    tag !== undefined && hasTag(file, tag)
+  return files.map((file) => ({
+    severalClusters: contains(file, "needsClusters("),
+    ...(tag !== undefined && hasTag(file, tag)
       ? { name: `${file} ${tag}`, work: () => mocha(context, [file], { ...settings, tag }) }
-      : { name: file, work: () => mocha(context, [file], settings) },
-  );
+      : { name: file, work: () => mocha(context, [file], settings) }),
+  }));
 }
 
 /** @param {string} file @param {string} text */

@@ -12,6 +12,7 @@ const { countsLine } = require("./counts");
  * @property {string} name
  * @property {() => Promise<Counts & {output?: string}>} work
  * @property {boolean} [alone] whether it uses all cores by itself
+ * @property {boolean} [severalClusters] whether one of its tests books more than one cluster
  */
 
 /** @typedef {Counts & {suite: string, name?: string, seconds?: number}} Result */
@@ -23,17 +24,27 @@ const { countsLine } = require("./counts");
  * @returns {Promise<Result[]>} a job that the signal stopped has no result
  */
 async function runJobs(jobs, { most, signal, print = console.error }) {
-  /** @type {Set<{name: string, since: number}>} */
+  /** @type {Set<Job & {since: number}>} */
   const running = new Set();
   /** @type {Result[]} */
   const results = [];
   const secondsSince = (/** @type {number} */ since) => Math.round((Date.now() - since) / 1000);
 
+  /**
+   * Two jobs with several clusters each would book them all and stall the other jobs, so the second is put off.
+   * @param {Job[]} queue
+   */
+  function takeNext(queue) {
+    const isCrowded = [...running].some((job) => job.severalClusters);
+    const index = queue.findIndex((job) => !(isCrowded && job.severalClusters));
+    return queue.splice(Math.max(index, 0), 1)[0];
+  }
+
   /** @param {Job[]} queue */
   async function takeFrom(queue) {
-    for (let job; !signal.aborted && (job = queue.shift()) !== undefined;) {
+    for (let job; !signal.aborted && (job = takeNext(queue)) !== undefined;) {
       const { suite, name } = job;
-      const entry = { name, since: Date.now() };
+      const entry = { ...job, since: Date.now() };
       running.add(entry);
       const { output = "", ...counts } = await job.work();
       running.delete(entry);

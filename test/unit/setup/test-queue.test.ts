@@ -15,7 +15,7 @@ const { isGranted, mostClusters } = load("packages/toolchain/test-runner/cluster
   mostClusters: number;
 };
 const { fileByFile } = load("packages/toolchain/test-runner/jobs.js") as {
-  fileByFile: (context: { run: Run; files: string[] }) => object[];
+  fileByFile: (context: { run: Run; files: string[] }) => { severalClusters: boolean }[];
 };
 const { run } = load("core/launch/run.js") as { run: Run };
 
@@ -40,6 +40,26 @@ describe("test job queue", () => {
   it("starts the next job as soon as the limit allows", async () => {
     await runAll([job("a"), job("b"), job("c")], 2);
     assert.equal(events.join(" "), "+a +b -a +c -b -c");
+  });
+
+  const wide = (name: string) => ({ ...job(name), severalClusters: true });
+
+  it("starts a job with one cluster before a second job with several, and that one as soon as the first ends", async () => {
+    await runAll([wide("a"), wide("b"), job("c"), job("d")], 2);
+    assert.equal(events.join(" "), "+a +c -a +b -c +d -b -d");
+  });
+
+  it("starts two jobs with several clusters together if no other job is left", async () => {
+    await runAll([wide("a"), wide("b")], 2);
+    assert.equal(events.join(" "), "+a +b -a -b");
+  });
+
+  it("knows which files book several clusters", () => {
+    const files = ["test/e2e/host-swap.test.ts", "test/e2e/namesakes.test.ts"];
+    assert.deepEqual(
+      fileByFile({ run, files }).map((one) => one.severalClusters),
+      [true, false],
+    );
   });
 
   it("starts nothing beside a job that has the machine to itself", async () => {
