@@ -33,9 +33,11 @@ describe("a service as the test", () => {
     async () => {
       using scratch = new Scratch();
       writeFiles(scratch.path, { "reports/stale.xml": results("stale", "<failure/>") });
-      const script = `curl -fsS greeter; echo " $WORD $KEY in $MESOS_MATRIX_CELL"; echo kept >"$MESOS_MATRIX_OUT/notes.txt"
+      // Docker does not keep the order between stdout and stderr, so each cell prints to only one of them.
+      const script = `[ "$MESOS_MATRIX_MESOS_VERSION" = 1.11.0 ] || exec >&2
+      curl -fsS greeter; echo " $WORD $KEY in $MESOS_MATRIX_CELL"; echo kept >"$MESOS_MATRIX_OUT/notes.txt"
       echo "${results("$MESOS_MATRIX_MESOS_VERSION")}" >/reports/all.xml
-      [ "$MESOS_MATRIX_MESOS_VERSION" = 1.11.0 ] || { echo too old >&2; exit 7; }`;
+      [ "$MESOS_MATRIX_MESOS_VERSION" = 1.11.0 ] || { echo too old; exit 7; }`;
       const sut = await shellContainer(script, { volumes: ["./reports:/reports:rw"], restart: "always" });
       const env = { WORD: "$5", KEY: { secret: { env: "KEY" } } };
       const ran = await runMatrix(
