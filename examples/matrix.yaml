@@ -55,4 +55,4 @@ test:
   # Upgrades the cluster while the test runs. The test must keep running until the upgrade ends (see docs/matrix.md).
   # upgrade: { to: "1.11.0", after: 10s }
   # Runs the test in a container created from this image, instead of directly on this machine.
-  # image: node:24
+  # image: node:26

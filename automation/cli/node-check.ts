@@ -1,4 +1,4 @@
-// Import this first: an old Node fails with ERR_REQUIRE_ESM as soon as one of our dependencies is loaded.
+// Import this first: an old Node would fail later, with an error that does not name the cause.
 import { launchScript } from "../../core/system/launch";
 
 const problem = launchScript("node-version").packageNodeProblem();

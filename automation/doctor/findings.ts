@@ -11,11 +11,11 @@ import { setUpCommand } from "../../core/system/set-up-command";
 import { count } from "../../core/base/text";
 
 const GIB = 2 ** 30;
-const oldestNode = "22.12.0";
+const { oldestNode } = launchScript("node-version");
 const { oldestPulumi } = launchScript("layout");
 const wantedPlugins: Readonly<Record<string, string>> = { docker: "5.2.0", command: "1.2.1" };
 /** The plugins that only `target: gcp` needs. */
-const cloudPlugins: Readonly<Record<string, string>> = { gcp: "9.37.0", tls: "5.6.1" };
+const cloudPlugins: Readonly<Record<string, string>> = { gcp: "10.1.0", tls: "5.6.1" };
 
 /** Checks a machine for problems. The findings are listed in the order in which a user would run into them. */
 export function judgeMachine(machine: Machine): DoctorFinding[] {
@@ -46,8 +46,8 @@ export function judgeMachine(machine: Machine): DoctorFinding[] {
 }
 
 function node({ node: version }: Machine): DoctorFinding {
-  if (gte(version, oldestNode)) return good("node", `Node ${version}`);
-  const why = `loading ES modules with require needs Node ${oldestNode} or newer`;
+  if (Number.parseInt(version, 10) >= oldestNode) return good("node", `Node ${version}`);
+  const why = `mesos-matrix needs Node ${oldestNode} or newer`;
   return blocker("node", `Node ${version} is too old`, why, setUpCommand());
 }
 

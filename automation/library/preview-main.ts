@@ -34,5 +34,5 @@ process.once("disconnect", () => stop.abort());
 process.once("message", (job: PreviewJob) => {
   void answer(job, stop.signal)
     .then(send)
-    .then(() => process.connected && process.disconnect());
+    .then(() => process.connected && process.disconnect?.());
 });

@@ -162,7 +162,7 @@ function send(message: FromWorker): void {
 
 /** Lets the process exit as soon as it has nothing left to do. */
 function leave(): void {
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
 }
 
 /**

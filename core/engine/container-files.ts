@@ -1,4 +1,7 @@
 // Looks into a container without running anything in it, so that it may be stopped, or lack a shell.
+import { Readable } from "node:stream";
+import { errorMessage } from "../base/errors";
+import { visitArchive } from "./archives";
 import { checkedApiVariable, docker, dockerArgs, dockerFailure } from "./docker";
 import { inspectContainers } from "./docker-queries";
 import { startProgram } from "../system/program";
@@ -19,7 +22,6 @@ export async function firstEntry(
   depth: number,
   engine: string | undefined,
 ): Promise<string | undefined> {
-  const { Parser } = await import("tar");
   const args = ["cp", "--follow-link", `${container}:${folder.replace(/\/$/, "")}`, "-"];
   const enough = new AbortController();
   const { child, ended } = startProgram("docker", dockerArgs(args, { engine }), {
@@ -28,19 +30,18 @@ export async function firstEntry(
     signal: enough.signal,
   });
   let found: string | undefined;
-  const parser = new Parser({
-    onReadEntry: (entry) => {
-      entry.resume();
-      // Each path begins with the name of the folder itself.
-      if (entry.path.split("/").filter((part) => part !== "").length <= depth) return;
-      found ??= entry.path;
-      enough.abort();
-    },
+  const visited = visitArchive(child.stdout ?? Readable.from([]), ({ path }) => {
+    // Each path begins with the name of the folder itself.
+    if (path.split("/").filter((part) => part !== "").length <= depth) return false;
+    found = path;
+    enough.abort();
+    return true;
   });
-  child.stdout?.on("data", (chunk: Buffer) => parser.write(chunk));
+  const unreadable = await visited.then(() => undefined, errorMessage);
   const end = await ended;
-  if (found !== undefined || end.code === 0 || missingPath.test(end.stderr)) return found;
-  throw dockerFailure(args, end, timeoutSeconds, engine);
+  if (found !== undefined || missingPath.test(end.stderr)) return found;
+  if (end.code === 0 && unreadable === undefined) return undefined;
+  throw dockerFailure(args, { ...end, stderr: end.stderr || (unreadable ?? "") }, timeoutSeconds, engine);
 }
 
 /** The files that the engine itself adds to a container. */

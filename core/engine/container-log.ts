@@ -35,16 +35,7 @@ export async function redactSecretsOf(
 /** Reads a file from a container, even if the container is stopped. */
 export async function fileText(container: string, file: string, engine?: string): Promise<string> {
   const archive = await docker(["cp", "--follow-link", `${container}:${file}`, "-"], { engine });
-  const chunks: Buffer[] = [];
-  const { Parser } = await import("tar");
-  await new Promise<void>((resolve, reject) => {
-    const parser = new Parser({
-      strict: true,
-      onReadEntry: (entry) => entry.on("data", (chunk: Buffer) => chunks.push(chunk)),
-    });
-    parser.on("end", resolve);
-    parser.on("error", reject);
-    parser.end(archive);
-  });
-  return Buffer.concat(chunks).toString("utf8");
+  const { entriesSync } = await import("tar");
+  const contents = Array.from(entriesSync(Buffer.from(archive), { strict: true }), (entry) => entry.bytes());
+  return Buffer.concat(contents).toString("utf8");
 }

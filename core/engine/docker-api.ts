@@ -49,6 +49,7 @@ function throughClient(signal: AbortSignal): ClientRequestArgs {
   return {
     createConnection: () => {
       const { child } = startProgram("docker", ["system", "dial-stdio"], { stdio: "pipe", signal });
+      // @ts-expect-error -- Node takes a pair of its own streams too, but its types list only web streams
       return Duplex.from({ readable: child.stdout, writable: child.stdin }).on("error", () => undefined);
     },
   };

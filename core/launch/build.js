@@ -177,7 +177,7 @@ function bundle(root) {
     })),
     outdir: "dist",
     outExtension: { ".js": ".cjs" },
-    target: "node24",
+    target: "node26",
   };
   const modules = Object.entries(inlined).map(([file, credit]) => ({
     ...common,

@@ -1,12 +1,8 @@
 // @ts-check
 "use strict";
 
-/** The oldest supported Node version. Older ones cannot `require` ESM-only packages. */
-const oldest = { major: 22, minor: 12 };
-
-/** @param {string} version @param {string} remedy */
-const tooOld = (version, remedy) =>
-  `this program needs Node ${oldest.major}.${oldest.minor} or newer, but this is Node ${version}\n${remedy}`;
+/** The oldest supported Node. package.json and bin/mesos-matrix repeat it. */
+const oldestNode = 26;
 
 /**
  * @param {string} version as in process.versions.node
@@ -14,20 +10,11 @@ const tooOld = (version, remedy) =>
  * @returns {string | undefined} an error message if the version is too old
  */
 function nodeProblem(version, remedy) {
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  if (major > oldest.major || (major === oldest.major && minor >= oldest.minor)) return undefined;
-  return tooOld(version, remedy);
+  if (Number.parseInt(version, 10) >= oldestNode) return undefined;
+  return `this program needs Node ${oldestNode} or newer, but this is Node ${version}\n${remedy}`;
 }
 
-/**
- * Checks the Node that loads the npm package. That is the user's own Node, so Node 20 is accepted from 20.19, which
- * can `require` ESM-only packages too.
- * @returns {string | undefined} an error message if this Node cannot load our dependencies
- */
-function packageNodeProblem() {
-  // Go by the version, because Jest turns off `process.features.require_module`.
-  const { node } = process.versions;
-  return /^20\.(?:19|[2-9]\d)\./.test(node) ? undefined : nodeProblem(node, "put a newer node first on PATH");
-}
+/** Checks the Node that loads the npm package, which is the user's own. */
+const packageNodeProblem = () => nodeProblem(process.versions.node, "put a newer node first on PATH");
 
-module.exports = { nodeProblem, packageNodeProblem };
+module.exports = { oldestNode, nodeProblem, packageNodeProblem };

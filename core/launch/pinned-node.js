@@ -10,11 +10,11 @@ const { root, cacheDir } = require("./layout");
 const { run } = require("./run");
 
 /** A test keeps the version and the checksums equal to those in package-lock.json. bin/mesos-matrix repeats the version. */
-const version = "24.21.0";
+const version = "26.15.1";
 /** @type {Record<string, string>} */
 const checksums = {
-  arm64: "sha512-FpJRPEz2OvvTLfjIOlNGFY9JLPMKgl5m+d4oGYBLg24kJ1mmvN1Zl/HPJgF4HDaJ51ISev1l1cRZ/DM+keXW5g==",
-  x64: "sha512-3nULszZ5X0fciYpG0t6TrdApJzAn8+FlINP6OiMX7V8HrvpATPN936U1LlReOJriLRa4e8yEqQBYCnLyPNAs7Q==",
+  arm64: "sha512-NK7EaNKQmgpHGI3bk48eZsXdgLUlg5Bj3kFw0xZqdDcNnZqlIZzcmUeR9NmMTIanFSIpVzrcTi9zOzfdFoyxFQ==",
+  x64: "sha512-82fwYN3CqtVzekJVN9X42nvUc15qwR7kfgT0+njmxH/edUbwyqicOE+8pZ0CMxFqb1lZRi6kUjpoN7JQ5fkmLQ==",
 };
 
 /** Whether npm has this Node for this machine. */
@@ -118,4 +118,13 @@ const notStored = (reason) =>
     `cannot store Node in ${folder} (${reason})\nset XDG_CACHE_HOME to a writable folder with 200 MB free`,
   );
 
-module.exports = { version, checksums, canFetch, cachedNode, fetchNode };
+/** @param {string} binary a Node from npm @returns {Promise<string | undefined>} why it does not run, and the remedy */
+async function startFailure(binary) {
+  const { code, stderr } = await run([binary, "--version"]);
+  if (code === 0) return undefined;
+  return stderr.includes("libatomic.so.1")
+    ? `Node ${version} needs the library libatomic.so.1\ninstall the package libatomic1, or libatomic on Fedora and RHEL`
+    : `${binary} does not run here\nif it is damaged, remove it`;
+}
+
+module.exports = { version, checksums, canFetch, cachedNode, fetchNode, startFailure };

@@ -13,7 +13,7 @@ import { livenessOf } from "../system/process-name";
 import { environment } from "../system/own-environment";
 
 /** The versions that the providers' SDKs ask for. */
-export const pluginVersions = { docker: "5.2.0", command: "1.2.1", gcp: "9.37.0", tls: "5.6.1" } as const;
+export const pluginVersions = { docker: "5.2.0", command: "1.2.1", gcp: "10.1.0", tls: "5.6.1" } as const;
 
 type Plugin = keyof typeof pluginVersions;
 

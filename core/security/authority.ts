@@ -17,7 +17,7 @@ const nameTags = { dns: 2, ip: 7 };
 /** Creates a private key. It is an RSA key, because all of Mesos' default ciphers need one. */
 export async function newPrivateKey(): Promise<string> {
   const { privateKey } = await promisify(generateKeyPair)("rsa", { modulusLength: 2048 });
-  return privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  return privateKey.export({ type: "pkcs8", format: "pem" });
 }
 
 /** Returns the self-signed certificate of a new authority. */

@@ -31,7 +31,10 @@ export interface Scripts<Decision = unknown> {
     readonly loginFolder: () => string;
     readonly mayBeLoggedIn: () => boolean;
   };
-  readonly "node-version": { readonly packageNodeProblem: () => string | undefined };
+  readonly "node-version": {
+    readonly oldestNode: number;
+    readonly packageNodeProblem: () => string | undefined;
+  };
   readonly "patches/index": object;
   readonly "patches/source-positions": object;
   readonly "pinned-node": {

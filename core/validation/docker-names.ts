@@ -55,7 +55,7 @@ export const tagRule: Rule<string> = (tag) => {
 };
 
 /**
- * Checks a full image reference such as `node:24`, `registry.example.com:5000/team/tests@sha256:...` or `sha256:...`.
+ * Checks a full image reference such as `node:26`, `registry.example.com:5000/team/tests@sha256:...` or `sha256:...`.
  */
 export const referenceRule: Rule<string> = (reference) => {
   const digest = /(?:^|@)sha256:[0-9a-f]{64}$/;
@@ -66,7 +66,7 @@ export const referenceRule: Rule<string> = (reference) => {
   const isValid = named === "" ? digest.test(reference) : isRepository(repository) && TAG.test(tag);
   return isValid
     ? undefined
-    : { message: `${show(reference)} is not a valid image name`, remedy: 'write it like "node:24"' };
+    : { message: `${show(reference)} is not a valid image name`, remedy: 'write it like "node:26"' };
 };
 
 /** Whether the text is a valid Docker repository name, with or without a registry host. */

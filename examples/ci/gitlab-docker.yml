@@ -2,14 +2,14 @@
 # /certs/client. GitLab.com's runners have both. If your runner mounts /var/run/docker.sock instead, delete `services`
 # and the DOCKER_ variables. Replace <repository> and <commit> with the URL of mesos-matrix and the commit that you use.
 matrix:
-  image: node:24-trixie
+  image: node:26-trixie
   services: [docker:29-dind]
   variables:
     DOCKER_HOST: tcp://docker:2376
     DOCKER_TLS_CERTDIR: /certs
     DOCKER_TLS_VERIFY: "1"
     DOCKER_CERT_PATH: /certs/client
-    PULUMI_VERSION: 3.259.0
+    PULUMI_VERSION: 3.280.0
     CACHE_COMPRESSION_LEVEL: fastest
     FF_USE_FASTZIP: "true" # the compression level needs this
     NODE_USE_ENV_PROXY: "1" # Pulumi's installer ignores https_proxy without this

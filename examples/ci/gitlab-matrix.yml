@@ -1,11 +1,11 @@
-# Splits a matrix across three GitLab CI jobs. It needs shell-executor runners with Docker and Node 24.
+# Splits a matrix across three GitLab CI jobs. It needs shell-executor runners with Docker and Node 26.
 stages: [cells, report]
 
 cells:
   stage: cells
   parallel: 3
   variables:
-    PULUMI_VERSION: 3.259.0
+    PULUMI_VERSION: 3.280.0
     NODE_USE_ENV_PROXY: "1" # Pulumi's installer ignores https_proxy without this
   before_script:
     - npx --yes pulumi@3.265.0 version # downloads the CLI version set in PULUMI_VERSION

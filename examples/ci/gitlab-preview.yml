@@ -5,7 +5,7 @@
 # pipelines, so their preview is only in the job's log and artifact. Running a fork's pipeline in the parent
 # project exposes the token to the fork's code.
 mesos-matrix-preview:
-  image: node:24
+  image: node:26
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   # One job at a time edits the note.

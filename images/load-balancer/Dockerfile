@@ -4,7 +4,6 @@ FROM ${BASE}
 RUN apt-get update -qq \
   && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends haproxy \
   && rm -rf /var/lib/apt/lists/*
-COPY node /usr/local/bin/node
 COPY bridge.cjs /opt/mesos-matrix/
 ENTRYPOINT ["node", "/opt/mesos-matrix/bridge.cjs"]
 CMD ["/etc/mesos-matrix/bridge.json", "/var/lib/mesos-matrix"]

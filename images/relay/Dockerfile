@@ -1,4 +1,5 @@
 # This image contains only Node, because the relay program (engine/relay/program.ts) is passed on the command line.
 ARG BASE
 FROM ${BASE}
-COPY node /usr/local/bin/node
+# The official Node image has an entrypoint.
+ENTRYPOINT []

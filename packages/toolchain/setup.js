@@ -10,6 +10,7 @@ const { versions, oldestPulumi } = require("../../core/launch/layout");
 const { nodeProblem } = require("../../core/launch/node-version");
 const { Precondition } = require("../../core/launch/precondition");
 const { packagesPresent, installPackages } = require("../../core/launch/packages");
+const { nodeRuns, provideNodeLibrary } = require("./set-up/node-library");
 const { proxyVariables } = require("./set-up/proxy");
 const { isRoot } = require("./set-up/debian");
 const { engineVersion, startEngine } = require("./set-up/engine");
@@ -55,9 +56,12 @@ const pinnedPulumi = process.argv.includes("--pinned-pulumi");
 const steps = [
   {
     name: "packages",
-    why: "downloads npm packages, Node 24 among them: one to three minutes",
-    present: packagesPresent,
-    provide: installPackages,
+    why: "downloads npm packages, Node 26 among them: one to three minutes",
+    present: async () => packagesPresent() && (await nodeRuns()),
+    provide: async () => {
+      if (!packagesPresent()) await installPackages();
+      await provideNodeLibrary();
+    },
   },
   {
     name: "engine",

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, truncateSync, writeFileSync } from 
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
+import { drawNumbers } from "../helpers/draws";
 import { leftoverProcessesOf } from "../../core/system/leftover-processes";
 import { docker } from "../../core/engine/docker";
 import { inOrder } from "../helpers/in-order";
@@ -250,7 +251,7 @@ for (const isRemote of [false, true]) {
     });
 
     // Ten moments, shared between the backends. More of them lie early, where Pulumi works.
-    fc.sample(fc.noBias(fc.nat(99)), 10).forEach((offset, tenth) => {
+    drawNumbers(fc.readConfigureGlobal().seed!, 10, 99).forEach((offset, tenth) => {
       if (tenth % 2 !== Number(isRemote)) return;
       const share = ((tenth + offset / 100) / 10) ** 1.5;
       it(`is finished by the same command, after ${(100 * share).toFixed(1)}% of it`, async () => {

@@ -155,7 +155,7 @@ describe("random pairs of commands, some of them killed", () => {
       await using race = new Race();
       const { name, project } = race;
       const turn = turns([...faults, ...removals, ...updates], ["none", "command", "tree"]);
-      for (const pair of fc.sample(fc.tuple(turn, turn), permanent)) {
+      for (const pair of await fc.sample(fc.tuple(turn, turn), { numRuns: permanent })) {
         if (project.inState(() => readRecord(name)) === undefined)
           assert.equal((await race.cli("up", "one.yaml")).code, 0, race.story);
         assert.equal(project.inState(() => readRecord(name))?.engine, await selectedEngine());
@@ -190,7 +190,9 @@ describe("random pairs of commands, some of them killed", () => {
       this.timeout(temporary * 450_000);
       await using race = new Race();
       const other = turns([...faults, ...removals], ["none", "command", "tree"]);
-      for (const pair of fc.sample(fc.tuple(turns([temporaryUp], ["command", "tree"]), other), temporary)) {
+      for (const pair of await fc.sample(fc.tuple(turns([temporaryUp], ["command", "tree"]), other), {
+        numRuns: temporary,
+      })) {
         await race.play(pair);
         // Repeat gc, because the engine may finish creating a container after Pulumi was killed.
         const isGone = async (): Promise<true | undefined> =>

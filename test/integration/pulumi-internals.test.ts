@@ -5,7 +5,7 @@ import "../../core/system/patches";
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { createServer } from "node:http2";
+import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -126,7 +126,7 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
     // This engine answers every call with gRPC's UNIMPLEMENTED, which the SDK accepts from an old CLI.
     const answer = { "content-type": "application/grpc", "grpc-status": "12" };
     const engine = createServer()
-      .on("stream", (stream) => stream.resume().respond(answer, { endStream: true }))
+      .on("stream", (stream: ServerHttp2Stream) => stream.resume().respond(answer, { endStream: true }))
       .on("session", (session) => session.unref());
     await once(engine.listen(0, "127.0.0.1").unref(), "listening");
     const { port } = engine.address() as AddressInfo;

@@ -64,7 +64,7 @@ describe("the installed library", function () {
       await must(["npm", "pack", "--silent", "--pack-destination", project.path], root)
     ).trim();
     project.file("package.json", "{}");
-    const packages = [`./${tarball}`, "@pulumi/pulumi@3.259.0", "jest@30.5.2", "vitest@4.1.12"];
+    const packages = [`./${tarball}`, "@pulumi/pulumi@3.280.0", "jest@30.5.2", "vitest@5.1.2"];
     await must(["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", ...packages]);
     mkdirSync(project.at("test"));
   });

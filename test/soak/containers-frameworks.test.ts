@@ -18,6 +18,7 @@ import {
   runMatrix,
 } from "../helpers/containers-example";
 import { quietOptions, root, Scratch, start, succeeds } from "../helpers/harness";
+import { addPortableNode } from "../helpers/portable-node";
 
 const finished = { condition: "service_completed_successfully" };
 
@@ -58,12 +59,13 @@ describe("a scheduler in a container", function () {
     const client = scratch.at("client");
     cpSync(path.join(root, "examples/frameworks/mesos-framework"), client, { recursive: true });
     await succeeds(finish(["npm", "ci", "--prefix", client, "--ignore-scripts"], { seconds: 300 }));
+    addPortableNode(client);
     const containers = {
       java: await javaScheduler(scratch, false),
       client: {
         image: debian,
-        command: "/node /client/framework.js",
-        volumes: ["./client:/client", `${process.execPath}:/node`],
+        command: "/client/node /client/framework.js",
+        volumes: ["./client:/client"],
         environment: ["MESOS_MATRIX_OUT=/tmp"],
         depends_on: { java: finished },
       },

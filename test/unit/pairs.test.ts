@@ -20,11 +20,11 @@ describe("the covering of pairs", () => {
     assert.deepEqual(pairsIn({ c: "3", a: "1", b: "2" }), ["a=1 b=2", "a=1 c=3", "b=2 c=3"]);
   });
 
-  it("contains exactly the pairs of all allowed combinations, even if conflicts exclude a pair only indirectly", () => {
+  it("contains exactly the pairs of all allowed combinations, even if conflicts exclude a pair only indirectly", async () => {
     const index = fc.nat(4);
     const sizes = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 2, maxLength: 5 });
     const conflicts = fc.array(fc.tuple(index, fc.nat(2), index, fc.nat(2)), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, conflicts, fc.nat(), (counts, pairs, seed) => {
         const values = counts.map(
           (length, i) => [`f${i}`, Array.from({ length }, (_, value) => String(value))] as const,

@@ -1,5 +1,6 @@
 // The plan contains only the names of a cluster's secrets and user files. Their contents are read back from the
 // containers, so that no secret, or even its hash, has to be stored for a warm cluster.
+import { archiveOfEntries } from "../../../core/engine/archives";
 import { fileText } from "../../../core/engine/container-log";
 import { privateVariables } from "../../../core/plan/containers/user-containers";
 import { contentsOf } from "../../../core/plan/contents";
@@ -44,22 +45,13 @@ export async function readSecretVariables({ containers }: ClusterPlan): Promise<
   return new Map(await Promise.all(containers.map(async (one) => [one.name, await of(one)] as const)));
 }
 
-const block = 512;
-
 async function archiveOf({ name, uploads }: ContainerPlan): Promise<Buffer> {
-  const { Header, Pax } = await import("tar");
-  const parts: Buffer[] = [];
+  const files = [];
   for (const upload of uploads) {
-    const content = await contentOf(name, upload);
-    const path = upload.path.slice(1);
     const mode = "executable" in upload ? 0o755 : 0o644;
-    const header = Buffer.alloc(block);
-    const entry = { path, mode, uid: 0, gid: 0, size: content.length, mtime: new Date() };
-    const pathTooLong = new Header({ ...entry, type: "File" }).encode(header);
-    if (pathTooLong) parts.push(new Pax({ path }).encode());
-    parts.push(header, content, Buffer.alloc((block - (content.length % block)) % block));
+    files.push({ path: upload.path.slice(1), mode, content: await contentOf(name, upload) });
   }
-  return Buffer.concat([...parts, Buffer.alloc(2 * block)]);
+  return archiveOfEntries(files);
 }
 
 async function contentOf(container: string, upload: UploadPlan): Promise<Buffer> {

@@ -1,21 +1,12 @@
 import { globSync, opendirSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { tryReadFolder } from "../../../core/system/try-read";
 
 /**
- * Lists the paths below a folder that match a pattern. The library may run on Node 20, which has no `globSync`.
+ * Lists the paths below a folder that match a pattern.
  * @param skipped the name of folders that are not searched
  */
 export function matchingPaths(folder: string, pattern: string, skipped?: string): string[] {
-  if (typeof globSync === "function")
-    return globSync(pattern, { cwd: folder, exclude: (name) => path.basename(name) === skipped });
-  const below = (inner: string): string[] =>
-    tryReadFolder(path.join(folder, inner)).flatMap((entry) => {
-      const file = path.join(inner, entry.name);
-      if (entry.name === skipped) return [];
-      return entry.isDirectory() ? [file, ...below(file)] : [file];
-    });
-  return below("").filter((file) => path.matchesGlob(file, path.normalize(pattern)));
+  return globSync(pattern, { cwd: folder, exclude: (name) => path.basename(name) === skipped });
 }
 
 /**

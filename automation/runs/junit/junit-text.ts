@@ -43,12 +43,10 @@ export function decoded(bytes: Uint8Array): string {
 export function* legalPieces(xml: string): Generator<string> {
   // The second part of the pattern keeps a character reference in one piece.
   for (const [piece] of xml.matchAll(/[^]{1,65536}[#\w;]{0,16}/g)) {
-    yield (
-      piece
-        // eslint-disable-next-line no-control-regex -- these are the characters to replace
-        .replace(/[\0-\x08\v\f\x0e-\x1f\ufffe\uffff]/g, (char) => substitute(char.charCodeAt(0)) ?? char)
-        .replace(/&#(x[\da-fA-F]+|\d+);/g, (whole, code: string) => substitute(Number(`0${code}`)) ?? whole)
-    );
+    yield piece
+      // eslint-disable-next-line no-control-regex -- these are the characters to replace
+      .replace(/[\0-\x08\v\f\x0e-\x1f\ufffe\uffff]/g, (char) => substitute(char.charCodeAt(0)) ?? char)
+      .replace(/&#(x[\da-fA-F]+|\d+);/g, (whole, code: string) => substitute(Number(`0${code}`)) ?? whole);
   }
 }
 
@@ -66,12 +64,10 @@ function substitute(code: number): string | undefined {
 
 /** Restores the control characters that `legalPieces` or the test's own tool replaced. */
 function withControls(text: string): string {
-  return (
-    text
-      .replace(/[\u2400-\u241f]/g, (symbol) => String.fromCharCode(symbol.charCodeAt(0) - firstSymbol))
-      // Surefire writes `&#27;` in an attribute and `&amp#27;` in a stack trace.
-      .replace(/&(?:amp)?#([12]?\d|3[01]);/g, (_, code: string) => String.fromCharCode(Number(code)))
-      // pytest writes `#x1B`, Gradle `?` and Go U+FFFD. These are also ordinary text, so a colour code must follow.
-      .replace(/(?:&?#x1b;?|[?\ufffd])(?=\[[\d;]{0,40}m)/gi, "\x1b")
-  );
+  return text
+    .replace(/[\u2400-\u241f]/g, (symbol) => String.fromCharCode(symbol.charCodeAt(0) - firstSymbol))
+    // Surefire writes `&#27;` in an attribute and `&amp#27;` in a stack trace.
+    .replace(/&(?:amp)?#([12]?\d|3[01]);/g, (_, code: string) => String.fromCharCode(Number(code)))
+    // pytest writes `#x1B`, Gradle `?` and Go U+FFFD. These are also ordinary text, so a colour code must follow.
+    .replace(/(?:&?#x1b;?|[?\ufffd])(?=\[[\d;]{0,40}m)/gi, "\x1b");
 }

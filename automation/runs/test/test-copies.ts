@@ -1,8 +1,8 @@
 // A test's container on another machine gets copies of the folders that it would mount here.
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { pipeline } from "node:stream/promises";
 import type { MountSpec, TestSpec } from "../../../core/model/spec/spec";
+import { visitArchive } from "../../../core/engine/archives";
 import { docker, type WorkOptions } from "../../../core/engine/docker";
 import { dockerSource } from "../../../core/engine/docker-source";
 import { shellQuoted } from "../../../core/base/shell";
@@ -67,21 +67,16 @@ async function fetchWritten(
   folder: string,
   options: PullOptions,
 ): Promise<void> {
-  const { Parser } = await import("tar");
   const ending = /[\w.-]*$/.exec(pattern)?.[0] ?? "";
   const written = `find . -type f -cnewer ../copied -name ${shellQuoted(`*${ending}`)} -print0`;
   const script = `cd /from/${nameInVolume}; ${written} | tar --create --null --files-from -`;
   const source = dockerSource(await scriptOnVolumes(script, { from }, options));
-  const files = new Map<string, Promise<Buffer>>();
-  const parser = new Parser({
-    filter: (name) =>
-      !name.split("/").includes("..") &&
-      path.posix.matchesGlob(path.posix.normalize(name), path.posix.normalize(pattern)),
-    onReadEntry: (entry) => void files.set(entry.path, entry.concat()),
-  });
-  await pipeline(source.output, parser as unknown as NodeJS.WritableStream).finally(source.end);
-  for (const [name, content] of files) {
+  await visitArchive(source.output, async (entry) => {
+    const name = path.posix.normalize(entry.path);
+    if (name.split("/").includes("..") || !path.posix.matchesGlob(name, path.posix.normalize(pattern)))
+      return false;
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-    writeFileSync(path.join(folder, name), await content);
-  }
+    writeFileSync(path.join(folder, name), await entry.bytes());
+    return false;
+  }).finally(source.failure);
 }

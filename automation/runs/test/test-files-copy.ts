@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { Readable } from "node:stream";
 import type { MountSpec } from "../../../core/model/spec/spec";
+import { archiveOfFiles } from "../../../core/engine/archives";
 import { docker, dockerStream } from "../../../core/engine/docker";
 import { failureMessage } from "../../../core/connection/failure";
 import { signs } from "../cell/companions/meanwhile";
@@ -27,19 +28,14 @@ export async function copyInto(
   signal: AbortSignal,
   { root = "/", engine }: CopySite = {},
 ): Promise<void> {
-  const { Pack } = await import("tar");
   const cwd = path.dirname(source);
   const name = path.basename(source);
-  const moved = (file: string): string => path.join(target, path.relative(name, file)).slice(1);
-  const archive = new Pack({
+  const archive = await archiveOfFiles([name], {
     cwd,
     filter: (file) => wanted(path.join(cwd, file)),
-    onWriteEntry: (entry) => void (entry.path = moved(entry.path)),
-    // Disable tar's link cache, so that hard links are stored as separate files. Entries are renamed above, and
-    // a hard link would still point to its target's old path.
-    linkCache: Object.assign(new Map(), { get: () => undefined }),
+    rename: (file) => path.join(target, path.relative(name, file)).slice(1),
   });
-  const stdin = Readable.from(archive.end(name));
+  const stdin = Readable.from(archive);
   const unreadable = new Promise<never>((_, reject) => stdin.once("error", reject));
   const copied = dockerStream(["cp", "-", `${container}:${root}`], {
     timeout: copyTimeout,

@@ -1,5 +1,7 @@
 import * as path from "node:path";
+import type { ReadEntry } from "tar";
 import { fixedPart, serviceOut } from "../../../core/config/matrix/test-service";
+import { archiveOfEntries, extractArchive } from "../../../core/engine/archives";
 import {
   apiVariable,
   checkedApiVariable,
@@ -79,14 +81,8 @@ interface ServiceContainer {
 
 /** Creates `MESOS_MATRIX_OUT`, writable for whichever user the service runs as. */
 async function createOutFolder({ container, engine }: ServiceContainer, signal: AbortSignal): Promise<void> {
-  const { Header } = await import("tar");
   const { dir, base } = path.posix.parse(serviceOut);
-  // One header, and the two empty blocks that end an archive.
-  const archive = Buffer.alloc(3 * 512);
-  new Header({ path: `${base}/`, type: "Directory", mode: 0o777, size: 0, mtime: new Date() }).encode(
-    archive,
-  );
-  const stdin = Readable.from([archive]);
+  const stdin = Readable.from([await archiveOfEntries([{ path: `${base}/`, mode: 0o777 }])]);
   await dockerStream(["cp", "-", `${container}:${dir}`], { timeout: copyTimeout, engine, signal, stdin });
 }
 
@@ -101,11 +97,10 @@ async function copyFromService(
   out: string,
   placeOf: (file: string, written: number) => string | undefined,
 ): Promise<UnreadFile[]> {
-  const { ReadEntry, UnpackSync } = await import("tar");
   const unread: UnreadFile[] = [];
   const fail = (error: unknown): void =>
     void unread.push({ file: source, reason: `was not copied in full: ${errorMessage(error)}` });
-  const place = (entry: InstanceType<typeof ReadEntry>): boolean => {
+  const place = (entry: ReadEntry): boolean => {
     const file = path.posix.join(path.posix.dirname(source), entry.path);
     const target = placeOf(file, entry.mtime?.getTime() ?? Infinity);
     if (target === undefined || entry.type === "Directory") return false;
@@ -115,20 +110,23 @@ async function copyFromService(
     entry.mode = 0o644;
     return entry.type === "File";
   };
-  const archive = new UnpackSync({
-    ...{ cwd: out, keep: true, preserveOwner: false, strict: true },
-    filter: (_, entry) => entry instanceof ReadEntry && place(entry),
-  }).on("error", fail);
   const args = ["cp", "--follow-link", `${container}:${source}`, "-"];
   const { child, ended } = startProgram("docker", dockerArgs(args, { engine }), {
     stdio: ["ignore", "pipe", "pipe"],
     env: apiVariable(engine),
     timeout: copyTimeout,
   });
-  for await (const chunk of child.stdout ?? []) archive.write(chunk as Buffer);
+  const extracted = extractArchive(child.stdout ?? Readable.from([]), {
+    cwd: out,
+    keep: true,
+    filter: (_, entry) => place(entry),
+    onwarn: (_, message) => fail(message),
+  });
+  const [result] = await Promise.allSettled([extracted]);
   const end = await ended;
-  if (end.code === 0) archive.end();
-  else if (!/could not (?:find|be found)|no such container:path/i.test(end.stderr))
+  if (end.code === 0) {
+    if (result.status === "rejected") fail(result.reason);
+  } else if (!/could not (?:find|be found)|no such container:path/i.test(end.stderr))
     fail(dockerFailure(args, end, copyTimeout));
   return unread;
 }

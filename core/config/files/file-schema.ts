@@ -103,7 +103,7 @@ const testSchema = field(
         about: "The test's Docker image, or `{ build: FOLDER }`.",
         otherwise: "this machine",
         wanted: "the name of a Docker image to run the command in, or { build: FOLDER }",
-        example: "node:24",
+        example: "node:26",
       }),
       timeout: optional(durationSchema("10m"), {
         about: "How long the command may run; above `10m`, it also limits `build`.",

@@ -8,6 +8,7 @@ import { Duplex } from "node:stream";
 
 const datagramTimeout = 2000;
 
+// @ts-expect-error -- Node takes a pair of its own streams too, but its types list only web streams
 const pipe = Duplex.from({ readable: process.stdin, writable: process.stdout });
 const session = performServerHandshake(pipe, {
   settings: { initialWindowSize: 2 ** 20 },

@@ -108,6 +108,7 @@ export class Relay {
     const outgoing = new PassThrough({ highWaterMark: 4 * connectionWindow });
     outgoing.pipe(child.stdin);
     const session = connect("http://relay", {
+      // @ts-expect-error -- Node takes a pair of its own streams too, but its types list only web streams
       createConnection: () => Duplex.from({ readable: child.stdout, writable: outgoing }),
       settings: { initialWindowSize: 2 ** 20 },
       maxSessionMemory: 256,

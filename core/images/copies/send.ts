@@ -3,6 +3,7 @@ import { Readable } from "node:stream";
 import { sum } from "../../base/collections";
 import { isError, PreconditionError } from "../../base/errors";
 import { shortDigest } from "../../base/short-digest";
+import { archiveOfFiles } from "../../engine/archives";
 import { docker, DockerError, dockerStream, NoEngineError } from "../../engine/docker";
 import { copyRole, LABEL, type Labels } from "../../model/labels";
 import type { PullOptions } from "../registry/pull";
@@ -114,7 +115,7 @@ async function send(
     "tar --extract --gzip --numeric-owner",
   ].join("\n");
   const archive = await archiveOf(top, toSend);
-  async function* input(): AsyncGenerator<Buffer> {
+  async function* input(): AsyncGenerator<Uint8Array> {
     yield Buffer.concat([deletions, listing]);
     yield* archive;
   }
@@ -126,20 +127,17 @@ async function send(
 }
 
 /** Packs some entries of a folder, or a single file, under `nameInVolume`. */
-async function archiveOf(top: string, names: readonly string[]): Promise<AsyncIterable<Buffer>> {
-  const { Pack } = await import("tar");
+function archiveOf(top: string, names: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
   const base = path.basename(top);
-  const archive = new Pack({
-    cwd: path.dirname(top),
-    gzip: { level: 1 },
-    noDirRecurse: true,
-    onWriteEntry: (entry) =>
-      void (entry.path = path.posix.join(nameInVolume, path.relative(base, entry.path))),
-    // A hard link would point to a path that is renamed above, or is not in this archive.
-    linkCache: Object.assign(new Map(), { get: () => undefined }),
-  });
-  for (const name of names) archive.add(path.join(base, name));
-  return archive.end();
+  return archiveOfFiles(
+    names.map((name) => path.join(base, name)),
+    {
+      cwd: path.dirname(top),
+      gzip: { level: 1 },
+      noDirRecurse: true,
+      rename: (file) => path.posix.join(nameInVolume, path.relative(base, file)),
+    },
+  );
 }
 
 async function explained(source: string, work: () => Promise<Copy>): Promise<Copy> {

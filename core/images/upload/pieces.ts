@@ -6,6 +6,7 @@ import * as path from "node:path";
 import { addAbortSignal } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gzipSync } from "node:zlib";
+import { extractArchive } from "../../engine/archives";
 import { dockerSource } from "../../engine/docker-source";
 import { blobPath, type Layout, layoutOf, type SavedFiles } from "./layout";
 import { sharedFile, type Spool } from "./spool";
@@ -79,30 +80,24 @@ export async function lastPiece({ texts }: Layout): Promise<Buffer> {
 }
 
 async function save({ name, engine }: SourceImage, cwd: string, signal: AbortSignal): Promise<SavedFiles> {
-  const { ReadEntry, UnpackSync } = await import("tar");
   const sizes = new Map<string, number>();
-  const errors: Error[] = [];
-  const unpack = new UnpackSync({
-    cwd,
-    strict: true,
-    preserveOwner: false,
-    filter: (file, entry) => {
-      const isFile = entry instanceof ReadEntry && entry.type === "File";
-      if (isFile) sizes.set(file, entry.size);
-      return isFile;
-    },
-  });
-  unpack.on("error", (error: Error) => errors.push(error));
   const saved = dockerSource(["save", name], { engine });
   try {
-    for await (const chunk of addAbortSignal(signal, saved.output)) {
-      unpack.write(chunk as Buffer);
-      if (errors[0] !== undefined) throw errors[0];
-    }
-    unpack.end();
+    const extracted = extractArchive(addAbortSignal(signal, saved.output), {
+      cwd,
+      strict: true,
+      filter: (file, { type, size }) => {
+        if (type === "File") sizes.set(file, size);
+        return type === "File";
+      },
+    });
+    // If Docker has cut the archive short, its own error says why.
+    await extracted.catch((error: unknown) => {
+      if (!saved.output.readableEnded) throw error;
+    });
     const failure = await saved.failure();
     if (failure !== undefined) throw new Error(`docker save: ${failure.stderr}`);
-    if (errors[0] !== undefined) throw errors[0];
+    await extracted;
   } finally {
     saved.end();
   }

@@ -1,5 +1,5 @@
 // @ts-check
-// Spares Pulumi's SDK two costs that it has no setting for. Source of the module names: @pulumi/pulumi 3.259.0.
+// Spares Pulumi's SDK two costs that it has no setting for. Source of the module names: @pulumi/pulumi 3.280.0.
 // If another version moves them, it is only slower.
 "use strict";
 const { onLoad } = require("./on-load");

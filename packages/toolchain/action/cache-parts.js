@@ -40,7 +40,16 @@ function folderPart(name, folder, isComplete) {
  * files, script or addresses, or may be built on the user's image.
  */
 const publicImages = [
-  ...["apache", "apache-compiler", "apache-programs", "conda-client", "docker-proxy", "drill", "leader"],
+  ...[
+    "apache",
+    "apache-compiler",
+    "apache-programs",
+    "conda-client",
+    "docker-proxy",
+    "drill",
+    "leader",
+    "node",
+  ],
   ...[
     "load-balancer",
     "mesos-dns",

@@ -1,5 +1,5 @@
 // The steps of a cluster's life. They are drawn before anything runs, so a unit test can see what a seed covers.
-import fc from "fast-check";
+import { drawNumbers } from "../draws";
 
 export const lifeSteps = [
   "add",
@@ -40,7 +40,7 @@ const undoable: readonly LifeStep[] = ["add", "remove", "swap", "resize", "kill"
 export type Pick = <T>(choices: readonly T[]) => T;
 
 export function picker(seed: number): Pick {
-  const draws = fc.sample(fc.noBias(fc.nat(1e6)), { seed, numRuns: 1000 });
+  const draws = drawNumbers(seed, 1000, 1e6);
   return (choices) => choices[draws.pop()! % choices.length]!;
 }
 

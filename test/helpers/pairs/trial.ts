@@ -1,10 +1,11 @@
 // One configuration as a user's project: its folder, its commands, and what they leave on this machine.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { orUndefined } from "../../../core/base/errors";
 import { localBase } from "../../../core/images/debian-base";
+import { addPortableNode } from "../portable-node";
 import { docker } from "../../../core/engine/docker";
 import { Borrower } from "../borrower";
 import { type Ended, root, uniqueName } from "../harness";
@@ -33,8 +34,7 @@ export class Trial implements AsyncDisposable {
     for (const name of ["notes", "tmp"]) mkdirSync(this.path(name));
     cpSync(path.join(root, "test/helpers/pairs/project"), this.folder, { recursive: true });
     cpSync(path.join(root, "examples/node-framework"), this.path("app/sample"), { recursive: true });
-    // With its own Node, the project runs in a plain Debian container too.
-    copyFileSync(process.execPath, this.path("node"));
+    addPortableNode(this.folder);
     scratch.file(
       "config.yaml",
       isMatrix(chosen) ? matrixText(chosen) : clusterText(chosen, uniqueName("pairs")),

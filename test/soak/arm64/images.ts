@@ -35,9 +35,14 @@ export async function stockArm64(apache: string, engine: string): Promise<void> 
   await loadDebian(localBase, engine);
   using scratch = new Scratch();
   const node = await pack(rig.node, scratch.at("node.tar"), ["--transform=s,^,usr/local/,", "bin/node"]);
+  const library = await pack(
+    rig.libatomic,
+    scratch.at("library.tar"),
+    ["so.1", "so.1.2.0"].map((ending) => `usr/lib/aarch64-linux-gnu/libatomic.${ending}`),
+  );
   const config = { Env: [searchPath], Cmd: ["node"] };
   await loadImage(
-    { name: "node:24-bookworm-slim", architecture: "arm64", layers: [rig.base, node], config },
+    { name: "node:26-bookworm-slim", architecture: "arm64", layers: [rig.base, library, node], config },
     engine,
   );
   await loadZookeeper(scratch.path, engine);

@@ -112,14 +112,6 @@ describe("the npm package on a Node that is too old", function () {
     assert.equal(code, 3);
   });
 
-  it("continues offline on Node 20, which can load it", async () => {
-    state = "offline";
-    const { code, stderr } = await start(20);
-    assert.match(stderr, /npm cannot fetch [^]*\ncontinuing on Node 20\./);
-    assert.equal(code, 0);
-    assert.equal((await start(20)).stderr, "", "the next start does not wait for npm");
-  });
-
   it("names a cache that cannot be written", async () => {
     const { code, stderr } = await start(16, `XDG_CACHE_HOME=${scratch.file("a-file", "")}`);
     assert.match(stderr, /cannot store Node in .*a-file.*\nset XDG_CACHE_HOME/);

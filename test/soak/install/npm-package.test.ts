@@ -41,10 +41,10 @@ describe("mesos-matrix installed in CI as an npm package", () => {
   const oldestSdk = dependencies["@pulumi/pulumi"].replace("^", "");
   for (const { source, node, sdk } of [
     { source: "its tarball", node: "20", sdk: oldestSdk },
-    { source: "its tarball", node: "22.12", sdk: undefined },
-    { source: "its tarball", node: "24", sdk: "latest" },
+    { source: "its tarball", node: "26.0", sdk: undefined },
+    { source: "its tarball", node: "26", sdk: "latest" },
     { source: "git", node: "20", sdk: undefined },
-    { source: "git", node: "24", sdk: undefined },
+    { source: "git", node: "26", sdk: undefined },
   ])
     it(`runs a matrix from ${source} on Node ${node}, with ${sdk ?? "no"} SDK of the project's own`, async () => {
       using runner = new CiRunner();
@@ -74,9 +74,12 @@ describe("mesos-matrix installed in CI as an npm package", () => {
 
   it("fetches Node for an image only if the engine lacks that image", async () => {
     using runner = new CiRunner();
-    const env = await onNode("24", runner);
+    const env = await onNode("26", runner);
     await runner.shell(`npm init --yes && npm install "${await pack(runner.scratch.path)}"`, env);
-    runner.scratch.file("project/Dockerfile", "ARG BASE\nFROM ${BASE}\nCOPY node /usr/local/bin/node\n");
+    runner.scratch.file("project/Dockerfile", "ARG BASE\nFROM ${BASE}\nENTRYPOINT []\n");
+    // Another Dockerfile gives the Node image a tag that this engine lacks.
+    const mark = uniqueName("test");
+    await runner.shell(`echo 'LABEL test=${mark}' >>node_modules/mesos-matrix/images/node/Dockerfile`);
     const image = { name: uniqueName("node"), what: "the test", folder: runner.project, files: {} };
     runner.scratch.file(
       "project/build.js",
@@ -92,10 +95,11 @@ describe("mesos-matrix installed in CI as an npm package", () => {
 
     assert.match(await runner.shell("node build.js", env), /^fetching node-linux[^]*^building /m);
     try {
-      assert.match(await runner.shell(`docker run --rm --network none "${tag}" node --version`), /^v24\./);
+      assert.match(await runner.shell(`docker run --rm --network none "${tag}" node --version`), /^v26\./);
       assert.equal(await runner.shell("rm -r ../cache/mesos-matrix/node && node build.js", offline), "");
     } finally {
       await runner.shell(`docker rmi "${tag}"`);
+      await runner.shell(`docker rmi --force $(docker images --quiet --filter label=test=${mark})`);
     }
   }).timeout(1_200_000);
 

@@ -56,6 +56,7 @@ describe("the library that logs TLS keys", function () {
         ];
         execFileSync("cc", ["-o", at("server"), scratch.file("server.c", serverSource), ...library]);
         using server = spawn(at("server"), [at("node.pem"), at("node.key")], { env });
+        // @ts-expect-error -- Node takes a pair of its own streams too, but its types list only web streams
         const socket = Duplex.from({ readable: server.stdout, writable: server.stdin });
         const client = connect({ socket, maxVersion: "TLSv1.2", rejectUnauthorized: false });
         const lines: string[] = [];

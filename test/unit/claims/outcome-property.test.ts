@@ -91,9 +91,9 @@ function keeps(guarantee: Guarantee, piece: Piece): boolean {
 }
 
 describe("the outcome of a generated history", () => {
-  it("passes only if the work kept its guarantee, and reports no difference only if there is none", () => {
+  it("passes only if the work kept its guarantee, and reports no difference only if there is none", async () => {
     const verdicts = { passed: 0, failed: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(anyHistory, (history) => {
         const { pieces, guarantee } = history;
         const { outcome, message } = claimOn(history);
@@ -110,8 +110,8 @@ describe("the outcome of a generated history", () => {
     assert.ok(Math.min(verdicts.passed, verdicts.failed) > 100, JSON.stringify(verdicts));
   });
 
-  it("does not depend on the downtime, the speed, the number of jobs, or the order of independent messages", () => {
-    fc.assert(
+  it("does not depend on the downtime, the speed, the number of jobs, or the order of independent messages", async () => {
+    await fc.assert(
       fc.property(anyHistory, anyPauses, (history, pauses) => {
         const { outcome } = claimOn(history);
         assert.equal(claimOn({ ...history, downtime: 0.1 }).outcome, outcome);

@@ -567,8 +567,8 @@ describe("the claim about the outcome", () => {
       holds([...job, ...finishes(22, "smoke.1")], [...finishes(22, "load.1"), ...runs(23, "smoke.1")]));
   });
 
-  it("passes a replacement and fails a duplicate, however tasks are named", () => {
-    const letters = fc.infiniteStream(fc.stringMatching(/^[a-c1-3]{1,6}$/));
+  it("passes a replacement and fails a duplicate, however tasks are named", async () => {
+    const letters = fc.iterator(fc.stringMatching(/^[a-c1-3]{1,6}$/), { minLength: Infinity });
     const work = fc.record({ kind: fc.constantFrom("api", "cache", "load"), isJob: fc.boolean() });
     const given = fc.record({
       works: fc.array(work, { minLength: 1, maxLength: 5 }),
@@ -577,11 +577,11 @@ describe("the claim about the outcome", () => {
       pick: fc.nat(),
       letters,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(given, ({ works, naming, command, pick, letters: random }) => {
         const used = new Set<string>();
         const fresh = (): string => {
-          const word = random.next().value as string;
+          const word = random.next().value!;
           return used.has(word) ? fresh() : (used.add(word), word);
         };
         const slots = works.map((_, slot) => slot);

@@ -106,8 +106,12 @@ function verdictOn(series: Series, test: Test): string {
   }
 }
 
-function holdsFor(series: fc.Arbitrary<Series>, test: Test, wanted: (one: Series) => RegExp): void {
-  fc.assert(
+async function holdsFor(
+  series: fc.Arbitrary<Series>,
+  test: Test,
+  wanted: (one: Series) => RegExp,
+): Promise<void> {
+  await fc.assert(
     fc.property(series, (one) => assert.match(verdictOn(one, test), wanted(one))),
     { numRuns: 40 },
   );
@@ -117,11 +121,11 @@ describe("the outcome of work that is up to ten times as long, and has up to ten
   const passesIfCorrect = ({ mistake }: Series): RegExp =>
     mistake === "none" ? /^passed/ : /^(?:failed|unverified)/;
 
-  it("passes a batch that the test waits for only if each job ran once", () => {
+  it("passes a batch that the test waits for only if each job ran once", async () => {
     // Nothing tells this from periodic work that missed a turn: the step has one task less, and takes just as long.
     const looksPeriodic = ({ isNumbered, mistake, each, pause, downtime }: Series): boolean =>
       !isNumbered && mistake === "skip" && pause > 0 && Math.abs(each + pause + 1 - downtime) <= 2;
-    holdsFor(
+    await holdsFor(
       anySeries.filter((one) => !looksPeriodic(one)),
       awaitsJobs,
       passesIfCorrect,
@@ -134,13 +138,13 @@ describe("the outcome of work that is up to ten times as long, and has up to ten
     assert.match(verdictOn({ ...batch, mistake: "skip" }, awaitsJobs), /^failed: "job-2" never ran/);
   });
 
-  it("compares the numbered jobs that the baselines saw, if the test does not wait for the rest", () => {
+  it("compares the numbered jobs that the baselines saw, if the test does not wait for the rest", async () => {
     const quick = anySeries.map((one) => ({ ...one, each: 1 + (one.each % 6), pause: 0, isNumbered: true }));
-    holdsFor(quick, awaitsFile, passesIfCorrect);
+    await holdsFor(quick, awaitsFile, passesIfCorrect);
   });
 
-  it("does not blame a correct batch that the test does not wait for", () => {
-    holdsFor(
+  it("does not blame a correct batch that the test does not wait for", async () => {
+    await holdsFor(
       anySeries.map((one) => ({ ...one, mistake: "none" })),
       awaitsFile,
       () => /^(?:passed|unverified)/,
@@ -154,18 +158,18 @@ describe("the outcome of work that is up to ten times as long, and has up to ten
     pause: 1 + (one.pause % 7),
   }));
 
-  it("passes periodic work that misses or repeats a turn, however long the test goes on after the drill", () => {
+  it("passes periodic work that misses or repeats a turn, however long the test goes on after the drill", async () => {
     for (const seconds of [0.5, 30])
-      holdsFor(
+      await holdsFor(
         periodic,
         (drilled) => drilled + seconds,
         () => /^passed/,
       );
   });
 
-  it("passes periodic work if the test ends by its own clock, long after the baselines got the file", () => {
+  it("passes periodic work if the test ends by its own clock, long after the baselines got the file", async () => {
     const steady = periodic.filter(({ isNumbered, mistake }) => !isNumbered || mistake === "none");
-    holdsFor(
+    await holdsFor(
       steady,
       (drilled) => Math.max(drilled + 0.5, 120),
       () => /^passed/,

@@ -31,7 +31,7 @@ const podman = { version: "5.8.6", podman: { systemd: true } };
 
 const machine: Machine = {
   platform: "linux",
-  node: "24.21.0",
+  node: "26.15.1",
   client: "20.10.24",
   engine,
   noEngine: undefined,
@@ -66,7 +66,7 @@ const scenes: readonly [
   RegExp,
   DoctorFinding[],
 ][] = [
-  ["node", "block", findingsFor({ node: "20.20.2" }), /require/, findingsFor({ node: "22.12.0" })],
+  ["node", "block", findingsFor({ node: "25.9.0" }), /Node 26 or newer/, findingsFor({ node: "26.0.0" })],
   ["pulumi", "block", findingsFor({ pulumi: undefined }), /setup\.js/, findingsFor({ pulumi: "3.207.0" })],
   ["pulumi", "block", findingsFor({ pulumi: "3.206.0" }), /3\.207\.0 or newer/, []],
   [
@@ -87,7 +87,7 @@ const scenes: readonly [
     "plugin-gcp",
     "warn",
     findingsFor({ plugins: { docker: ["5.2.0"], command: ["1.2.1"] } }),
-    /target: gcp needs it.* resource gcp 9/,
+    /target: gcp needs it.* resource gcp 10/,
     findingsFor({ plugins: { docker: ["5.2.0"], command: ["1.2.1"] }, fetchesPlugins: true }),
   ],
   ["docker-client", "block", findingsFor({ client: undefined, engine: undefined }), /no docker client/, []],

@@ -49,7 +49,7 @@ describe("a stack's locks", () => {
     return { id: JSON.stringify(holder), holder: { ...holder, username: "jane", timestamp: "noon" } };
   }
 
-  it("are released only if each was taken by a process that we started, and that has ended", () => {
+  it("are released only if each was taken by a process that we started, and that has ended", async () => {
     const property = fc.property(
       fc.array(lock, { maxLength: 2 }),
       fc.array(started),
@@ -70,7 +70,7 @@ describe("a stack's locks", () => {
         }
       },
     );
-    fc.assert(property, many);
+    await fc.assert(property, many);
   });
 
   it("are released if they were taken within 30 seconds of that process's start", () => {
@@ -139,7 +139,7 @@ describe("a recovery", () => {
     );
   const ids = fc.subarray(["id-0", "id-1", "id-2", "id-3", "id-4"]);
 
-  it("takes the newest copy of a state, wherever it is listed", () => {
+  it("takes the newest copy of a state, wherever it is listed", async () => {
     const property = fc.property(fc.array(fc.record({ time: fc.nat(9) })), (copies) => {
       const latest = Math.max(...copies.map(({ time }) => time));
       assert.equal(
@@ -147,10 +147,10 @@ describe("a recovery", () => {
         copies.find(({ time }) => time === latest),
       );
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  it("restores a copy exactly if it has a plan and everything that exists, and nothing is out of sight", () => {
+  it("restores a copy exactly if it has a plan and everything that exists, and nothing is out of sight", async () => {
     const facts = fc.record({
       copy: fc.record({ ids, hasPlan: fc.boolean() }),
       seen,
@@ -162,7 +162,7 @@ describe("a recovery", () => {
       );
       assert.equal(restoreObjection(all) === undefined, accounts && all.unseen.length === 0);
     });
-    fc.assert(property, many);
+    await fc.assert(property, many);
   });
 
   const nodes = (...numbers: number[]): SeenObject[] => numbers.map((n) => object("container", n, own));
@@ -177,7 +177,7 @@ describe("a recovery", () => {
       assert.equal(restoreObjection({ copy: { ids: ["id-0"], hasPlan }, seen: objects, unseen }), objection);
     });
 
-  it("removes exactly the stack's own nodes and networks that its state lacks", () => {
+  it("removes exactly the stack's own nodes and networks that its state lacks", async () => {
     const property = fc.property(seen, ids, (all, recorded) => {
       const expected = all.filter(
         ({ kind, id, labels, isHelper }) =>
@@ -185,7 +185,7 @@ describe("a recovery", () => {
       );
       assert.deepEqual(orphansAmong(all, ownIds, recorded), expected);
     });
-    fc.assert(property, many);
+    await fc.assert(property, many);
   });
 });
 
@@ -222,7 +222,7 @@ describe("a stack", () => {
 });
 
 describe("a cluster's name", () => {
-  it("is taken over only from a reservation whose process has ended, or that has run out on another machine", () => {
+  it("is taken over only from a reservation whose process has ended, or that has run out on another machine", async () => {
     const facts = fc.record({
       id: fc.constantFrom(own, other),
       life: lives,
@@ -246,7 +246,7 @@ describe("a cluster's name", () => {
       assert.equal(decision.takesOver, id === other && !isHeld && !hasVolume);
       assert.equal(decision.isReservedForUs, id === own);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 });
 

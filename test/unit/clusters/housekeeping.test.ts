@@ -349,7 +349,7 @@ describe("garbage collection of clusters, with what their stacks and engines say
   });
   const facts = fc.record({ isOfStack: fc.boolean(), isShared: fc.boolean(), found });
 
-  it("removes nothing that is in use, has time left, or may have been extended where it cannot look", () => {
+  it("removes nothing that is in use, has time left, or may have been extended where it cannot look", async () => {
     let removals = 0;
     const property = fc.property(
       cluster,
@@ -373,7 +373,7 @@ describe("garbage collection of clusters, with what their stacks and engines say
         if (all.isShared && owner === undefined && own?.hasSilentHost === true) assert.ok(own.seen);
       },
     );
-    fc.assert(property, { numRuns: 3000 });
+    await fc.assert(property, { numRuns: 3000 });
     assert.ok(removals > 100);
   });
 

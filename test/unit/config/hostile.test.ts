@@ -87,11 +87,11 @@ const values = fc.letrec((tie) => ({
 }));
 
 describe("the config parser under fuzz testing", () => {
-  it("returns a spec or throws ConfigError for arbitrary text", () => {
-    fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), survives), { numRuns: 300 });
+  it("returns a spec or throws ConfigError for arbitrary text", async () => {
+    await fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), survives), { numRuns: 300 });
   });
 
-  it("returns a spec or throws ConfigError for arbitrary keys and values", () => {
+  it("returns a spec or throws ConfigError for arbitrary keys and values", async () => {
     const document = fc.record({
       apiVersion: fc.oneof(fc.constant("mesos-matrix/v1"), values.value),
       kind: fc.oneof(fc.constantFrom("Matrix", "Cluster"), values.value),
@@ -102,15 +102,15 @@ describe("the config parser under fuzz testing", () => {
       test: values.value,
       config: fc.record({ [KEY]: values.value }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(document, (content) => survives(stringify(content, { aliasDuplicateObjects: false }))),
       { numRuns: 300 },
     );
   });
 
-  it("returns a spec or throws ConfigError for a randomly damaged file", () => {
+  it("returns a spec or throws ConfigError for a randomly damaged file", async () => {
     const damage = fc.tuple(fc.constantFrom(...valid), fc.nat(), fc.nat(20), fc.string({ maxLength: 12 }));
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([text, at, length, put]) => {
         const from = at % text.length;
         survives(text.slice(0, from) + put + text.slice(from + length));

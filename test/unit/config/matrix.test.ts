@@ -150,11 +150,11 @@ test: { command: ["true"] }`;
 
   it('reads the settings in the "test" section', () => {
     const test =
-      'test: { command: [node, t.js], image: "node:24", timeout: 1h, junit: "**/*.xml", env: { A: "1", B: { secret: { env: PW } } } }';
+      'test: { command: [node, t.js], image: "node:26", timeout: 1h, junit: "**/*.xml", env: { A: "1", B: { secret: { env: PW } } } }';
     const spec = matrix(matrixFile(SIMULATED, `axes: { mesos: [1.9.0] }\n${test}`));
     assert.deepEqual(spec.test, {
       command: ["node", "t.js"],
-      image: "node:24",
+      image: "node:26",
       timeout: 3600,
       env: { A: "1", B: { secret: { env: "PW" } } },
       junit: "**/*.xml",
@@ -358,8 +358,8 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   ],
   [
     "a test image with a name that Docker refuses",
-    `${AXIS}\ntest: { command: [x], image: «"Node:24" }`,
-    { path: "test.image", message: /"Node:24" is not a valid image name/, remedy: /"node:24"/ },
+    `${AXIS}\ntest: { command: [x], image: «"Node:26" }`,
+    { path: "test.image", message: /"Node:26" is not a valid image name/, remedy: /"node:26"/ },
   ],
   [
     "JUnit files outside the cell's own folder",

@@ -142,7 +142,7 @@ describe("host mount config", () => {
       remedy: /write image:/,
     });
     const file = join(folder, "m.yaml");
-    writeFileSync(file, test('image: "node:24", mounts: [{ source: shared, target: /s }] }'));
+    writeFileSync(file, test('image: "node:26", mounts: [{ source: shared, target: /s }] }'));
     const { mounts = [] } = loadMatrixFile(file).test;
     const container = {
       ...{ plan: planCluster(clusterSpec(), planInputs()), image: "sha256:1", command: ["x"], env: {} },

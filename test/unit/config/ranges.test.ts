@@ -112,9 +112,9 @@ describe("version range expansion on a matrix axis", () => {
     });
   }).timeout(20_000);
 
-  it("returns exactly the versions between any two tags", () => {
+  it("returns exactly the versions between any two tags", async () => {
     const places = fc.tuple(fc.nat(tags.length - 2), fc.nat(tags.length - 2));
-    fc.assert(
+    await fc.assert(
       fc.property(places, fc.boolean(), ([a, b], candidates) => {
         const [low, high] = a < b ? [a, b] : [b, a];
         const between = tags.slice(low, high + 1).filter((tag) => candidates || !tag.includes("-rc"));

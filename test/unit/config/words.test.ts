@@ -24,9 +24,9 @@ describe("duration parsing", () => {
     assert.deepEqual(seconds, [30, 120, 90, 3600, 3661, 5400, 86400]);
   });
 
-  it("converts any combination of hours, minutes and seconds to seconds", () => {
+  it("converts any combination of hours, minutes and seconds to seconds", async () => {
     const part = fc.integer({ min: 0, max: 999 });
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, part, (h, m, s) => {
         assert.equal(parseDuration(`${h}h${m}m${s}s`), h * 3600 + m * 60 + s);
       }),
@@ -66,8 +66,8 @@ describe("cluster name validation", () => {
     ]);
   });
 
-  it("derives a valid name from any text", () => {
-    fc.assert(
+  it("derives a valid name from any text", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         const name = nearestName(text);
         assert.equal(nameRule(name), undefined);

@@ -135,7 +135,7 @@ describe("a drill's gate", () => {
     const stream = streamHead + subscribed + events.map((one) => event("UPDATE", one)).join("");
     const cuts = fc.array(fc.nat(stream.length), { maxLength: 30 });
     await fc.assert(
-      fc.asyncProperty(cuts, fc.constantFrom("before", "after"), async (places, delivery) => {
+      fc.property(cuts, fc.constantFrom("before", "after"), async (places, delivery) => {
         const moment = {
           kind: "event",
           type: "UPDATE",

@@ -171,14 +171,14 @@ describe("decoding a master's packets", () => {
       ["f", 1, { type: "UPDATE", update: { status: { task_id: { value: "é2" } } } }],
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 90 }),
         fc.constantFrom(1, 2 ** 31 - 50, 2 ** 32 - 50),
-        fc.infiniteStream(fc.nat(99)),
+        fc.iterator(fc.nat(99), { minLength: Infinity }),
         async (size, first, random) => {
           const shuffle = (packets: Buffer[]): Buffer[] =>
             [...packets, ...packets]
-              .map((packet) => ({ packet, place: random.next().value as number }))
+              .map((packet) => ({ packet, place: random.next().value! }))
               .sort((a, b) => a.place - b.place)
               .map(({ packet }) => packet);
           assert.deepEqual(await subscription(size, first, shuffle), whole);
@@ -301,7 +301,7 @@ describe("decoding a master's packets", () => {
       ["a connection to master-1 is encrypted", "a connection to master-1 does not speak HTTP"],
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uint8Array({ maxLength: 60 }),
         fc.constantFrom("application/json", "application/x-protobuf"),
         async (bytes, type) => {

@@ -150,7 +150,7 @@ describe("the record of a TLS connection", function () {
 
   it("is the same however the bytes are cut, and however late a key comes", async () => {
     const talks = [await talk(), await talk({ maxVersion: "TLSv1.3" })];
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.constantFrom(...talks),
       fc.integer({ min: 40, max: 9000 }),
       fc.nat(12),

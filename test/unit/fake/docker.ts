@@ -142,7 +142,9 @@ function copyOut(containers: readonly FakeObject[], source: string): Reply {
       type: "File",
     });
     header.encode();
-    return header.block!.toString("latin1") + text.padEnd(Math.ceil(text.length / 512) * 512, "\0");
+    return (
+      Buffer.from(header.block!).toString("latin1") + text.padEnd(Math.ceil(text.length / 512) * 512, "\0")
+    );
   });
   return { stdout: entries.join("") + "\0".repeat(1024) };
 }

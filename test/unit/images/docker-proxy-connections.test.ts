@@ -3,16 +3,20 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer as createHttpServer, request, type IncomingMessage } from "node:http";
 import { connect, createServer, type AddressInfo, type Server } from "node:net";
+import type { Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { apiServer, type ProxyHooks } from "../../../images/docker-tasks/docker-proxy/api-server";
 import { forward } from "../../../images/docker-tasks/docker-proxy/forward";
 import { freePort } from "../../helpers/free-port";
 import { useScratch } from "../../helpers/scratch";
 
+/** Reading a socket to its end would otherwise close its other direction too. */
+const leftOpen = (socket: Readable): AsyncIterable<Buffer> => socket.iterator({ destroyOnReturn: false });
+
 describe("agent port forwarding", () => {
   it("forwards TCP connections once the task's address is known", async () => {
     const task = createServer({ allowHalfOpen: true }, (client) => {
-      void text(client).then((received) => client.end(`heard ${received}`));
+      void text(leftOpen(client)).then((received) => client.end(`heard ${received}`));
     }).listen(0, "127.0.0.1");
     await once(task, "listening");
     const port = await freePort();
@@ -85,7 +89,7 @@ describe("Docker proxy API server", () => {
     });
     http.on("upgrade", (_, socket, head: Buffer) => {
       socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-      void buffer(socket).then((received) =>
+      void buffer(leftOpen(socket)).then((received) =>
         socket.end(`heard ${Buffer.concat([head, received]).toString()}`),
       );
     });

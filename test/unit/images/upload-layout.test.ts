@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { missingBlobs } from "../../../core/images/upload/layout";
 
 describe("the upload of an image", () => {
-  it("sends its config, and exactly the layers that the host does not have on the same lower layers", () => {
+  it("sends its config, and exactly the layers that the host does not have on the same lower layers", async () => {
     const chain = fc.array(fc.constantFrom("a", "b", "c"), { maxLength: 4 });
     const property = fc.property(chain, fc.array(chain, { maxLength: 3 }), (own, present) => {
       const layers = own.map((diffId) => ({ diffId, blob: `blob-${diffId}` }));
@@ -18,6 +18,6 @@ describe("the upload of an image", () => {
         new Set(["config", ...needed.map(({ blob }) => blob)]),
       );
     });
-    fc.assert(property, { numRuns: 1000 });
+    await fc.assert(property, { numRuns: 1000 });
   });
 });

@@ -44,8 +44,8 @@ describe("Mesos flag lookup", () => {
     assert.equal(tags.filter((tag) => tag.includes("-rc")).length, 131);
   });
 
-  it("agrees with flags.json for randomly chosen versions, roles and flag names", () => {
-    fc.assert(
+  it("agrees with flags.json for randomly chosen versions, roles and flag names", async () => {
+    await fc.assert(
       fc.property(versions, roles, names, (tag, role, name) => {
         const row = rowOf(role, name);
         const real = within(tag, row?.ranges);
@@ -63,8 +63,8 @@ describe("Mesos flag lookup", () => {
     );
   });
 
-  it("suggests only replacement flags and Mesos versions that exist in flags.json", () => {
-    fc.assert(
+  it("suggests only replacement flags and Mesos versions that exist in flags.json", async () => {
+    await fc.assert(
       fc.property(versions, roles, names, (tag, role, name) => {
         const status = flagStatus(role, tag, name);
         if (status.kind === "renamed") {
@@ -81,12 +81,12 @@ describe("Mesos flag lookup", () => {
     );
   });
 
-  it("merges cluster-wide and role flags without duplicates or aliases", () => {
+  it("merges cluster-wide and role flags without duplicates or aliases", async () => {
     const level = fc.dictionary(
       names.filter((name) => name !== "__proto__"),
       fc.constantFrom("a", "b"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(versions, roles, level, level, (tag, role, common, own) => {
         const given = flagsAt(role, tag, common, own);
         const wanted = [...new Set([...Object.keys(common), ...Object.keys(own)])]

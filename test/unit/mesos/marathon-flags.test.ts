@@ -61,9 +61,9 @@ describe("Marathon flag table", () => {
     assert.deepEqual(marathonFlagArguments("1.8.222", "disable_http", "false"), []);
   });
 
-  it("produces a command line that every Marathon release can parse", () => {
+  it("produces a command line that every Marathon release can parse", async () => {
     const versions = fc.constantFrom(...tags);
-    fc.assert(
+    await fc.assert(
       fc.property(versions, fc.constantFrom("default" as const, "fast" as const), (version, timings) => {
         const spec = clusterSpec({
           timings,

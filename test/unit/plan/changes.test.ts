@@ -173,7 +173,7 @@ describe("changesBetween", () => {
     assert.deepEqual(tasks(plan("a", 1)), [["agent-2-tasks", "delete"]]);
   });
 
-  it("detects a change whenever the plans of two random clusters differ", () => {
+  it("detects a change whenever the plans of two random clusters differ", async () => {
     const tags = allVersions().map(({ tag }) => tag);
     const text = fc.constantFrom("a", "b", "x;y:z", "`|<b>", "");
     const group = fc
@@ -197,7 +197,7 @@ describe("changesBetween", () => {
         readyTimeout: fc.constantFrom(60, 120),
       })
       .map((change) => clusterSpec(change));
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, cluster, fc.boolean(), (one, other, alike) => {
         const before = samplePlan(one);
         const after = samplePlan(alike ? one : other);

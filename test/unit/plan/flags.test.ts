@@ -52,7 +52,7 @@ function split(word: string): [name: string, value: string] {
 }
 
 describe("Mesos flag planning", () => {
-  it("passes no duplicate or unsupported flags to any Mesos version", () => {
+  it("passes no duplicate or unsupported flags to any Mesos version", async () => {
     const flags = fc.dictionary(
       fc.constantFrom(...new Set([...everyFlagName("master"), ...everyFlagName("agent")]), "isolator"),
       fc.oneof(
@@ -74,7 +74,7 @@ describe("Mesos flag planning", () => {
       masters: fc.record({ flags, env }),
       agents: fc.record({ flags, env }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(spec, ({ master, agent, timings, common, masters, agents }) => {
         const plan = planCluster(
           specOf({

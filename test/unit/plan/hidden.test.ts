@@ -57,7 +57,7 @@ const values = fc
 
 describe("hiding by position", () => {
   for (const [place, holding] of Object.entries(places))
-    it(`hides ${place}, and then finds it in a log in any encoding`, () => {
+    it(`hides ${place}, and then finds it in a log in any encoding`, async () => {
       const holds = (name: string, value: string): void => {
         const filter = new SecretFilter();
         const message = holding(name, value);
@@ -72,7 +72,7 @@ describe("hiding by position", () => {
         for (const before of ["", "a", "ab"])
           assert.match(filter.text(base64(`${before}${value}\n`)), /^.{0,3}\[secret\].{0,6}$/);
       };
-      fc.assert(fc.property(names, values, holds), runs);
+      await fc.assert(fc.property(names, values, holds), runs);
     });
 
   it("keeps names, structure, and what is neither a variable nor a label", () => {
@@ -310,7 +310,7 @@ describe("a log with a new value in every line", () => {
 });
 
 describe("a declared secret", () => {
-  it("hides every part that the same value hides without being declared", () => {
+  it("hides every part that the same value hides without being declared", async () => {
     const wrappers = [
       (part: string) => `postgres://app:${url(part)}@db:5432/tasks`,
       (part: string) => `https://example.com/hook?id=${url(part)}`,
@@ -324,7 +324,7 @@ describe("a declared secret", () => {
       const declared = new SecretFilter().declare([wrap(part)]);
       if (!undeclared.text(part).includes(core)) assert.ok(!declared.text(part).includes(core));
     };
-    fc.assert(fc.property(fc.constantFrom(...wrappers), values, hidesAsMuch), { numRuns: 100 });
+    await fc.assert(fc.property(fc.constantFrom(...wrappers), values, hidesAsMuch), { numRuns: 100 });
   });
 
   it("hides a weak password within it, but not the user's name or the host", () => {
@@ -348,7 +348,7 @@ describe("a value in which any characters are escaped", () => {
   const chars = fc.array(fc.tuple(fc.constantFrom(...Array.from("a0n &<'\"/\\%+é€😀\t")), fc.boolean()));
 
   for (const [name, encode] of Object.entries(encoders))
-    it(`is hidden in ${name}, declared or not, also in a log that is read as Latin-1`, () => {
+    it(`is hidden in ${name}, declared or not, also in a log that is read as Latin-1`, async () => {
       const isHidden = (rest: [string, boolean][], isDeclared: boolean, encoding: BufferEncoding): void => {
         const all = [...Array.from(core, (char): [string, boolean] => [char, char === "x"]), ...rest];
         const filter = new SecretFilter();
@@ -360,7 +360,7 @@ describe("a value in which any characters are escaped", () => {
         assert.match(Buffer.from(clean, encoding).toString(), /^é\\n \[(?:\[secret\])+\]$/);
       };
       const encodings = fc.constantFrom<BufferEncoding>("utf8", "latin1");
-      fc.assert(fc.property(chars, fc.boolean(), encodings, isHidden), { numRuns: 100 });
+      await fc.assert(fc.property(chars, fc.boolean(), encodings, isHidden), { numRuns: 100 });
     });
 });
 
@@ -407,7 +407,7 @@ describe("hiding in what we have worded", () => {
 });
 
 describe("the matcher", () => {
-  it("finds the same as a plain search, for few strings and for many", () => {
+  it("finds the same as a plain search, for few strings and for many", async () => {
     const text = (minLength: number, maxLength: number): fc.Arbitrary<string> =>
       fc.string({ unit: fc.constantFrom("a", "b", "š"), minLength, maxLength, size: "max" });
     const agrees = (strings: string[], glue: string): void => {
@@ -425,7 +425,7 @@ describe("the matcher", () => {
         expected.sort(),
       );
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(text(4, 14), { maxLength: 40, size: "max" }), text(0, 2), agrees),
       runs,
     );

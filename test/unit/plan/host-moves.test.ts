@@ -202,7 +202,7 @@ describe("any sequence of changes to hosts, counts, roles and versions", () => {
   const updates = fc.array(fc.array(edit, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 4 });
 
   for (const batch of batchesOf(2000))
-    it(`keeps each node on its host, and loses no quorum or data unless it names that or is refused (seed ${batch.seed})`, () => {
+    it(`keeps each node on its host, and loses no quorum or data unless it names that or is refused (seed ${batch.seed})`, async () => {
       let safeMoves = 0;
       const property = fc.property(fc.constantFrom("3.4", "3.5", "3.5"), updates, (servers, sequence) => {
         let settings: Settings = { ...three, servers };
@@ -223,7 +223,7 @@ describe("any sequence of changes to hosts, counts, roles and versions", () => {
           before = after;
         }
       });
-      fc.assert(property, batch);
+      await fc.assert(property, batch);
       assert.ok(safeMoves > 50, `only ${safeMoves} moves of a master went without a danger to its data`);
     });
 });

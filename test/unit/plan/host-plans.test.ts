@@ -53,11 +53,11 @@ describe("firewallRules", () => {
     assert.ok(!six.includes("10.0.0.") && six.includes("--dports 5050:5051"));
   });
 
-  it("handles any number of ports, even though the multiport match is limited to 15", () => {
+  it("handles any number of ports, even though the multiport match is limited to 15", async () => {
     const range = fc
       .tuple(fc.integer({ min: 1, max: 65000 }), fc.integer({ min: 0, max: 500 }))
       .map(([first, more]): readonly [number, number] => [first, first + more]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(range, { minLength: 1, maxLength: 60 }), (ports) => {
         const drops = firewallRules({ ...firewall, ports }, 4)
           .split("\n")
@@ -110,9 +110,9 @@ describe("hostNeeds", () => {
 });
 
 describe("shellVariables", () => {
-  it("passes any value to the shell unchanged", () => {
+  it("passes any value to the shell unchanged", async () => {
     const text = fc.string({ unit: "binary", maxLength: 40 }).filter((value) => !value.includes("\0"));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (value) => {
         const input = `${shellVariables({ MM_X: value })}printf %s "$MM_X"`;
         assert.equal(execFileSync("sh", ["-s"], { input, encoding: "utf8" }), value);

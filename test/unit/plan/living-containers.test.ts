@@ -237,9 +237,9 @@ describe("rollout order of an in-place change", () => {
     ]);
   });
 
-  it("allows exactly one leader at every step of 100 random resize sequences", () => {
+  it("allows exactly one leader at every step of 100 random resize sequences", async () => {
     const sizes = fc.array(fc.constantFrom(1, 3, 5), { minLength: 2, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.nat(4), (sequence, seed) => {
         // Maps each master that has a copy of the Mesos registry to its configured quorum size.
         let votes = new Map<string, number>();

@@ -79,7 +79,7 @@ function stays(old: ContainerPlan, before: ClusterPlan, after: ClusterPlan): boo
 }
 
 describe("the losses between any two plans", () => {
-  it("name every volume that disappears and every container with state that is replaced, and no promise covers those", () => {
+  it("name every volume that disappears and every container with state that is replaced, and no promise covers those", async () => {
     const seen = new Set<string>();
     const property = fc.property(pairs, ([from, to]) => {
       const before = planOf(from);
@@ -118,7 +118,7 @@ describe("the losses between any two plans", () => {
           own.some(({ what }) => what === "volume"),
         );
     });
-    fc.assert(property, { numRuns: 400 });
+    await fc.assert(property, { numRuns: 400 });
     const kinds = ["volume", "persistent-volumes"].flatMap((what) => [`${what} true`, `${what} false`]);
     for (const kind of [...kinds, "registry true", "zookeeper-data true", "files true", "tasks true"])
       assert.ok(seen.has(kind), `no pair had ${kind}`);

@@ -145,9 +145,9 @@ describe("planCluster", () => {
     assert.equal(files(3, "3.4.14")["/conf/zoo.cfg.dynamic"], undefined);
   });
 
-  it("uses only the flag names that each Mesos version supports", () => {
+  it("uses only the flag names that each Mesos version supports", async () => {
     const tags = allVersions().map((v) => v.tag);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...tags), fc.constantFrom("default", "fast"), (version, timings) => {
         const spec = clusterSpec({
           timings: timings,

@@ -107,7 +107,7 @@ describe("preview against a revision, with random changes to a cluster's files",
         fc.array(step, { maxLength: 3 }),
         fc.array(step, { minLength: 1, maxLength: 3 }),
       ] as const;
-      const property = fc.asyncProperty(fc.boolean(), ...history, async (fromTop, earlier, later) => {
+      const property = fc.property(fc.boolean(), ...history, async (fromTop, earlier, later) => {
         using repository = new Repository();
         const project = new Project(repository, kind, fromTop);
         for (const one of earlier) project.apply(one);

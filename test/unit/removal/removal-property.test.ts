@@ -52,7 +52,7 @@ function factsOf(situation: Situation): RemovalFacts {
 }
 
 /** Calls `check` with the steps, joined by commas, of many removals that are not refused. */
-function forEachPlan(check: (situation: Situation, steps: string) => void): void {
+async function forEachPlan(check: (situation: Situation, steps: string) => void): Promise<void> {
   let plans = 0;
   const property = fc.property(anySituation, (situation) => {
     const plan = planRemoval(factsOf(situation));
@@ -63,22 +63,22 @@ function forEachPlan(check: (situation: Situation, steps: string) => void): void
       plan.steps.join().replace("delete-machines", "destroy").replace("from-hosts", "by-label"),
     );
   });
-  fc.assert(property, many);
+  await fc.assert(property, many);
   assert.ok(plans > 500);
 }
 
 describe("the plan of any removal", () => {
-  it("never touches a cluster whose stack is locked or has guarded resources", () => {
+  it("never touches a cluster whose stack is locked or has guarded resources", async () => {
     const property = fc.property(anySituation, (situation) => {
       const { stack, lock, guard } = situation;
       const isLocked = typeof lock === "object" && stack !== "another";
       if (isLocked || (stack === "found" && guard !== "none"))
         assert.ok("refusal" in planRemoval(factsOf(situation)));
     });
-    fc.assert(property, many);
+    await fc.assert(property, many);
   });
 
-  it("refuses nothing else of a plain cluster", () => {
+  it("refuses nothing else of a plain cluster", async () => {
     const plain = {
       stack: "found",
       guard: "none",
@@ -86,29 +86,29 @@ describe("the plan of any removal", () => {
       damage: "none",
       lock: "free",
     } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(anySituation, (situation) => "steps" in planRemoval(factsOf({ ...situation, ...plain }))),
     );
   });
 
-  it("leaves another cluster's stack, and a program's, as they are", () => {
-    forEachPlan(({ stack, isOfProgram, hasLocalNamesake, place }, steps) => {
+  it("leaves another cluster's stack, and a program's, as they are", async () => {
+    await forEachPlan(({ stack, isOfProgram, hasLocalNamesake, place }, steps) => {
       if (stack === "another") assert.equal(steps, "remove-namesake");
       if (stack !== "found" || isOfProgram) assert.doesNotMatch(steps, /destroy|stack|state|drop/);
       if (hasLocalNamesake && place === "local") assert.doesNotMatch(steps, /destroy/);
     });
   });
 
-  it("lets Pulumi refuse first, if it cannot see the lock or the cluster is a lasting one", () => {
-    forEachPlan(({ stack, lock, isTemporary, isDiskFull, hasObjects, isOfProgram }, steps) => {
+  it("lets Pulumi refuse first, if it cannot see the lock or the cluster is a lasting one", async () => {
+    await forEachPlan(({ stack, lock, isTemporary, isDiskFull, hasObjects, isOfProgram }, steps) => {
       if (stack !== "found") return;
       if (lock === "unseen" || !(isTemporary || isDiskFull || !hasObjects || isOfProgram))
         assert.match(steps, /^(?:restore-state,)?(?:claim|destroy|try-destroy)/);
     });
   });
 
-  it("removes a lasting cluster by label only after a destroy that succeeded, or on a full disk", () => {
-    forEachPlan(
+  it("removes a lasting cluster by label only after a destroy that succeeded, or on a full disk", async () => {
+    await forEachPlan(
       ({ stack, isOfProgram, isTemporary, isDiskFull, hasObjects, hasLocalNamesake, place }, steps) => {
         if (stack !== "found" || isOfProgram) return;
         if (place === "machines" || !(isTemporary || isDiskFull || !hasObjects || hasLocalNamesake))
@@ -117,16 +117,16 @@ describe("the plan of any removal", () => {
     );
   });
 
-  it("removes nothing of a stack that it cannot see, except for a test's in a backend that hides none", () => {
-    forEachPlan(({ stack, isInService, isTemporary, hasObjects, place }) => {
+  it("removes nothing of a stack that it cannot see, except for a test's in a backend that hides none", async () => {
+    await forEachPlan(({ stack, isInService, isTemporary, hasObjects, place }) => {
       if (stack !== "unseen") return;
       assert.ok(!hasObjects || (isTemporary && !isInService));
       assert.ok(place !== "machines" || !isInService);
     });
   });
 
-  it("prepares a cluster that needs it, and forgets it last", () => {
-    forEachPlan(({ stack, isOfProgram, hasAttached, hasObjects, hasLocalNamesake }, steps) => {
+  it("prepares a cluster that needs it, and forgets it last", async () => {
+    await forEachPlan(({ stack, isOfProgram, hasAttached, hasObjects, hasLocalNamesake }, steps) => {
       if (stack === "another") return;
       assert.match(steps, /remove-by-label.*,delete-local-records$/);
       if (hasAttached && hasObjects && !hasLocalNamesake) assert.match(steps, /detach-others/);
@@ -134,23 +134,23 @@ describe("the plan of any removal", () => {
     });
   });
 
-  it("needs no Pulumi on a full disk, if the stack is in a folder and has no machines", () => {
-    forEachPlan(({ isDiskFull, lock, place }, steps) => {
+  it("needs no Pulumi on a full disk, if the stack is in a folder and has no machines", async () => {
+    await forEachPlan(({ isDiskFull, lock, place }, steps) => {
       if (isDiskFull && lock === "free" && place !== "machines")
         assert.doesNotMatch(steps, /destroy|state|claim|drop/);
     });
   });
 
-  it("gives Pulumi no damaged state, and no copy that was refused", () => {
-    forEachPlan(({ stack, damage }, steps) => {
+  it("gives Pulumi no damaged state, and no copy that was refused", async () => {
+    await forEachPlan(({ stack, damage }, steps) => {
       if (stack !== "found") return;
       assert.equal(steps.startsWith("restore-state"), damage !== "none" && /destroy|claim/.test(steps));
       if (damage === "beyond repair") assert.doesNotMatch(steps, /state|destroy|claim/);
     });
   });
 
-  it("does not forget machines whose stack may be in another backend, or is a program's", () => {
-    forEachPlan(({ stack, isOfProgram, place, record }) => {
+  it("does not forget machines whose stack may be in another backend, or is a program's", async () => {
+    await forEachPlan(({ stack, isOfProgram, place, record }) => {
       if (place !== "machines") return;
       assert.ok(!["absent", "unseen"].includes(stack) || record !== "without-backend");
       assert.ok(stack !== "found" || !isOfProgram);

@@ -43,8 +43,8 @@ describe("report file reading and writing", () => {
     assert.deepEqual(read(), first);
   });
 
-  it("escapes control characters in report.json without losing any text", () => {
-    fc.assert(
+  it("escapes control characters in report.json without losing any text", async () => {
+    await fc.assert(
       fc.property(hostileReports, ({ hostile }) => {
         writeReports(hostile, scratch.path);
         const text = readFileSync(scratch.at("report.json"), "utf8");

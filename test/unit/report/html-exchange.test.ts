@@ -148,7 +148,7 @@ describe("the exchange in the HTML report", () => {
     assert.ok(idsIn(page).length < record.messages.length);
   });
 
-  it("keeps text from the wire as text, in every field and also when it is packed", () => {
+  it("keeps text from the wire as text, in every field and also when it is packed", async () => {
     const recordOf = (text: string): Exchange => {
       const { messages } = exchangeOf("a", [`t${text}`], `t${text}`);
       const fields = {
@@ -173,7 +173,7 @@ describe("the exchange in the HTML report", () => {
     };
     const tags = (page: string): string => (page.match(/<[^>]*>/g) ?? []).join("").replace(/="[^"]*"/g, "");
     const plain = tags(unpacked(pageOf(recordOf("plain"))));
-    fc.assert(
+    await fc.assert(
       fc.property(hostileText, (text) => {
         const page = unpacked(pageOf(recordOf(`</script><b id="x">${text}`)));
         assert.ok(tags(page) === plain);

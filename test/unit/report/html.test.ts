@@ -146,8 +146,8 @@ describe("HTML report", () => {
     }
   });
 
-  it("escapes user text so that it cannot inject an element or attribute", () => {
-    fc.assert(
+  it("escapes user text so that it cannot inject an element or attribute", async () => {
+    await fc.assert(
       fc.property(hostileReports, ({ hostile, plain }) => {
         const tags = (page: string): string[] =>
           tagsOf(page).map(({ name, attributes }) => [name, ...attributes].join(" "));

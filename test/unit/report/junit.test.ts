@@ -154,8 +154,8 @@ describe("JUnit report", () => {
       assert.match(format(report), /flaky, which .*strict counts as a failure/, format.name);
   });
 
-  it("is valid no matter what characters the names, reasons and output contain", () => {
-    fc.assert(
+  it("is valid no matter what characters the names, reasons and output contain", async () => {
+    await fc.assert(
       fc.property(hostileReports, ({ hostile, plain }) => {
         assert.doesNotMatch(junitReport(hostile), /(?![\n\t])[\p{Cc}\p{Cf}]/u);
         const root = parseXml(junitReport(hostile));

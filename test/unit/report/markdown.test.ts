@@ -63,8 +63,8 @@ describe("Markdown report", () => {
     assert.match(text, /#### ⊘ refused: .*\n\n```text\nMarathon 1\.8\.222 needs/);
   });
 
-  it("escapes user text so that it cannot break a table or inject markup", () => {
-    fc.assert(
+  it("escapes user text so that it cannot break a table or inject markup", async () => {
+    await fc.assert(
       fc.property(hostileReports, ({ hostile, plain }) => {
         const text = markdownReport(hostile);
         const prose = withoutCode(text);

@@ -24,8 +24,8 @@ function refusal(shards: readonly ShardReport[]): string {
 }
 
 describe("mergeReports", () => {
-  it("produces the same report as a single run, for any split and order of shards", () => {
-    fc.assert(
+  it("produces the same report as a single run, for any split and order of shards", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(2), { minLength: 24, maxLength: 24 }), fc.boolean(), (of, reverse) => {
         const shards = [0, 1, 2].map((n) => shard(`s${n}`, (index) => of[index] === n));
         const merged = mergeReports(reverse ? shards.toReversed() : shards, whole.out);

@@ -123,8 +123,8 @@ describe("the reply to a vote", () => {
     assert.match(text, /^Not Mesos: mesos=1\.11\.0 ran with/m);
   });
 
-  it("is at most 72 columns wide and free of control characters, whatever the test and the images say", () => {
-    fc.assert(
+  it("is at most 72 columns wide and free of control characters, whatever the test and the images say", async () => {
+    await fc.assert(
       fc.property(hostileReports, hostileText, ({ hostile }, text) => {
         const odd = { ...setup, command: text, project: "漢".repeat(90) };
         const cells = hostile.cells.map((one) => ({ ...one, setup: odd }));

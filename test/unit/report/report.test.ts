@@ -84,9 +84,9 @@ describe("verdictTable", () => {
 });
 
 describe("cellName", () => {
-  it("returns a valid, short and unique name for any coordinates and run", () => {
+  it("returns a valid, short and unique name for any coordinates and run", async () => {
     const seen = new Map<string, string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.string(), (place, run) => {
         const name = cellName("matrix", place, run);
         assert.match(name, /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/);

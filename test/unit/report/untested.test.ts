@@ -162,13 +162,13 @@ describe("a cell that passes without a framework", () => {
     assert.equal(earlierVerdict("1.4.3", [untested.fingerprint], [report]), undefined);
   });
 
-  it("gets the same verdict from merged shards as from a single run", () => {
+  it("gets the same verdict from merged shards as from a single run", async () => {
     const plan = fc.record({
       contact: fc.constantFrom<Contact | undefined>("framework", "none", "unknown", undefined),
       verdict: fc.constantFrom<Verdict>("passed", "failed"),
       shard: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(plan, { minLength: 1, maxLength: 4 }), fc.boolean(), (plans, strict) => {
         const cells = plans.map(({ contact, verdict }, i) => cell(i, contact, verdict));
         const shards = [true, false].map((shard) => {

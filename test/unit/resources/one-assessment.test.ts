@@ -169,7 +169,7 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
 
   for (const batch of batches)
     it(`have the same dangers, for any plans, contents and leftovers (seed ${batch.seed})`, async () => {
-      const property = fc.asyncProperty(situations, async (situation) => {
+      const property = fc.property(situations, async (situation) => {
         const choose = setUp(machine, situation);
         const { first, failed, edit, confirm, changedFiles } = situation;
         const last = edited(first, edit);

@@ -251,8 +251,8 @@ describe("bisect", () => {
     assert.match(bisectionText(result), /1\.6\.1 \(the same commit as 1\.6\.1-rc2\)/);
   });
 
-  it("never exceeds the maximum number of test runs, whichever version introduced the change", () => {
-    fc.assert(
+  it("never exceeds the maximum number of test runs, whichever version introduced the change", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 60 }),
         fc.nat(),

@@ -284,8 +284,8 @@ describe("the judge, with generated facts", () => {
     judged.exitCode !== 0 ? 0 : standingOf(judged) === "passed" ? 2 : 1;
   const runs = { numRuns: 3000 };
 
-  it("never gives incomplete facts a better verdict than complete ones", () => {
-    fc.assert(
+  it("never gives incomplete facts a better verdict than complete ones", async () => {
+    await fc.assert(
       fc.property(world, policies, (real, policy) => {
         const [partial, whole] = [false, true].map((isComplete) =>
           judgeAttempt(observed(real, isComplete), policy),
@@ -296,8 +296,8 @@ describe("the judge, with generated facts", () => {
     );
   });
 
-  it("never gives a better verdict with --strict than without", () => {
-    fc.assert(
+  it("never gives a better verdict with --strict than without", async () => {
+    await fc.assert(
       fc.property(world, fc.boolean(), policies, (real, isComplete, policy) => {
         const facts = observed(real, isComplete);
         const [harsh, mild] = [true, false].map((flag) => judgeAttempt(facts, { ...policy, strict: flag }));
@@ -307,8 +307,8 @@ describe("the judge, with generated facts", () => {
     );
   });
 
-  it("calls an attempt untested only if it really was", () => {
-    fc.assert(
+  it("calls an attempt untested only if it really was", async () => {
+    await fc.assert(
       fc.property(world, policies, (real, policy) => {
         if (judgeAttempt(observed(real, false), policy).untested !== true) return;
         assert.equal(judgeAttempt(observed(real, true), policy).untested, true);

@@ -216,7 +216,7 @@ describe("any schedule", () => {
   it("stays within its limits, reports every cell once, and leaves no cluster", async () => {
     let startedAhead = 0;
     await fc.assert(
-      fc.asyncProperty(scripts, settings, async (all, chosen) => {
+      fc.property(scripts, settings, async (all, chosen) => {
         const { spans, results, error } = await simulate(all, chosen);
         const { slots, memory, clusters } = chosen.room;
         const of = (what: Span["what"]): Span[] => spans.filter((span) => span.what === what);
@@ -246,7 +246,7 @@ describe("any schedule", () => {
 
   it("gives the verdicts of a run that does not look ahead", () =>
     fc.assert(
-      fc.asyncProperty(scripts, settings, async (all, { room, retries, idle }) => {
+      fc.property(scripts, settings, async (all, { room, retries, idle }) => {
         const plain = all.map((one) => ({ ...one, overlap: "none" as const }));
         const [ours, theirs] = [all, plain].map((some) =>
           simulate(some, { room, retries, idle }).then(verdictsOf),

@@ -128,7 +128,7 @@ describe("a run on other machines", () => {
       failFast: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(script, { minLength: 1, maxLength: 8 }), settings, async (scripts, given) => {
+      fc.property(fc.array(script, { minLength: 1, maxLength: 8 }), settings, async (scripts, given) => {
         const run = await simulate(scripts, given);
         assert.equal(run.error, undefined);
         assert.deepEqual(run.results.map(({ index }) => index).sort(), [...scripts.keys()]);

@@ -80,8 +80,8 @@ describe("the --shard option", () => {
     }
   });
 
-  it("spreads the cells evenly over the shards, even when combined with --only", () => {
-    fc.assert(
+  it("spreads the cells evenly over the shards, even when combined with --only", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.constantFrom(...mesos, "*"), (count, glob) => {
         const only = [`mesos=${glob}`];
         const whole = chooseCells({ cells }, { only });

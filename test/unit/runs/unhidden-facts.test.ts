@@ -196,7 +196,7 @@ describe("a declared secret within an id or a name", () => {
       if (/^[qxzj]+$/.test(secret))
         assert.ok(plain.written.includes(secret) && !written.includes(secret), written);
     };
-    await fc.assert(fc.asyncProperty(withSecret, holds), { numRuns: 60 });
+    await fc.assert(fc.property(withSecret, holds), { numRuns: 60 });
   });
 });
 

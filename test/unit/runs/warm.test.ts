@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Parser } from "tar";
+import { entriesSync } from "tar";
 import { holdCluster } from "../../../core/records/holds/hold";
 import { warmStatus, writeWarm } from "../../../core/records/warm-record";
 import {
@@ -151,12 +151,11 @@ describe("uploadArchives", () => {
       { path: "/lib.so", content: "AP8=", base64: true },
     ];
     const archives = await uploadArchives({ containers: [{ name: "a", uploads }] } as unknown as ClusterPlan);
-    const files: unknown[] = [];
-    const parser = new Parser({
-      strict: true,
-      onReadEntry: (entry) => entry.on("data", (data: Buffer) => files.push([entry.path, entry.mode, data])),
-    });
-    await new Promise((resolve) => parser.on("end", resolve).end(archives.get("a") ?? Buffer.alloc(0)));
+    const files = Array.from(entriesSync(archives.get("a")!, { strict: true }), (entry) => [
+      entry.path,
+      entry.mode,
+      Buffer.from(entry.bytes()),
+    ]);
     assert.deepEqual(files, [
       [long.slice(1), 0o644, Buffer.from("grüße\n")],
       ["opt/program", 0o755, Buffer.alloc(512, "x")],

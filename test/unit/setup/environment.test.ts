@@ -254,9 +254,11 @@ describe("the Pulumi environment for a repository clone", () => {
 });
 
 describe("Node version check", () => {
-  it("rejects Node versions that cannot require() ES modules", () => {
-    for (const version of ["20.20.2", "22.11.0", "18.0.0"]) assert.ok(nodeProblem(version, ""), version);
-    for (const version of ["22.12.0", "24.0.0"]) assert.equal(nodeProblem(version, ""), undefined);
+  it("rejects Node versions that `engines` excludes", () => {
+    for (const version of ["8.17.0", "20.20.2", "24.21.0", "25.9.0"])
+      assert.ok(nodeProblem(version, ""), version);
+    for (const version of ["26.0.0", "100.0.0"]) assert.equal(nodeProblem(version, ""), undefined);
+    assert.deepEqual((load("package.json") as { engines: object }).engines, { node: ">=26" });
   });
 
   const pretend =
@@ -266,7 +268,7 @@ describe("Node version check", () => {
     using machine = new Machine();
     const { code, stderr } = await machine.node(["-e", `${pretend} require("./bin/program.js")`]);
     assert.equal(code, 1);
-    assert.match(stderr, /needs Node 22\.12 or newer, but this is Node 20\.20\.2\nuse bin\/pulumi, or/);
+    assert.match(stderr, /needs Node 26 or newer, but this is Node 20\.20\.2\nuse bin\/pulumi, or/);
   });
 
   it("stops the set-up on macOS before it downloads anything, if Node is too old", async () => {
@@ -281,7 +283,7 @@ describe("Node version check", () => {
       "state",
     ]);
     assert.equal(code, 3);
-    assert.match(stderr, /^set-up: this program needs Node 22\.12 or newer.*\ninstall a newer Node.*\n$/);
+    assert.match(stderr, /^set-up: this program needs Node 26 or newer.*\ninstall a newer Node.*\n$/);
   });
 
   it("explains the problem if the npm package is loaded by a Node that cannot require() ES modules", async () => {

@@ -27,27 +27,13 @@ export async function authFile(
   return JSON.stringify({ auths });
 }
 
-/** Node has `getCACertificates` only from 22.15 on, so an older one reads the usual files of Linux and macOS. */
-async function machineCertificates(): Promise<string[]> {
-  if (typeof getCACertificates === "function")
-    return [...getCACertificates("system"), ...getCACertificates("extra")];
-  const { SSL_CERT_FILE: own, NODE_EXTRA_CA_CERTS: extra = "" } = process.env;
-  const usual = [
-    "/etc/ssl/certs/ca-certificates.crt",
-    "/etc/pki/tls/certs/ca-bundle.crt",
-    "/etc/ssl/cert.pem",
-  ];
-  const files = [...(own === undefined ? usual : [own]), extra];
-  return Promise.all(files.map((file) => readFile(file, "utf8").catch(() => "")));
-}
-
 /**
  * Collects this machine's CA certificates and Docker's certificates for these registries, keyed by their path
  * in skopeo's folder.
  */
 export async function certificateFiles(hosts: readonly string[]): Promise<Record<string, string>> {
   const files: Record<string, string> = {
-    "authorities/machine.pem": (await machineCertificates()).join("\n"),
+    "authorities/machine.pem": [...getCACertificates("system"), ...getCACertificates("extra")].join("\n"),
   };
   // These are the certificate folders of a rootful engine, a rootless engine and Docker Desktop.
   for (const home of ["/etc/docker", path.join(os.homedir(), ".config", "docker"), clientConfigFolder()]) {

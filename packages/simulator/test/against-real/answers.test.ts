@@ -122,14 +122,12 @@ function valuesOf(value: unknown, path = ""): string[] {
 
 /** Ids and addresses are of the run. */
 function general(text: string): string {
-  return (
-    text
-      .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "UUID")
-      // Which agent registers first is chance.
-      .replaceAll(/UUID-S\d/g, "UUID-S…")
-      .replaceAll(/127\.0\.0\.1:\d+/g, "ADDRESS")
-      .replaceAll(/(flags\[\]\.value = )"(\d{5}|\/tmp\/simulator-\w+\/\d)"/g, "$1…")
-  );
+  return text
+    .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "UUID")
+    // Which agent registers first is chance.
+    .replaceAll(/UUID-S\d/g, "UUID-S…")
+    .replaceAll(/127\.0\.0\.1:\d+/g, "ADDRESS")
+    .replaceAll(/(flags\[\]\.value = )"(\d{5}|\/tmp\/simulator-\w+\/\d)"/g, "$1…");
 }
 
 function ask({ port }: Program, { on, method, path, headers, sent }: Request): Promise<Answer> {

@@ -62,7 +62,7 @@ describe("a simulated master that is sent any call that its messages allow", fun
   this.timeout(300_000);
 
   for (const tag of ["1.0.4", "1.4.3", "1.8.0", "1.11.0"]) {
-    it(`answers it, promises nothing twice and can still say what it knows (${tag})`, () => {
+    it(`answers it, promises nothing twice and can still say what it knows (${tag})`, async () => {
       const types = everyCall
         .filter(({ api, type }) => api === "master" && knowsCall("master", tag, type))
         .map(({ type }) => type)
@@ -73,7 +73,7 @@ describe("a simulated master that is sent any call that its messages allow", fun
         calls(tag, "master", types).map((call) => ({ to: "operator" as const, call })),
         calls(tag, "scheduler", scheduling).map((call) => ({ to: "scheduler" as const, call })),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(any, { minLength: 1, maxLength: 12 }), (all) => {
           const master = leadingMaster(tag);
           master.agents("cpus:4;mem:1024;disk:1000", "cpus(a):2;mem(a):512;cpus:1;mem:256;disk:100");

@@ -53,8 +53,8 @@ describe("a simulated cluster, whatever happens to it", function () {
   this.timeout(300_000);
 
   for (const tag of ["1.4.3", "1.8.0", "1.10.0", "1.11.0"]) {
-    it(`loses no resources and gives none twice (${tag})`, () => {
-      fc.assert(
+    it(`loses no resources and gives none twice (${tag})`, async () => {
+      await fc.assert(
         fc.property(fc.array(history, { minLength: 1, maxLength: 15 }), (steps) => {
           const world = new World(tag, ["cpus:4;mem:1024;disk:200", "cpus:4;mem:1024;disk:200"], {
             ...{ role: "r", principal: "p", checkpoint: true, failover_timeout: 1e6 },

@@ -93,8 +93,8 @@ const anyQuota = fc.record({ guarantee: fc.nat(6000), more: fc.nat(4000), limite
 const anyRule = fc.constantFrom<QuotaRule>("none", "whole agents", "guarantees", "limits");
 
 describe("the allocator", () => {
-  it("never gives more of an agent than it has free, whoever asks and whatever is promised", () => {
-    fc.assert(
+  it("never gives more of an agent than it has free, whoever asks and whatever is promised", async () => {
+    await fc.assert(
       fc.property(
         fc.array(free, { maxLength: 5 }),
         fc.array(wish, { maxLength: 5 }),
@@ -124,8 +124,8 @@ describe("the allocator", () => {
     );
   });
 
-  it("keeps roles within their limits, and what is promised free for those who wait for it", () => {
-    fc.assert(
+  it("keeps roles within their limits, and what is promised free for those who wait for it", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 8000 }), { minLength: 1, maxLength: 5 }),
         fc.nat(9000),

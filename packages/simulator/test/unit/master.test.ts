@@ -426,8 +426,8 @@ describe("accounting", () => {
     { maxLength: 60 },
   );
 
-  it("never oversells an agent, whatever frameworks and agents do", () => {
-    fc.assert(
+  it("never oversells an agent, whatever frameworks and agents do", async () => {
+    await fc.assert(
       fc.property(moves, (list) => {
         const master = leadingMaster();
         const agents = master.agents("cpus:1;mem:512", "cpus:2;mem:256", "cpus:3;mem:1024");

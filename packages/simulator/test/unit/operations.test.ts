@@ -235,8 +235,8 @@ describe("resources under random operations", () => {
   });
   const sharing = { ...named, capabilities: [{ type: "SHARED_RESOURCES" }] };
 
-  it("are never oversold: what is used and offered is within the agent's total, and the total stays what it was", () => {
-    fc.assert(
+  it("are never oversold: what is used and offered is within the agent's total, and the total stays what it was", async () => {
+    await fc.assert(
       fc.property(moves, (list) => {
         const { master, agentId } = scene("1.11.0", sharing);
         master.subscribe("d", { role: "r", checkpoint: true, ...sharing });

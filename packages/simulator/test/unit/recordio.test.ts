@@ -7,8 +7,8 @@ describe("RecordIO framing", () => {
     assert.equal(encodeRecord("é").toString(), "2\né");
   });
 
-  it("gives back the same records however the stream is cut", () => {
-    fc.assert(
+  it("gives back the same records however the stream is cut", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1, maxLength: 20 }),

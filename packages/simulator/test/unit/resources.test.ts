@@ -54,8 +54,8 @@ describe("resources of the simulated Mesos", () => {
     assert.deepEqual(sum, parseResources("cpus:1"));
   });
 
-  it("always contains what it adds, and has the rest left when that is taken away", () => {
-    fc.assert(
+  it("always contains what it adds, and has the rest left when that is taken away", async () => {
+    await fc.assert(
       fc.property(anyResources, anyResources, (a, b) => {
         const both = add(a, b);
         assert.ok(contains(both, a) && contains(both, b));

@@ -55,8 +55,8 @@ describe("the messages of the v1 APIs", () => {
     assert.throws(() => set.fromProtobuf("TaskID", Buffer.alloc(0)));
   });
 
-  it("says the same of a call whichever encoding it came in", () => {
-    fc.assert(
+  it("says the same of a call whichever encoding it came in", async () => {
+    await fc.assert(
       fc.property(
         fc.string(),
         fc.double({ noNaN: true, noDefaultInfinity: true }).map((n) => n + 0),
@@ -173,8 +173,8 @@ describe("the messages of the v1 APIs", () => {
     });
   });
 
-  it("takes any bytes for a call or refuses them in one sentence, and never more", () => {
-    fc.assert(
+  it("takes any bytes for a call or refuses them in one sentence, and never more", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
           protobuf.decode(set, "scheduler.Call", Buffer.from(bytes));

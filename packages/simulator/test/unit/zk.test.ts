@@ -37,9 +37,9 @@ describe("what masters write into ZooKeeper", () => {
     assert.ok(json("1.5.0").includes("capabilities"));
   });
 
-  it("can be read back from either form, whatever the address", () => {
+  it("can be read back from either form, whatever the address", async () => {
     const byte = fc.integer({ min: 0, max: 255 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(byte, byte, byte, byte), fc.integer({ min: 1, max: 65535 }), (bytes, port) => {
         const there = { ...info, ip: bytes.join("."), port };
         assert.deepEqual(decodeMasterInfo("json.info", encodeMasterInfo(there, "1.0.0")), there);

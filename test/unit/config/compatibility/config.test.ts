@@ -207,10 +207,10 @@ const clusters = fc.record(
 const runs = Number(process.env.ORACLE_RUNS ?? 500);
 
 describe("validation of random clusters", () => {
-  it("gives the same result for a cluster file, a stack config and a matrix cell", () => {
+  it("gives the same result for a cluster file, a stack config and a matrix cell", async () => {
     let read = 0;
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(clusters, (keys) => {
         const text = stringify(keys);
         const problems = (parse: () => unknown): number => {

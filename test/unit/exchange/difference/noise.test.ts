@@ -105,8 +105,8 @@ function play(
 }
 
 describe("what differs between any two runs", () => {
-  it("is never a difference", () => {
-    fc.assert(
+  it("is never a difference", async () => {
+    await fc.assert(
       fc.property(plans, chances, chances, (plan, one, other) => {
         const { outcome, findings } = listChanges(
           { exchange: play(plan, one) },
@@ -118,8 +118,8 @@ describe("what differs between any two runs", () => {
     );
   });
 
-  it("never hides a real difference, and neither does a harmless change of the release", () => {
-    fc.assert(
+  it("never hides a real difference, and neither does a harmless change of the release", async () => {
+    await fc.assert(
       fc.property(
         plans,
         chances,
@@ -141,8 +141,8 @@ describe("what differs between any two runs", () => {
 });
 
 describe("the alignment of two records", () => {
-  it("has every message once, and puts only messages of the same type side by side", () => {
-    fc.assert(
+  it("has every message once, and puts only messages of the same type side by side", async () => {
+    await fc.assert(
       fc.property(plans, chances, chances, (plan, one, other) => {
         const failed = play(plan, one);
         const passed = play(plan, other, "1.4.3");
@@ -179,7 +179,7 @@ describe("the alignment of two records", () => {
 });
 
 describe("bodies that no Mesos would send", () => {
-  it("do not break the comparison or the alignment", () => {
+  it("do not break the comparison or the alignment", async () => {
     const plan: Plan = { kinds: fates.map((fate) => ({ fate, count: 1 })), losesAgent: true };
     /** Replaces the value that lies `depth` levels down the last keys of a body. */
     const damage = (body: unknown, depth: number, junk: unknown): unknown => {
@@ -188,7 +188,7 @@ describe("bodies that no Mesos would send", () => {
       const copy = structuredClone(body) as Record<string, unknown>;
       return Object.assign(copy, { [key]: damage(copy[key], depth - 1, junk) });
     };
-    fc.assert(
+    await fc.assert(
       fc.property(
         chances,
         fc.jsonValue(),
