@@ -42,7 +42,7 @@ const ownPulumiHome = path.join(cacheDir, "pulumi-home");
  * The versions that the setup script installs. @pulumi/command is pinned to 1.2.1, because the higher version on npm
  * was published by mistake.
  */
-const versions = { pulumi: "3.259.0", docker: "5.2.0", command: "1.2.1" };
+const versions = { pulumi: "3.280.0", docker: "5.2.0", command: "1.2.1" };
 
 /**
  * The oldest user-installed Pulumi CLI that we accept. That version introduced `replaceWith` (pulumi/pulumi

@@ -65,6 +65,7 @@ const binaries = {
     module: path.join(__dirname, "resource-command"),
     package: ".",
     flags: ["-ldflags", "-s -w"],
+    slim: path.join(__dirname, "resource-command/adapted"),
   },
   clientV0: {
     name: "mesos-go-v0",

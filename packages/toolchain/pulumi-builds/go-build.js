@@ -40,8 +40,10 @@ const rarelyUsed = [
   "github.com/google/go-tpm/...",
   "github.com/hashicorp/terraform-plugin-framework/...",
   "github.com/moby/buildkit/...",
+  "github.com/pulumi/pulumi-cloud-sdk/...",
   "github.com/pulumi/pulumi/sdk/v3/go/pulumi",
   "github.com/uber/...",
+  "go.mongodb.org/...",
   "go.opentelemetry.io/...",
 ];
 
@@ -78,7 +80,7 @@ async function buildGoBinary(binary) {
   if (fs.existsSync(target)) return target;
   if ((await run(["go", "version"])).code !== 0) {
     throw new Precondition(`${binary.name} cannot be downloaded and there is no Go to build it with`, [
-      "https://go.dev/dl/   # install Go 1.26 or newer, then run the set-up again; or, if you have internet access,",
+      "https://go.dev/dl/   # install Go 1.27 or newer, then run the set-up again; or, if you have internet access,",
       "https://www.pulumi.com/docs/iac/download-install/   # install Pulumi, then run the set-up again",
     ]);
   }

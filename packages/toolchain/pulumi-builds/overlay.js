@@ -2,18 +2,28 @@
 // Generates the `go build -overlay` file for a slim build of large modules. parts/ holds our replacement
 // files for each module, and the overlay takes all other files from Go's module cache without copying them.
 "use strict";
+const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
+const { cacheDir } = require("../../../core/launch/layout");
 const { must } = require("../../../core/launch/run");
 
 /** Source files that the slim Pulumi build omits entirely: Pulumi Cloud commands and desktop key stores. */
 const leftOut = [
   /^cmd\/pulumi\/config\/config_env.*\.go$/,
-  /^cmd\/pulumi\/operations\/watch\.go$/,
   /^cmd\/pulumi\/plugin\/(plugin_run|rpc)\.go$/,
-  /^cmd\/pulumi\/stack\/stack_(drift|history_events|migrate|schedule|webhook).*\.go$/,
+  /^cmd\/pulumi\/stack\/stack_(drift|history_events|migrate|policy|schedule|webhook).*\.go$/,
   /^go\/common\/util\/securestore\/(keyring|probe_linux|tpm.*)\.go$/,
 ];
+
+/**
+ * Edits that make a module compile with our Pulumi SDK, in which the `All` of a property's map or array returns an
+ * iterator instead of being one. They are not part of a binary's cache key.
+ * @type {Record<string, (source: string) => string>}
+ */
+const adaptations = {
+  "github.com/pulumi/pulumi-go-provider": (source) => source.replace(/(\brange .*\.All) \{$/gm, "$1() {"),
+};
 
 /**
  * Writes the overlay file that tells `go build` which upstream sources to replace.
@@ -38,6 +48,10 @@ async function writeOverlay(file, folder, restored = [], additions = undefined) 
     const original = originals.find(({ Path }) => Path === module);
     if (original === undefined) throw new Error(`${folder}/originals/go.mod does not name ${module}`);
     add(Replace, original.Dir, ours, "");
+    const edit = adaptations[original.Path];
+    if (edit !== undefined)
+      for (const [target, source] of Object.entries(Replace))
+        if (target.startsWith(ours + path.sep) && target.endsWith(".go")) Replace[target] = edited(source, edit);
     for (const one of restored.filter((inside) => fs.existsSync(path.join(ours, inside))))
       for (const source of fs
         .readdirSync(path.join(original.Dir, one))
@@ -72,6 +86,23 @@ function add(list, original, ours, folder) {
       if (!fs.existsSync(path.join(ours, name))) list[path.join(ours, name)] = path.join(original, name);
     }
   }
+}
+
+/**
+ * Returns the path of an edited copy of a file, or the file's own if the edit changes nothing.
+ * @param {string} file
+ * @param {(source: string) => string} edit
+ */
+function edited(file, edit) {
+  const before = fs.readFileSync(file, "utf8");
+  const after = edit(before);
+  if (after === before) return file;
+  const hash = crypto.createHash("sha256").update(after).digest("hex").slice(0, 16);
+  const copy = path.join(cacheDir, "go", "adapted", `${hash}.go`);
+  fs.mkdirSync(path.dirname(copy), { recursive: true });
+  fs.writeFileSync(`${copy}.${process.pid}`, after);
+  fs.renameSync(`${copy}.${process.pid}`, copy);
+  return copy;
 }
 
 module.exports = { writeOverlay };

@@ -29,7 +29,7 @@ async function requireGo(obstacle, remedies) {
   if ((await run(["go", "version"])).code === 0) return;
   throw new Precondition(obstacle, [
     ...remedies,
-    "https://go.dev/dl/   # or install Go 1.26 or newer: the set-up then builds it instead",
+    "https://go.dev/dl/   # or install Go 1.27 or newer: the set-up then builds it instead",
   ]);
 }
 

@@ -98,7 +98,7 @@ async function suitablePulumi(onProgress, pinned) {
 
 /**
  * Returns a folder whose bin/ is the given one, because the Automation API looks for the CLI only there. GitHub's
- * pulumi/actions installs it in a folder such as `3.259.0/x64`, which gets a link in our cache.
+ * pulumi/actions installs it in a folder such as `3.280.0/x64`, which gets a link in our cache.
  * @param {string} bin
  */
 function rootOf(bin) {

@@ -6,6 +6,7 @@ const os = require("node:os");
 const path = require("node:path");
 const { root, nodeBinary } = require("../../../core/launch/layout");
 const { goSettings } = require("../pulumi-builds/go-build");
+const { writeOverlay } = require("../pulumi-builds/overlay");
 const { countsIn } = require("./counts");
 const { mostProcesses } = require("./clusters");
 
@@ -163,12 +164,25 @@ async function mocha({ run, grep, stream }, files, { tag, env, hours = 1 }, isUn
   }
 }
 
-/** Runs the tests of a Go module. @param {Context} context @param {string} folder @returns {Job} */
+/**
+ * Runs the tests of a Go module, whose adapted/ folder describes its overlay.
+ * @param {Context} context @param {string} folder @returns {Job}
+ */
 function goTests({ run }, folder) {
+  const goTest = async () => {
+    const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "go-tests-"));
+    try {
+      const overlay = path.join(scratch, "overlay.json");
+      await writeOverlay(overlay, path.join(root, folder, "adapted"));
+      const flags = [...goSettings.words, "-overlay", overlay, "-json", "-count=1", "-timeout=10m"];
+      const options = { cwd: path.join(root, folder), env: goSettings.env, timeout: 900 };
+      return await run(["go", "test", ...flags, "./..."], options);
+    } finally {
+      fs.rmSync(scratch, { recursive: true, force: true });
+    }
+  };
   const work = async () => {
-    const command = ["go", "test", ...goSettings.words, "-json", "-count=1", "-timeout=10m", "./..."];
-    const options = { cwd: path.join(root, folder), env: goSettings.env, timeout: 900 };
-    const { code, stdout, stderr } = await run(command, options);
+    const { code, stdout, stderr } = await goTest();
     const events = stdout.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
     const ended = (/** @type {string} */ action) => events.filter((e) => e.Test && e.Action === action);
     const failed = ended("fail");

@@ -35,7 +35,7 @@ const machine: Machine = {
   client: "20.10.24",
   engine,
   noEngine: undefined,
-  pulumi: "3.259.0",
+  pulumi: "3.280.0",
   // The plugin versions that this package's SDKs require.
   plugins: Object.fromEntries(
     ["docker", "command", "gcp", "tls"].map((name) => [name, [dependencies[`@pulumi/${name}`] ?? ""]]),

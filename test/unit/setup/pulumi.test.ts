@@ -123,10 +123,10 @@ describe("Pulumi setup", () => {
   });
 
   it("uses the CLI that pulumi/actions puts first on PATH, in a folder that is not called bin", async () => {
-    const pinned = path.join(machine.make("tools/pulumi/3.259.0"), "x64");
-    cpSync(pulumi("pinned", "v3.259.0"), pinned, { recursive: true });
+    const pinned = path.join(machine.make("tools/pulumi/3.280.0"), "x64");
+    cpSync(pulumi("pinned", "v3.280.0"), pinned, { recursive: true });
     const PATH = [pinned, pulumi("runner", "v3.280.0"), machine.bin].join(":");
-    assert.equal((await provide({ PATH })).stdout, `using Pulumi v3.259.0 in ${realpathSync(pinned)}\n`);
+    assert.equal((await provide({ PATH })).stdout, `using Pulumi v3.280.0 in ${realpathSync(pinned)}\n`);
     assert.equal((await provide({ PATH })).code, 0);
     assert.equal(realpathSync(path.join(decision().pulumiRoot, "bin")), realpathSync(pinned));
   });

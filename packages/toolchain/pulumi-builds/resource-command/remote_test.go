@@ -128,14 +128,14 @@ func TestRemoteSecretsAreMarked(t *testing.T) {
 	checked := e.check(remoteCommand, inputs)
 	for _, m := range []property.Map{checked, e.preview(remoteCommand, inputs), e.create(remoteCommand, inputs).state} {
 		connection := m.Get("connection")
-		equal(t, "connection is secret", connection.Secret(), true)
+		equal(t, "connection is secret", connection.IsSecret(), true)
 		for _, name := range []string{"password", "privateKey"} {
-			equal(t, name+" is secret by itself", connection.AsMap().Get(name).Secret(), true)
+			equal(t, name+" is secret by itself", connection.AsMap().Get(name).IsSecret(), true)
 		}
-		equal(t, "stdin is secret", m.Get("stdin").Secret(), true)
-		equal(t, "create is secret", m.Get("create").Secret(), false)
+		equal(t, "stdin is secret", m.Get("stdin").IsSecret(), true)
+		equal(t, "create is secret", m.Get("create").IsSecret(), false)
 	}
-	equal(t, "stdout is secret", e.create(remoteCommand, inputs).state.Get("stdout").Secret(), false)
+	equal(t, "stdout is secret", e.create(remoteCommand, inputs).state.Get("stdout").IsSecret(), false)
 }
 
 func TestRemoteConnectionDefaults(t *testing.T) {

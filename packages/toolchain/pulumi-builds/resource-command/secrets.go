@@ -45,7 +45,7 @@ var credentials = map[string]bool{"password": true, "privateKey": true, "private
 func secretsOf(properties ...property.Map) output.Redactor {
 	var found []string
 	for _, m := range properties {
-		for name, value := range m.All {
+		for name, value := range m.All() {
 			if name == "connection" {
 				found = credentialsIn(value, found)
 			} else {
@@ -58,16 +58,16 @@ func secretsOf(properties ...property.Map) output.Redactor {
 
 // secretStrings appends all strings in a value that are secret, or in something that is.
 func secretStrings(value property.Value, inSecret bool, found []string) []string {
-	inSecret = inSecret || value.Secret()
+	inSecret = inSecret || value.IsSecret()
 	switch {
 	case value.IsString() && inSecret:
 		found = append(found, value.AsString())
 	case value.IsArray():
-		for _, element := range value.AsArray().All {
+		for _, element := range value.AsArray().All() {
 			found = secretStrings(element, inSecret, found)
 		}
 	case value.IsMap():
-		for _, element := range value.AsMap().All {
+		for _, element := range value.AsMap().All() {
 			found = secretStrings(element, inSecret, found)
 		}
 	}
@@ -78,7 +78,7 @@ func credentialsIn(connection property.Value, found []string) []string {
 	if !connection.IsMap() {
 		return found
 	}
-	for name, value := range connection.AsMap().All {
+	for name, value := range connection.AsMap().All() {
 		if credentials[name] {
 			found = secretStrings(value, true, found)
 		} else {

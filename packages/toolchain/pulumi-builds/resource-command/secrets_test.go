@@ -19,16 +19,16 @@ func TestLocalSecretsAreMarked(t *testing.T) {
 		e.check(localCommand, inputs), e.preview(localCommand, inputs), e.create(localCommand, inputs).state,
 		e.update(e.create(localCommand, inputs), inputs).state,
 	} {
-		equal(t, "stdin is secret", m.Get("stdin").Secret(), true)
-		equal(t, "TOKEN is secret", m.Get("environment").AsMap().Get("TOKEN").Secret(), true)
-		equal(t, "NAME is secret", m.Get("environment").AsMap().Get("NAME").Secret(), false)
-		equal(t, "the first trigger is secret", m.Get("triggers").AsArray().Get(0).Secret(), true)
-		equal(t, "create is secret", m.Get("create").Secret(), false)
+		equal(t, "stdin is secret", m.Get("stdin").IsSecret(), true)
+		equal(t, "TOKEN is secret", m.Get("environment").AsMap().Get("TOKEN").IsSecret(), true)
+		equal(t, "NAME is secret", m.Get("environment").AsMap().Get("NAME").IsSecret(), false)
+		equal(t, "the first trigger is secret", m.Get("triggers").AsArray().Get(0).IsSecret(), true)
+		equal(t, "create is secret", m.Get("create").IsSecret(), false)
 	}
 	whole := e.create(localCommand, values{"create": secret("echo hi"), "environment": secret(values{"A": "b"})}).state
-	equal(t, "create is secret", whole.Get("create").Secret(), true)
-	equal(t, "environment is secret", whole.Get("environment").Secret(), true)
-	equal(t, "stdout is secret", whole.Get("stdout").Secret(), false)
+	equal(t, "create is secret", whole.Get("create").IsSecret(), true)
+	equal(t, "environment is secret", whole.Get("environment").IsSecret(), true)
+	equal(t, "stdout is secret", whole.Get("stdout").IsSecret(), false)
 }
 
 func TestLocalSecretsAreNotArguments(t *testing.T) {

@@ -53,7 +53,11 @@ func command() *cobra.Command {
 		Version:       version.Version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
-		PersistentPreRunE: func(*cobra.Command, []string) error {
+		PersistentPreRunE: func(invoked *cobra.Command, _ []string) error {
+			// Commands that edit a state record their name and flags in it.
+			var given []string
+			invoked.Flags().Visit(func(flag *pflag.Flag) { given = append(given, "--"+flag.Name) })
+			invoked.SetContext(cmd.ContextWithInvokedCommand(invoked.Context(), invoked.CommandPath(), given))
 			if err := cmdutil.SetGlobalColorization(color); err != nil {
 				return err
 			}
@@ -84,8 +88,9 @@ func command() *cobra.Command {
 	flags.IntVarP(&verbose, "verbose", "v", 0, "How much is logged; more than 3 is a lot")
 	flags.StringVar(&ignored, "tracing", "", "Accepted and ignored")
 
+	// The nil arguments turn off the hints about Pulumi's products.
 	root.AddCommand(
-		operations.NewUpCmd(), operations.NewPreviewCmd(), operations.NewRefreshCmd(), operations.NewDestroyCmd(),
+		operations.NewUpCmd(nil), operations.NewPreviewCmd(nil), operations.NewRefreshCmd(nil), operations.NewDestroyCmd(nil),
 		cancel.NewCancelCmd(workspace.Instance), config.NewConfigCmd(workspace.Instance), stack.NewStackCmd(),
 		state.NewStateCmd(), plugin.NewPluginCmd(), pulumiVersion.NewVersionCmd(),
 		whoami.NewWhoAmICmd(workspace.Instance, cmdBackend.DefaultLoginManager),

@@ -29,12 +29,23 @@ type (
 		StackIdentifier() client.StackIdentifier
 	}
 	LoginManager struct{}
+	ClientSource struct{}
 )
 
 var ErrUnauthorized = errors.New("this Pulumi CLI keeps state in files only: set PULUMI_BACKEND_URL to a file:// address, " +
 	"or run node packages/toolchain/setup.js --full-pulumi for one that can do more")
 
 func NewLoginManager() LoginManager { return LoginManager{} }
+
+func NewLoginManagerWithCredentials(any) LoginManager { return LoginManager{} }
+
+func NewClientSource(...any) *ClientSource { return &ClientSource{} }
+
+func (*ClientSource) ClientForURL(context.Context, string, bool) (*client.Client, error) {
+	return nil, ErrUnauthorized
+}
+
+func ContextWithoutAgentSignup(ctx context.Context) context.Context { return ctx }
 
 func (LoginManager) Current(context.Context, string, bool, bool) (*workspace.Account, error) {
 	return nil, ErrUnauthorized
@@ -52,10 +63,10 @@ func (LoginManager) LoginWithOIDCToken(
 	return nil, ErrUnauthorized
 }
 
-func New(context.Context, diag.Sink, string, *workspace.Project, bool) (Backend, error) {
+func New(context.Context, diag.Sink, string, *workspace.Project, bool, *ClientSource) (Backend, error) {
 	return nil, ErrUnauthorized
 }
 
 func ValueOrDefaultURL(_ pkgWorkspace.Context, url string) string { return url }
 
-func WelcomeUser(display.Options, string) {}
+func WelcomeUser(display.Options, string, bool) {}

@@ -1,0 +1,3 @@
+module github.com/pulumi/pulumi-go-provider
+
+go 1.27
