@@ -1,6 +1,6 @@
 module example.com/mesos-go-framework
 
-go 1.26.0
+go 1.27
 
 require github.com/mesos/mesos-go v0.0.11
 
