@@ -51,7 +51,8 @@ async function writeOverlay(file, folder, restored = [], additions = undefined) 
     const edit = adaptations[original.Path];
     if (edit !== undefined)
       for (const [target, source] of Object.entries(Replace))
-        if (target.startsWith(ours + path.sep) && target.endsWith(".go")) Replace[target] = edited(source, edit);
+        if (target.startsWith(ours + path.sep) && target.endsWith(".go"))
+          Replace[target] = edited(source, edit);
     for (const one of restored.filter((inside) => fs.existsSync(path.join(ours, inside))))
       for (const source of fs
         .readdirSync(path.join(original.Dir, one))
