@@ -167,7 +167,7 @@ function pluginVariables(): Record<string, string> {
     if (name !== undefined) link(plugin, { [file]: path.join(own, "plugins", plugin, file) });
   }
   for (const [name, version, provider] of [
-    ["gcp", "9.37.0", "terraform-provider-google"],
+    ["gcp", "10.1.0", "terraform-provider-google"],
     ["tls", "5.6.1", "terraform-provider-tls"],
   ] as const) {
     const [binary = ""] = globSync(path.join(tools.providers, "**", `${provider}_v*`));

@@ -39,8 +39,9 @@ func main() {
 	flags.StringVar(&color, "color", "auto", "Colour the output: always, never, raw or auto")
 	flags.BoolVarP(&cmdutil.FullyQualifyStackNames, "fully-qualify-stack-names", "Q", false, "Show full stack names")
 	flags.BoolVar(&cmdutil.DisableInteractive, "non-interactive", false, "Ask nothing")
+	// The nil arguments turn off the hints about Pulumi's products.
 	root.AddCommand(
-		operations.NewUpCmd(), operations.NewPreviewCmd(), operations.NewRefreshCmd(), operations.NewDestroyCmd(),
+		operations.NewUpCmd(nil), operations.NewPreviewCmd(nil), operations.NewRefreshCmd(nil), operations.NewDestroyCmd(nil),
 		cancel.NewCancelCmd(workspace.Instance), config.NewConfigCmd(workspace.Instance), stack.NewStackCmd(),
 		state.NewStateCmd(), plugin.NewPluginCmd(), version.NewVersionCmd(),
 		whoami.NewWhoAmICmd(workspace.Instance, cmdBackend.DefaultLoginManager),

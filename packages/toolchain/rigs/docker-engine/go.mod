@@ -1,6 +1,6 @@
 module mesos-matrix.invalid/toolchain/docker-engine
 
-go 1.26.3
+go 1.27
 
 require (
 	cloud.google.com/go v0.123.0 // indirect

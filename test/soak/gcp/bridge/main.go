@@ -30,7 +30,7 @@ import (
 var plugins = map[string]tfbridge.ProviderInfo{
 	"gcp": {
 		Name:    "google",
-		Version: "9.37.0",
+		Version: "10.1.0",
 		Resources: map[string]*tfbridge.ResourceInfo{
 			"google_compute_firewall":   {Tok: "gcp:compute/firewall:Firewall"},
 			"google_compute_instance":   {Tok: "gcp:compute/instance:Instance"},

@@ -1,3 +1,3 @@
 module github.com/pulumi/pulumi-terraform-bridge/v3
 
-go 1.25.11
+go 1.27
