@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 
-	"github.com/gogo/protobuf/proto"
 	mesos "github.com/mesos/mesos-go/api/v0/mesosproto"
 	"github.com/mesos/mesos-go/api/v0/mesosutil"
 	"github.com/mesos/mesos-go/api/v0/scheduler"
@@ -28,7 +27,7 @@ func main() {
 	f := &framework{}
 	driver, err := scheduler.NewMesosSchedulerDriver(scheduler.DriverConfig{
 		Scheduler: f,
-		Framework: &mesos.FrameworkInfo{User: proto.String("root"), Name: proto.String("mesos-go-v0")},
+		Framework: &mesos.FrameworkInfo{User: new("root"), Name: new("mesos-go-v0")},
 		Master:    master,
 		// The master opens connections to the framework.
 		BindingAddress:   net.ParseIP(own),
@@ -49,10 +48,10 @@ func (f *framework) ResourceOffers(driver scheduler.SchedulerDriver, offers []*m
 		for ; f.launched < wanted; f.launched++ {
 			name := fmt.Sprintf("task-%d", f.launched+1)
 			tasks = append(tasks, &mesos.TaskInfo{
-				Name:    proto.String(name),
+				Name:    new(name),
 				TaskId:  mesosutil.NewTaskID(name),
 				SlaveId: offer.SlaveId,
-				Command: &mesos.CommandInfo{Value: proto.String("echo hello")},
+				Command: &mesos.CommandInfo{Value: new("echo hello")},
 				Resources: []*mesos.Resource{
 					mesosutil.NewScalarResource("cpus", 0.1),
 					mesosutil.NewScalarResource("mem", 32),
