@@ -174,6 +174,9 @@ function goTests({ run }, folder) {
     try {
       const overlay = path.join(scratch, "overlay.json");
       await writeOverlay(overlay, path.join(root, folder, "adapted"));
+      // `go test` runs `go vet` in each package's folder, which must exist outside the overlay too.
+      for (const file of Object.keys(JSON.parse(fs.readFileSync(overlay, "utf8")).Replace))
+        if (file.endsWith(".go")) fs.mkdirSync(path.dirname(file), { recursive: true });
       const flags = [...goSettings.words, "-overlay", overlay, "-json", "-count=1", "-timeout=10m"];
       const options = { cwd: path.join(root, folder), env: goSettings.env, timeout: 900 };
       return await run(["go", "test", ...flags, "./..."], options);

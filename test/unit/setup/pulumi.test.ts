@@ -114,7 +114,7 @@ describe("Pulumi setup", () => {
   });
 
   it("skips a newer CLI with --pinned-pulumi", async () => {
-    const PATH = [pulumi("runner", "v3.280.0"), pulumi("pinned", `v${versions.pulumi}`), machine.bin].join(
+    const PATH = [pulumi("runner", "v3.300.0"), pulumi("pinned", `v${versions.pulumi}`), machine.bin].join(
       ":",
     );
     const code = `process.argv = ["", "", "--only=pulumi", "--pinned-pulumi"]; require("./packages/toolchain/setup");`;
