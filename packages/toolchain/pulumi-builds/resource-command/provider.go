@@ -3,7 +3,6 @@ package main
 import (
 	p "github.com/pulumi/pulumi-go-provider"
 	"github.com/pulumi/pulumi-go-provider/infer"
-	"github.com/pulumi/pulumi-go-provider/middleware/schema"
 
 	"mesos-matrix.invalid/toolchain/resource-command/local"
 	"mesos-matrix.invalid/toolchain/resource-command/remote"
@@ -19,11 +18,9 @@ const (
 func newProvider() p.Provider {
 	dialer := &remote.Dialer{}
 	return hideSecrets(replaceOnTriggers(infer.Provider(infer.Options{
-		Metadata: schema.Metadata{
-			DisplayName: "Command",
-			Description: "Runs commands here and over ssh: a stand-in for the plugin of @pulumi/command.",
-			License:     "Apache-2.0",
-		},
+		DisplayName: "Command",
+		Description: "Runs commands here and over ssh: a stand-in for the plugin of @pulumi/command.",
+		License:     "Apache-2.0",
 		Resources: []infer.InferredResource{
 			infer.Resource(&local.Command{}),
 			infer.Resource(&remote.Command{Dialer: dialer}),
