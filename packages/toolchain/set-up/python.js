@@ -4,17 +4,19 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir } = require("../../../core/launch/layout");
+const { cacheDir, root } = require("../../../core/launch/layout");
 const { run, must } = require("../../../core/launch/run");
 const debian = require("./debian");
 
 /**
- * Returns the cache path of the virtual environment for a requirements file.
+ * Returns the cache path of the virtual environment for a requirements file. An environment keeps the interpreter that
+ * made it, so the path also depends on the project's version of Python.
  * @param {string} name @param {string} requirements the path of the requirements file
  */
 function pythonPath(name, requirements) {
   const hash = crypto.createHash("sha256").update(fs.readFileSync(requirements)).digest("hex").slice(0, 16);
-  return path.join(cacheDir, "python", `${name}-${hash}`);
+  const version = fs.readFileSync(path.join(root, ".python-version"), "utf8").trim();
+  return path.join(cacheDir, "python", `${name}-${version}-${hash}`);
 }
 
 /**
@@ -35,10 +37,12 @@ const pythonPresent = (target) => fs.existsSync(completionMarker(target));
  */
 async function makePython(target, requirements, what) {
   if (pythonPresent(target)) return;
-  const make = () => run(["python3", "-m", "venv", "--clear", target], { timeout: 300 });
-  if ((await make()).code !== 0) {
+  const venv = ["python3", "-m", "venv", "--clear", target];
+  // Version managers look for .python-version in the working folder.
+  const options = { cwd: root, timeout: 300 };
+  if ((await run(venv, options)).code !== 0) {
     await debian.install(["python3-venv"], `${what} needs Python 3 with venv`);
-    await must(["python3", "-m", "venv", "--clear", target], { timeout: 300 });
+    await must(venv, options);
   }
   const pinned = ["--no-deps", "--only-binary", ":all:", "-r", requirements];
   await must([path.join(target, "bin", "pip"), "install", "--quiet", ...pinned], { timeout: 600 });

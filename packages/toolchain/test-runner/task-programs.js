@@ -33,8 +33,8 @@ async function checkTaskPrograms(run) {
     const { code, stdout, stderr } = await run([python, ...argv], { cwd: folder, env, timeout: 300 });
     if (code !== 0) reasons.push(`${argv.slice(1).join(" ")}\n${stdout}${stderr}`);
   }
-  // Run the unit tests with the system Python and no extra packages, as in the image.
-  const tests = ["python3", "-m", "unittest", "discover", "tests"];
+  // Run the unit tests with the system's Python and no extra packages, as in the image. The one on PATH is newer.
+  const tests = ["/usr/bin/python3", "-m", "unittest", "discover", "tests"];
   const { code, stdout, stderr } = await run(tests, { cwd: folder, env, timeout: 600 });
   const ran = Number(stderr.match(/^Ran (\d+) tests?/m)?.[1] ?? 0);
   const failed = [...stderr.matchAll(/^(?:FAIL|ERROR): .*(?:\n(?!=====).*)*/gm)].map(([text]) => text);
