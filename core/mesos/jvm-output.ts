@@ -1,4 +1,4 @@
-// The patterns are from HotSpot 8 and 17, and from the launcher's messages in openjdk/jdk src/java.base/share/native/libjli/emessages.h.
+// The patterns are from HotSpot 8, 17 and 25, and from the launcher's messages in openjdk/jdk src/java.base/share/native/libjli/emessages.h.
 
 /** Lines that a JVM prints before or after its reason for not starting, whatever that reason is. */
 const boilerplate: readonly RegExp[] = [
@@ -7,6 +7,10 @@ const boilerplate: readonly RegExp[] = [
   /^The specified size exceeds the maximum representable size\.\s*$/,
   /^(?:NOTE: )?Picked up \w*JAVA_\w*OPTIONS: /,
   / VM warning: (?:[Ii]gnoring option|Options? .* deprecated)/,
+  // Java 25 warns about the Mesos jar, which loads libmesos, and about its protobuf, which uses sun.misc.Unsafe.
+  /^WARNING: A (?:restricted|terminally deprecated) method in \S+ has been called\s*$/,
+  /^WARNING: \S+::\w+ (?:has been called by |will be removed in a future release)/,
+  /^WARNING: (?:Use --enable-native-access=|Restricted methods will be blocked |Please consider reporting this to the maintainers of )/,
 ];
 
 /** The first line of the summary that a crashing JVM prints. The reason follows it, and then where to find more. */

@@ -69,7 +69,7 @@ describe("a JVM that fails", () => {
   const noMemory =
     "# Native memory allocation (mmap) failed to map 322122547200 bytes for committing reserved memory.";
   const smallStack = "The Java thread stack size specified is too small. Specify at least 136k";
-  // These are the outputs of OpenJDK 8 and 17.
+  // These are the outputs of OpenJDK 8, 17 and 25.
   const failures: readonly { reason: string; stderr: string[]; stdout?: string[] }[] = [
     { reason: unknown, stderr: [unknown, "Did you mean '(+/-)UseG1GC'?", ...closing] },
     { reason: unknown, stderr: [unknown, `Did you mean '(+/-)UseG1GC'? ${closing.join("\n")}`] },
@@ -93,6 +93,20 @@ describe("a JVM that fails", () => {
         "# An error report file with more information is saved as:",
         "# /tmp/hs_err_pid19036.log",
       ],
+    },
+    {
+      reason: "the range is empty",
+      stderr: [
+        "WARNING: A terminally deprecated method in sun.misc.Unsafe has been called",
+        "WARNING: sun.misc.Unsafe::arrayBaseOffset has been called by com.google.protobuf.UnsafeUtil$MemoryAccessor (file:/app/protobuf-java-3.5.0.jar)",
+        "WARNING: Please consider reporting this to the maintainers of class com.google.protobuf.UnsafeUtil$MemoryAccessor",
+        "WARNING: sun.misc.Unsafe::arrayBaseOffset will be removed in a future release",
+        "WARNING: A restricted method in java.lang.System has been called",
+        "WARNING: java.lang.System::loadLibrary has been called by Main in an unnamed module (file:/app/)",
+        "WARNING: Use --enable-native-access=ALL-UNNAMED to avoid a warning for callers in this module",
+        "WARNING: Restricted methods will be blocked in a future release unless native access is enabled",
+      ],
+      stdout: ["the range is empty"],
     },
   ];
 
