@@ -1,8 +1,8 @@
 //! Runs three tasks through the crate mesos; exits with 0 when all have finished.
-extern crate mesos;
 
-use mesos::proto::*;
-use mesos::{run_protobuf_scheduler, util, ProtobufCallbackRouter, Scheduler, SchedulerClient, SchedulerConf};
+// This brings in a module that is also called mesos, so the crate needs the leading colons.
+use ::mesos::proto::*;
+use ::mesos::{ProtobufCallbackRouter, Scheduler, SchedulerClient, SchedulerConf, run_protobuf_scheduler, util};
 use std::{env, process};
 
 const WANTED: usize = 3;
@@ -28,9 +28,9 @@ impl Scheduler for Framework {
         let ids = offers.iter().map(|offer| offer.get_id().clone()).collect();
         let answer = if tasks.is_empty() { client.decline(ids, None) } else { client.launch(ids, tasks, None) };
         match answer {
-            Ok(ref response) if response.status.is_success() => {}
+            Ok(response) if response.status.is_success() => {}
             Ok(response) => end(&format!("the master answers {}", response.status)),
-            Err(error) => end(&format!("{:?}", error)),
+            Err(error) => end(&format!("{error:?}")),
         }
     }
 
@@ -61,18 +61,17 @@ impl Scheduler for Framework {
     fn disconnected(&mut self) {}
 }
 
-fn end(why: &str) {
-    eprintln!("{}", why);
+fn end(why: &str) -> ! {
+    eprintln!("{why}");
     process::exit(1);
 }
 
 fn main() {
-    let master = match env::var("MESOS_MATRIX_MASTER") {
-        Ok(master) => master,
-        Err(_) => return end("MESOS_MATRIX_MASTER is not set: run this through mesos-matrix"),
+    let Ok(master) = env::var("MESOS_MATRIX_MASTER") else {
+        end("MESOS_MATRIX_MASTER is not set: run this through mesos-matrix")
     };
     let conf = SchedulerConf {
-        master_url: format!("http://{}", master),
+        master_url: format!("http://{master}"),
         user: "root".to_string(),
         name: "mesos-rust".to_string(),
         framework_timeout: 0f64,
