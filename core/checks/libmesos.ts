@@ -35,7 +35,7 @@ export interface TestPlace {
 export class LibmesosError extends PreconditionError {}
 
 const useTestImage =
-  "run the test from a matrix file with test.image, such as maven:3-eclipse-temurin-17, or remove libmesos if it only uses HTTP";
+  "run the test from a matrix file with test.image, such as maven:3-eclipse-temurin-25, or remove libmesos if it only uses HTTP";
 
 /**
  * Fetches libmesos for a test, and checks that it loads in the test's environment before any cluster is

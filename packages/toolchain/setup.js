@@ -158,6 +158,12 @@ const steps = [
     byNameOnly: true,
   },
   {
+    name: "java-17",
+    why: "Java 17, for the example on Spark 3.5",
+    ...buildTools.toolStep("java-17"),
+    byNameOnly: true,
+  },
+  {
     name: "old-java",
     why: "a Java that crashes on a current kernel, to test ZooKeeper's flags",
     ...buildTools.toolStep("old-java"),

@@ -7,11 +7,12 @@ import type { RunReport } from "../../automation/report/run-report";
 import { loadMatrixFile } from "../../core/config/files/load";
 import { resolveImages } from "../../core/images/resolve";
 import { withCompose } from "../helpers/compose-project";
-import { cli, type Ended, quietOptions, root, type Running, start } from "../helpers/harness";
+import { cli, type Ended, quietOptions, root, type Running, start, succeeds } from "../helpers/harness";
 import { needsClusters, needsLab } from "../helpers/needs";
 import { useScratch } from "../helpers/scratch";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines";
+import { finish } from "../lab/run";
 import { matrixFile } from "../helpers/matrix-file";
 
 needsLab.and(needsClusters(4)).describe("an example on three other machines", function () {
@@ -106,17 +107,15 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
     await preload(lab, agents);
     // No registry is at hand, so an agent's image and this machine's Maven stand in for the image maven:3.
     const matrix = parse(readFileSync(file, "utf8")) as { test: { build: string[]; command: string[] } };
+    const maven = await succeeds(finish(["mvn", "--batch-mode", "--version"]));
     const repository = `-Dmaven.repo.local=${project}/repository`;
     const test = {
       ...matrix.test,
       image: agents[0]!.reference,
-      mounts: ["/usr/share/maven", "/usr/share/java", "/etc/maven"].map((source) => ({
-        source,
-        target: source,
-      })),
+      mounts: [{ source: /^Maven home: (.*)/m.exec(maven)![1]!, target: "/opt/maven" }],
       // A run of no tests downloads what the real one needs.
       build: [...matrix.test.build, repository, "surefire:test", "-Dgroups=none"],
-      command: ["env", "/usr/share/maven/bin/mvn", ...matrix.test.command.slice(1), repository, "--offline"],
+      command: ["env", "/opt/maven/bin/mvn", ...matrix.test.command.slice(1), repository, "--offline"],
     };
     await compare(
       [scratch.file("java.yaml", JSON.stringify({ ...matrix, axes: { mesos: versions }, test }))],

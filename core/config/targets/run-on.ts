@@ -106,7 +106,7 @@ function obstacles({ cells, test }: MatrixSpec): Omit<Problem, "place">[] {
         clusters.some(({ libmesos, containers }) => libmesos !== undefined && containers === undefined),
       path: "cluster.libmesos",
       message: "masters on another machine cannot connect back to a libmesos scheduler on this one",
-      remedy: "set test.image, such as maven:3-eclipse-temurin-17, so that the test runs beside its cluster",
+      remedy: "set test.image, such as maven:3-eclipse-temurin-25, so that the test runs beside its cluster",
     },
     {
       applies: runsHere && mentionsHostIp([test.command, test.env]),

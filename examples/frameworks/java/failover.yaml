@@ -7,7 +7,7 @@ name: java-failover
 cluster:
   mesos: { image: apache }
   masters: { count: 3 }
-  agents: [{ java: true, resources: "cpus:2;mem:1024" }]
+  agents: [{ java: 25, resources: "cpus:2;mem:1024" }]
 axes:
   mesos: ["1.4.3", "1.11.0"]
   libmesos: ["1.4.3", "1.11.0"]

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A Java framework with its own executor. It needs Maven and JDK 17 or newer. In this folder: mesos-matrix run matrix.yaml
+# A Java framework with its own executor. It needs Maven 3.10 and JDK 25. In this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: java
 cluster:
   mesos: { image: apache }
   libmesos: true
-  agents: [{ java: true, resources: "cpus:2;mem:1024" }]
+  agents: [{ java: 25, resources: "cpus:2;mem:1024" }]
 axes:
   mesos: ">=1.4 <=1.11.0"
 test:

@@ -6,8 +6,8 @@
   <version>1.0</version>
 
   <properties>
-    <!-- The Java of agents with java: true. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <!-- The executor runs on the agents, so this must not be newer than their key java. -->
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <surefire.out>${project.build.directory}/surefire-reports</surefire.out>
   </properties>
@@ -21,7 +21,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.11.4</version>
+      <version>6.1.3</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -30,13 +30,30 @@
     <finalName>primes</finalName>
     <plugins>
       <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion><version>3.10</version></requireMavenVersion>
+                <requireJavaVersion><version>25</version></requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.2</version>
+        <version>3.7.0</version>
         <configuration>
+          <!-- The Mesos jar loads libmesos. -->
+          <argLine>--enable-native-access=ALL-UNNAMED</argLine>
           <reportsDirectory>${surefire.out}</reportsDirectory>
           <!-- Cells run at the same time, and Surefire deletes this folder when it ends. -->
           <tempDir>surefire-${env.MESOS_MATRIX_CLUSTER}</tempDir>

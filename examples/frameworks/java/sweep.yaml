@@ -8,7 +8,7 @@ cluster:
   tls: true
   authentication: true
   libmesos: true
-  agents: [{ java: true, resources: "cpus:2;mem:1024" }]
+  agents: [{ java: 25, resources: "cpus:2;mem:1024" }]
 axes:
   drill: [message-lost]
 test:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# Runs a job on Spark 3.5, the last series that supports Mesos. It needs JDK 17. Run ./install.sh to download Spark.
-# Then, in this folder: mesos-matrix run matrix.yaml
+# Runs a job on Spark 3.5, the last series that supports Mesos. It does not run on Java 25, so set JAVA_HOME to a JDK 17.
+# Run ./install.sh to download Spark. Then, in this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: spark

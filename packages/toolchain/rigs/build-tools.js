@@ -38,9 +38,10 @@ const buildTools = {
   pytest: fromPython("pytest"),
   compose: fromConda("docker-compose", "5.5.1"),
   gradle: fromConda("gradle", "9.3.1"),
+  // The oldest Gradle that we try, because many builds still use version 8.
   gradle8: fromConda("gradle", "8.11.1"),
-  // Debian's Maven is too old for the build cache extension.
-  maven: fromConda("maven", "3.9.16"),
+  // Gradle 8 and Spark 3.5 do not run on Java 25.
+  "java-17": fromConda("openjdk", "17.0.18"),
   sbt: fromConda("sbt", "1.12.6"),
   tox3: fromPython("tox3"),
   tox4: fromPython("tox4"),
@@ -57,7 +58,7 @@ const allTools = {
 };
 
 /** Programs that the soak suite takes from PATH, and the Debian packages that provide them. */
-const onPath = { javac: "default-jdk-headless", go: "golang-go", cargo: "cargo" };
+const onPath = { go: "golang-go", cargo: "cargo" };
 
 /** @param {Record<string, Tool>} tools */
 const missingTools = (tools) =>
@@ -80,7 +81,7 @@ async function installTools(tools, onProgress) {
 
 /**
  * Checks for some tools and installs them, as a step of the set-up.
- * @param {("act" | "actionlint" | "compose" | "gradle" | "moto" | "old-java" | "pytest")[]} names
+ * @param {("act" | "actionlint" | "compose" | "gradle" | "java-17" | "moto" | "old-java" | "pytest")[]} names
  */
 function toolStep(...names) {
   const tools = Object.fromEntries(
@@ -110,4 +111,7 @@ function toolPrograms(name) {
   return path.join(folder, "bin");
 }
 
-module.exports = { toolStep, buildToolsPresent, provideBuildTools, toolPrograms };
+/** Returns the value of JAVA_HOME for a program that needs Java 17. */
+const java17Home = () => path.join(toolPrograms("java-17"), "../lib/jvm");
+
+module.exports = { toolStep, buildToolsPresent, provideBuildTools, toolPrograms, java17Home };

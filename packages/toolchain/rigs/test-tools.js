@@ -2,6 +2,8 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
+const { Precondition } = require("../../../core/launch/precondition");
+const { run } = require("../../../core/launch/run");
 const debian = require("../set-up/debian");
 const { checkersPresent, provideCheckers } = require("../test-runner/task-programs");
 
@@ -17,8 +19,7 @@ const tools = {
   "/usr/bin/tinyproxy": "tinyproxy-bin",
   "/usr/bin/docker-registry": "docker-registry",
   "/usr/bin/cppcheck": "cppcheck",
-  "/usr/bin/javac": "default-jdk-headless",
-  "/usr/bin/mvn": "maven",
+  "/usr/bin/python3": "python3",
 };
 
 /** @returns {string[]} packages */
@@ -26,7 +27,15 @@ function missingPackages() {
   return Object.entries(tools).flatMap(([file, name]) => (fs.existsSync(file) ? [] : [name]));
 }
 
-const testToolsPresent = () => missingPackages().length === 0 && checkersPresent();
+/** Whether PATH has the Maven and the JDK that the examples require. Debian 12's are too old. */
+async function hasMavenAndJdk() {
+  const { stdout } = await run(["mvn", "--batch-mode", "--version"]);
+  const [, major = 0, minor = 0] = /Apache Maven (\d+)\.(\d+)/.exec(stdout)?.map(Number) ?? [];
+  const java = Number(/^Java version: (\d+)/m.exec(stdout)?.[1]);
+  return (major > 3 || (major === 3 && minor >= 10)) && java >= 25;
+}
+
+const testToolsPresent = async () => missingPackages().length === 0 && checkersPresent() && hasMavenAndJdk();
 
 /** @param {(line: string) => void} onProgress */
 async function installTestTools(onProgress) {
@@ -38,6 +47,11 @@ async function installTestTools(onProgress) {
   }
   onProgress("ruff and mypy, which check our Python");
   await provideCheckers();
+  if (!(await hasMavenAndJdk()))
+    throw new Precondition("the tests need Maven 3.10 and JDK 25, or newer ones, on PATH", [
+      "https://adoptium.net/installation/   # install the JDK, and unset JAVA_HOME if it names an older one",
+      "https://maven.apache.org/install.html   # install Maven, then run this again",
+    ]);
 }
 
 /**

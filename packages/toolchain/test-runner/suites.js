@@ -26,7 +26,7 @@ const forTests = [["--tests"]];
 const only = (/** @type {string} */ steps) => [["--only", steps]];
 /** One call, so that the images are built while Pulumi is. */
 const productWithImages = only("packages,engine,pulumi,state,base-image,images");
-const forExamples = [...forTests, ...only("toil")];
+const forExamples = [...forTests, ...only("toil,java-17")];
 
 /** Leak warnings are suppressed because some libraries and objects are deliberately never freed. */
 const cppcheck = [

@@ -6,8 +6,9 @@ import type { CellResult } from "../../../automation/report/run-report";
 import { cli, reportOf, Scratch, succeeds } from "../harness";
 import { load } from "../load";
 
-export const { toolPrograms } = load("packages/toolchain/rigs/build-tools.js") as {
+export const { toolPrograms, java17Home } = load("packages/toolchain/rigs/build-tools.js") as {
   toolPrograms: (name: string) => string;
+  java17Home: () => string;
 };
 
 /**

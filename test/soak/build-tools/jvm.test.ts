@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { casesOf, SampleProject } from "../../helpers/build-tools/sample-project";
+import { existsSync } from "node:fs";
+import { casesOf, java17Home, SampleProject } from "../../helpers/build-tools/sample-project";
 import {
   GradleProject,
   javaLibrary,
@@ -43,38 +44,40 @@ needsClusters(2).describe("the file that init writes for a JVM project", functio
       },
       "gradle8",
     );
+    project.env.JAVA_HOME = java17Home();
+    // conda-forge's JDK has its own certificates, which lack those that this machine needs behind a proxy.
+    const trusted = "/etc/ssl/certs/java/cacerts";
+    if (existsSync(trusted))
+      project.env.JAVA_TOOL_OPTIONS = `${project.env.JAVA_TOOL_OPTIONS!} -Djavax.net.ssl.trustStore=${trusted}`;
     project.shell("./gradlew", "test", "integrationTest");
     assertCases(await project.initAndRun());
   });
 
   it("runs Maven's unit and integration tests despite its build cache", async () => {
-    using project = new SampleProject(
-      {
-        mvnw: wrapper("mvn"),
-        ".mvn/extensions.xml": `<extensions><extension><groupId>org.apache.maven.extensions</groupId>
-          <artifactId>maven-build-cache-extension</artifactId><version>1.2.0</version></extension></extensions>`,
-        "pom.xml": pom(
-          "sample",
-          `${version}<packaging>pom</packaging><modules><module>lib</module><module>app</module></modules>
-          <properties><maven.compiler.release>17</maven.compiler.release></properties>
+    using project = new SampleProject({
+      mvnw: wrapper("mvn"),
+      ".mvn/extensions.xml": `<extensions><extension><groupId>org.apache.maven.extensions</groupId>
+          <artifactId>maven-build-cache-extension</artifactId><version>1.3.0</version></extension></extensions>`,
+      "pom.xml": pom(
+        "sample",
+        `${version}<packaging>pom</packaging><modules><module>lib</module><module>app</module></modules>
+          <properties><maven.compiler.release>25</maven.compiler.release></properties>
           <dependencies><dependency>
             <groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version><scope>test</scope>
           </dependency></dependencies>`,
-        ),
-        "lib/pom.xml": pom("lib", parent),
-        "lib/src/main/java/Paths.java": javaLibrary,
-        "lib/src/test/java/PathsTest.java": javaLibraryTest,
-        "app/pom.xml": pom(
-          "app",
-          `${parent}<dependencies><dependency>${version}<artifactId>lib</artifactId></dependency></dependencies>
-          <build><plugins><plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.5.2</version>
+      ),
+      "lib/pom.xml": pom("lib", parent),
+      "lib/src/main/java/Paths.java": javaLibrary,
+      "lib/src/test/java/PathsTest.java": javaLibraryTest,
+      "app/pom.xml": pom(
+        "app",
+        `${parent}<dependencies><dependency>${version}<artifactId>lib</artifactId></dependency></dependencies>
+          <build><plugins><plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
             <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
           </plugin></plugins></build>`,
-        ),
-        "app/src/test/java/StateIT.java": javaTest("StateIT", false),
-      },
-      "maven",
-    );
+      ),
+      "app/src/test/java/StateIT.java": javaTest("StateIT", false),
+    });
     project.env.MAVEN_OPTS = `${process.env.MAVEN_OPTS ?? ""} -Dmaven.build.cache.location=${project.home}`;
     project.shell("./mvnw", "-B", "verify");
     assertCases(await project.initAndRun());

@@ -5,5 +5,6 @@ for artifact in org.apache.mesos:mesos:1.11.0 com.google.protobuf:protobuf-java:
   name=${artifact#*:}
   [ -e "target/${name%:*}-${name#*:}.jar" ] || mvn --batch-mode --quiet dependency:copy -Dartifact=$artifact -DoutputDirectory=target
 done
+# Agents and test images with `java: true` have Debian 12's Java 17.
 javac --release 17 -cp 'target/*' -d target Planted.java
 go build -C ../../fixtures/clients -o "$PWD/target/planted" ./planted

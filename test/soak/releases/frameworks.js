@@ -10,6 +10,7 @@ const path = require("node:path");
 const { parseArgs } = require("node:util");
 const { root, nodeBinary } = require("../../../core/launch/layout");
 const { countsLine } = require("../../../packages/toolchain/test-runner/counts");
+const { java17Home } = require("../../../packages/toolchain/rigs/build-tools");
 const { toilPrograms } = require("../../../packages/toolchain/rigs/toil");
 
 /**
@@ -173,9 +174,10 @@ function runExample(framework, file, options) {
       ? [path.join(root, "examples", "node-framework"), path.join(__dirname, file)]
       : [path.join(examples, framework), file];
   const PATH = [path.dirname(nodeBinary()), process.env.PATH, toilPrograms].join(path.delimiter);
+  const java = framework === "spark" ? { JAVA_HOME: java17Home() } : {};
   /** @type {import("node:child_process").SpawnSyncOptionsWithStringEncoding} */
   const settings = {
-    ...{ cwd, env: { ...process.env, PATH }, encoding: "utf8", maxBuffer: 2 ** 26 },
+    ...{ cwd, env: { ...process.env, PATH, ...java }, encoding: "utf8", maxBuffer: 2 ** 26 },
     stdio: ["ignore", "pipe", "inherit"],
   };
   const [program = "true", ...args] = preparations[framework] ?? [];

@@ -31,7 +31,8 @@ public class JarServer implements AutoCloseable {
 
   /** Returns a command that fetches the jars and runs the given main class. */
   public CommandInfo commandFor(Class<?> main) {
-    return command.clone().setValue("exec java -Xmx64m -cp '*' " + main.getName()).build();
+    String java = "exec java -Xmx64m --enable-native-access=ALL-UNNAMED -cp '*' ";
+    return command.clone().setValue(java + main.getName()).build();
   }
 
   @Override
