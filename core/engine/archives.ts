@@ -35,15 +35,21 @@ export async function archiveOfFiles(
   names: readonly string[],
   { rename, ...options }: FileOptions,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const { Pack } = await import("tar");
+  const { Pack, zlibCodecs } = await import("tar");
   // A hard link would point to its target's old path, or to a file that is not in this archive.
   const unlinked = async (file: string): Promise<Stats> => Object.assign(await fs.lstat(file), { nlink: 1 });
   const archive = new Pack({
     ...options,
+    // The default codec ignores the level of compression.
+    codecs: zlibCodecs(),
     fs: { ...fs, lstat: unlinked },
     onWriteEntry: (entry) => void (entry.path = rename(entry.path)),
     onwarn: (code, message, data) => {
-      if (code === "TAR_ENTRY_ERROR") throw data instanceof Error ? data : new Error(message);
+      if (code !== "TAR_ENTRY_ERROR") return;
+      // Callers know a problem with the user's files by its `syscall`.
+      throw data instanceof Error
+        ? data
+        : Object.assign(new Error(`${String(data.path)}: ${message}`), { syscall: "open" });
     },
   });
   for (const name of names) archive.add(name);

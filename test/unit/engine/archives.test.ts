@@ -20,6 +20,13 @@ describe("an archive of this machine's files", () => {
     assert.ok(!existsSync(scratch.at("out/moved/top/pipe")));
   });
 
+  it("is compressed only as much as asked", async () => {
+    using scratch = new Scratch();
+    scratch.file("a", "x".repeat(10_000));
+    const archive = await archiveOfFiles(["a"], { cwd: scratch.path, rename, gzip: { level: 0 } });
+    assert.ok((await buffer(archive)).length > 10_000);
+  });
+
   it("fails if a file is gone", async () => {
     using scratch = new Scratch();
     const archive = await archiveOfFiles(["gone"], { cwd: scratch.path, rename });
