@@ -85,7 +85,7 @@ export class PulumiCloud implements AsyncDisposable {
   /** Writes what `pulumi login` leaves in a folder. */
   logIn(folder: string, account: string): void {
     mkdirSync(folder, { recursive: true });
-    const credentials = { current: this.url, accessTokens: { [this.url]: tokenOf(account) } };
+    const credentials = { current: this.url, accounts: { [this.url]: { accessToken: tokenOf(account) } } };
     writeFileSync(path.join(folder, "credentials.json"), JSON.stringify(credentials));
   }
 
