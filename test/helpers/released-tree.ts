@@ -5,14 +5,15 @@ import { launchScript } from "../../core/system/launch";
 import { type Folder, root } from "./harness";
 import { withEnv } from "./with-env";
 
-/** Unpacks a released commit into the scratch folder, with this checkout's packages, and returns its path. */
+/** Unpacks a released commit into the scratch folder, with its own packages, and returns its path. */
 export function checkOut(commit: string, scratch: Folder): string {
   const tree = scratch.at("old");
   mkdirSync(tree);
   execFileSync("tar", ["-x", "-C", tree], {
     input: execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 28 }),
   });
-  execFileSync("cp", ["-a", path.join(root, "node_modules"), tree]);
+  const flags = ["--include=dev", "--ignore-scripts", "--prefer-offline", "--loglevel=error"];
+  execFileSync("npm", ["ci", ...flags], { cwd: tree, timeout: 600_000 });
   return tree;
 }
 
