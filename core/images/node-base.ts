@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { copyFile, readFile } from "node:fs/promises";
 import * as path from "node:path";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { referencesFor } from "../model/spec/image-references";
@@ -37,7 +38,7 @@ export async function buildOnNode(image: NodeImage, options: ImageOptions): Prom
 
 /**
  * Returns the id of an image with Node. For this machine's platform, that is Debian with our pinned Node from npm. For
- * another, or if npm or Debian's mirror fails, the official image is pulled.
+ * another, or if that cannot be built, the official image is pulled.
  */
 async function baseFor(image: NodeImage, options: ImageOptions): Promise<string> {
   const platform = options.platform ?? (await enginePlatform());
@@ -51,6 +52,7 @@ async function baseFor(image: NodeImage, options: ImageOptions): Promise<string>
     // The version stands for the binary, so that finding the image needs no download.
     known: { node: version },
     args: { BASE: await baseImage(options) },
+    generate: addLibatomic,
   };
   const own = await findImage(buildReference(context));
   if (own !== undefined) return own.id;
@@ -70,6 +72,13 @@ async function baseFor(image: NodeImage, options: ImageOptions): Promise<string>
     options.onProgress(`${message.split("\n")[0]?.replace(/:$/, "") ?? ""}; trying ${officialNode}`);
     return officialImage(image, platform, options, message);
   }
+}
+
+/** Copies the libatomic that this process has loaded, if any, into a build context. */
+async function addLibatomic(folder: string): Promise<void> {
+  const maps = await readFile("/proc/self/maps", "utf8").catch(() => "");
+  const library = /\/.*\/libatomic\.so\.1[\d.]*$/m.exec(maps)?.[0];
+  if (library !== undefined) await copyFile(library, path.join(folder, "libatomic.so.1"));
 }
 
 async function isBuilt(context: BuildContext): Promise<boolean> {

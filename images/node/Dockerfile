@@ -1,6 +1,8 @@
-# The base of our images that run Node. Its binary comes from npm, and needs one library that Debian's image lacks.
+# The base of our images that run Node. Its binary comes from npm, and needs libatomic, which Debian's image lacks.
+# The context usually has this machine's copy, so the build needs Debian's mirror only if that copy does not load.
 ARG BASE
 FROM ${BASE}
-COPY packages.sh /tmp/
-RUN bash -euo pipefail -c 'source /tmp/packages.sh; update_lists; download libatomic1; unpack / libatomic1; clean_up'
 COPY node /usr/local/bin/node
+COPY packages.sh libatomic* /tmp/
+RUN install -m 644 /tmp/libatomic.so.1 /usr/lib/ && node --version || bash -euo pipefail -c \
+  'rm -f /usr/lib/libatomic.so.1; source /tmp/packages.sh; update_lists; download libatomic1; unpack / libatomic1; clean_up'
