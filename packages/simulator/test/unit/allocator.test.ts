@@ -93,7 +93,7 @@ const anyQuota = fc.record({ guarantee: fc.nat(6000), more: fc.nat(4000), limite
 const anyRule = fc.constantFrom<QuotaRule>("none", "whole agents", "guarantees", "limits");
 
 describe("the allocator", () => {
-  it("never gives more of an agent than it has free, whoever asks and whatever is promised", async () => {
+  it("never allocates more than an agent has free, regardless of requests and guarantees", async () => {
     await fc.assert(
       fc.property(
         fc.array(free, { maxLength: 5 }),
