@@ -44,10 +44,14 @@ def main() -> None:
     if subprocess.run([*pip, "--target=modules", "--requirement=requirements.txt"]).returncode != 0:
         sys.exit("pip failed")
     sys.path.insert(0, "modules")
+    status = 0
     try:
         asyncio.run(install(request["version"], request["platform"], request["channel"]))
     except Exception as error:
-        sys.exit(f"conda-forge: {error}")
+        print(f"conda-forge: {error}", file=sys.stderr, flush=True)
+        status = 1
+    # A thread of rattler may still call into Python, which aborts the process if the interpreter is shutting down.
+    os._exit(status)
 
 
 main()
