@@ -3,6 +3,7 @@ import { advise } from "../../core/base/advice";
 import { deniedRemedy, isDenied, noEngineText } from "../../core/engine/docker";
 import { PodmanClientError } from "../../core/engine/podman";
 import { cgroupV1Boot, hostRequirements, refusesOldClients } from "../../core/mesos/host-needs";
+import { pluginVersions } from "../../core/pulumi/plugins";
 import { blocker, good, warning, type DoctorFinding } from "./finding";
 import type { EngineSummary, Machine } from "./machine";
 import { podmanFindings } from "./podman";
@@ -13,9 +14,9 @@ import { count } from "../../core/base/text";
 const GIB = 2 ** 30;
 const { oldestNode } = launchScript("node-version");
 const { oldestPulumi } = launchScript("layout");
-const wantedPlugins: Readonly<Record<string, string>> = { docker: "5.2.0", command: "1.2.1" };
+const { gcp, tls, ...wantedPlugins } = pluginVersions;
 /** The plugins that only `target: gcp` needs. */
-const cloudPlugins: Readonly<Record<string, string>> = { gcp: "10.1.0", tls: "5.6.1" };
+const cloudPlugins: Readonly<Record<string, string>> = { gcp, tls };
 
 /** Checks a machine for problems. The findings are listed in the order in which a user would run into them. */
 export function judgeMachine(machine: Machine): DoctorFinding[] {
