@@ -36,6 +36,15 @@ export function useStateFolder(scope: Scope = "test"): Folder {
   return folder;
 }
 
+/** Like `useScratch`, but the folder is also the working directory, so that a test does not see the runs in the checkout. */
+export function useWorkingFolder(): Folder {
+  const folder = useScratch();
+  const previous = process.cwd();
+  beforeEach(() => process.chdir(folder.path));
+  afterEach(() => process.chdir(previous));
+  return folder;
+}
+
 /** The variables are restored before the closing hooks that follow, because Mocha skips the rest if one of them fails. */
 export function useEnv(variables: () => Parameters<typeof withEnv>[0], scope: Scope = "test"): void {
   const [atStart, atEnd] = scope === "test" ? [beforeEach, afterEach] : [before, after];

@@ -6,11 +6,11 @@ import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
 import { sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
-import { useScratch } from "../../helpers/scratch";
+import { useWorkingFolder } from "../../helpers/scratch";
 import { refusalOf } from "../config/problems";
 
 describe("report file reading and writing", () => {
-  const scratch = useScratch();
+  const scratch = useWorkingFolder();
 
   it("adds a .gitignore only in the default output folder", () => {
     beginReports(sampleReport(), scratch.at(".mesos-matrix", "runs", "0123abcd"));
@@ -63,6 +63,13 @@ describe("report file reading and writing", () => {
     assert.match(refusal(), /give the folder of one run, such as ".*0a1b2c3d"/);
     mkdirSync(scratch.at("report.json"));
     assert.match(refusal(), /cannot be read \(EISDIR/);
+  });
+
+  it("suggests a run in the default output folder if the given folder has none", () => {
+    const run = scratch.at(".mesos-matrix", "runs", "0123abcd");
+    mkdirSync(run, { recursive: true });
+    writeReports(sampleReport(), run);
+    assert.match(refusal(scratch.at("none")), /one run, such as "\.mesos-matrix\/runs\/0123abcd"$/);
   });
 
   it("rejects a report.json that is truncated, binary, or from another version", () => {
