@@ -15,7 +15,7 @@ import { textPreview } from "../../../automation/preview/formats/text";
 import { commentLimit } from "../../../automation/report/formats/markdown-text";
 import { dangers } from "../../../core/mesos/dangers";
 import { matrix, matrixFile } from "../config/problems";
-import { Scratch } from "../../helpers/harness";
+import { useWorkingFolder } from "../../helpers/scratch";
 
 const hostile = "`|<img src=x>@everyone [x](http://h)\u001b[2J\u202e#1 **b**";
 
@@ -296,31 +296,28 @@ describe("matrix preview", () => {
       ["added", "added"],
     );
   });
+});
+
+describe("the preview of a matrix file", () => {
+  const scratch = useWorkingFolder();
 
   it("reports no change if an unnamed matrix is compared with an identical commit or file", async () => {
-    using scratch = new Scratch();
-    const home = process.cwd();
-    process.chdir(scratch.path);
-    try {
-      for (const name of ["matrix.yaml", "copy.yaml"]) scratch.file(name, matrixFile('mesos: "1.11.0"'));
-      scratch.git("init", "--quiet");
-      scratch.git("add", "matrix.yaml");
-      scratch.git("commit", "--quiet", "-m", "first");
-      for (const against of ["HEAD", "copy.yaml"]) {
-        const { signal } = new AbortController();
-        const found = await preview({
-          file: "matrix.yaml",
-          against,
-          yes: false,
-          onProgress: () => undefined,
-          signal,
-        });
-        assert.deepEqual([found.doubts, found.problems, found.matrix?.cells], [[], [], []], against);
-        assert.match(textPreview(found), /: no change$/m);
-        assert.equal(previewExitCode(found, true), 0);
-      }
-    } finally {
-      process.chdir(home);
+    for (const name of ["matrix.yaml", "copy.yaml"]) scratch.file(name, matrixFile('mesos: "1.11.0"'));
+    scratch.git("init", "--quiet");
+    scratch.git("add", "matrix.yaml");
+    scratch.git("commit", "--quiet", "-m", "first");
+    for (const against of ["HEAD", "copy.yaml"]) {
+      const { signal } = new AbortController();
+      const found = await preview({
+        file: "matrix.yaml",
+        against,
+        yes: false,
+        onProgress: () => undefined,
+        signal,
+      });
+      assert.deepEqual([found.doubts, found.problems, found.matrix?.cells], [[], [], []], against);
+      assert.match(textPreview(found), /: no change$/m);
+      assert.equal(previewExitCode(found, true), 0);
     }
   });
 });
