@@ -10,6 +10,7 @@ import { type Listening, listenToEngine } from "../observation/evidence/engine-e
 import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell } from "./attempt/attempt";
 import { watchLoad } from "./scheduling/load";
+import { folderSlots, turnsNote } from "./scheduling/shared-folders";
 import { soonestReady } from "./scheduling/order";
 import { preparedEngines, prepareRun, type PreparedRun } from "./prepare/prepare-run";
 import { queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
@@ -190,9 +191,10 @@ function noteIgnoredKeys({ cells, record, note }: PreparedRun): void {
   for (const text of new Set(cells.flatMap(({ cell }) => ignoredKeyNotes(cell.cluster)))) note(text);
 }
 
-function noteLimits({ test, room, note }: PreparedRun, cells: number): void {
+function noteLimits({ test, room, sharedFolders, note }: PreparedRun, cells: number): void {
   const possible = Math.min(room.machineSlots, cells);
   if (testSlots(test) < possible) note("the cells take turns, because test.parallel is false");
+  else if (folderSlots(sharedFolders) < possible) note(turnsNote(sharedFolders));
   const { clusters = Infinity } = room;
   if (clusters < possible) note(`target.subnet has room for only ${clusters} of the cells at a time`);
 }

@@ -2,7 +2,6 @@
 import { advise } from "../base/advice";
 import { reviewCluster } from "../config/compatibility/review";
 import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";
-import { sharedFolderWarnings } from "../config/containers/shared-folders";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../model/spec/spec";
 import { upgradedCell } from "../config/matrix/test-upgrade";
 import { isUnlisted, rulesOf } from "../mesos/versions";
@@ -60,12 +59,6 @@ export function runNotes(cells: readonly CellSpec[]): string[] {
   return cellNotes(cells, containerRemarks);
 }
 
-/** Drops the warnings about writable mounts from a matrix's notes. On the machines of `runOn`, each cell has its own copy. */
-export function withoutSharedFolders(notes: readonly string[], cells: readonly CellSpec[]): string[] {
-  const moot = sharedFolderWarnings(cells);
-  return notes.filter((text) => !moot.includes(text));
-}
-
 /** Lists the distinct notes for these cells. A note that applies to only some cells says how many are affected. */
 export function cellNotes(cells: readonly CellSpec[], ofContainers = containerNotes): string[] {
   const counts = new Map<string, number>();
@@ -81,7 +74,6 @@ export function cellNotes(cells: readonly CellSpec[], ofContainers = containerNo
     ...[...counts].map(([text, count]) =>
       count === cells.length ? text : text.replace(/$/m, ` (${count} of ${cells.length} cells)`),
     ),
-    ...sharedFolderWarnings(cells),
     ...pools.map(({ target }) => billingNote(target)),
   ];
 }

@@ -16,13 +16,7 @@ import { yamlLines } from "../../../core/config/yaml/flow-text";
 import { answer, print, warn } from "../messages";
 import { checkCertificates } from "../../../core/security/certificates";
 import { readContents } from "../../../core/system/secrets";
-import {
-  buildNotes,
-  clusterNotes,
-  matrixNotes,
-  notesOfCell,
-  withoutSharedFolders,
-} from "../../../core/change/notes";
+import { buildNotes, clusterNotes, matrixNotes, notesOfCell } from "../../../core/change/notes";
 import { type Content, contentsOf, secretVariables } from "../../../core/plan/contents";
 import { sum } from "../../../core/base/collections";
 import * as path from "node:path";
@@ -130,9 +124,8 @@ function matrixLines(matrix: MatrixSpec, placeNotes: readonly string[] | undefin
     `${name === "matrix" ? name : `matrix ${name}`}: ${count(cells.length, "cell")}${refused.length === 0 ? "" : `, ${refused.length} of them refused`}`,
     ...cells.filter((cell) => cell.refused.length === 0).map((cell) => `  ${cell.displayName}`),
     ...refused.map((cell) => refusedCell(cell.displayName, cell.refused.map(noteLine))),
-    ...(placeNotes === undefined
-      ? matrixNotes(matrix)
-      : [...withoutSharedFolders(matrixNotes(matrix), cells), ...placeNotes]),
+    ...matrixNotes(matrix),
+    ...(placeNotes ?? []),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { ClusterSpec, MatrixSpec, RunOnSpec, TestSpec } from "../../../core/model/spec/spec";
 import { runOnNotes } from "../../../core/config/targets/run-on";
-import { runNotes, withoutSharedFolders } from "../../../core/change/notes";
+import { runNotes } from "../../../core/change/notes";
 import { reviewCellsForLocalEngine } from "../../../core/checks/engine-review";
 import { installPlugins } from "../../../core/pulumi/plugins";
 import { inspectCertificates } from "../../../core/security/certificates";
@@ -17,6 +17,7 @@ import { type ChosenCell, clustersOf } from "../selection/selection";
 import { buildTest } from "../test/test-build";
 import type { Family } from "../../clusters/warm/shared-clusters";
 import { removeInWorker } from "../attempt/removal";
+import { folderSlots, foldersTakenInTurn } from "../scheduling/shared-folders";
 import { sharingFamilies } from "../scheduling/sharing";
 import { TargetHosts } from "../attempt/target-hosts";
 
@@ -34,6 +35,8 @@ export interface PreparedRun extends Run {
   /** The hosts over which `cluster.target` spreads the cells. */
   readonly targetHosts: TargetHosts;
   readonly room: Room;
+  /** The folders that several cells can write to, so that they take turns. */
+  readonly sharedFolders: readonly string[];
 }
 
 interface Room extends Capacity {
@@ -54,17 +57,18 @@ export async function prepareRun(run: Run): Promise<PreparedRun> {
   if (matrix.test.build !== undefined) await options.onBuilt?.();
   const { test, chosen } = afterBuild(matrix, run.cells);
   const cells = runOn === undefined ? await reviewCellsForLocalEngine(chosen) : chosen;
-  const specs = cells.map(({ cell }) => cell);
-  for (const text of runOn === undefined ? runNotes(specs) : withoutSharedFolders(runNotes(specs), specs))
-    note(text);
+  for (const text of runNotes(cells.map(({ cell }) => cell))) note(text);
   for (const text of inspectCertificates(clustersOf(cells)).warnings) note(text);
   const place =
     runOn === undefined || clustersOf(cells).length === 0
       ? await prepareHere({ ...run, cells }, test)
       : await prepareMachines({ ...run, cells }, test, runOn);
+  const sharedFolders = foldersTakenInTurn({ cells, test, hasCopies: runOn !== undefined });
   return {
     ...run,
     ...place,
+    room: { ...place.room, slots: Math.min(place.room.slots, folderSlots(sharedFolders)) },
+    sharedFolders,
     test,
     families: sharingFamilies(cells, options),
     targetHosts: new TargetHosts(),

@@ -10,6 +10,7 @@ import {
   clusterMemory,
   machineCapacity,
 } from "../../../core/checks/capacity";
+import { folderSlots, foldersTakenInTurn, turnsNote } from "../scheduling/shared-folders";
 import { testSlots } from "../scheduling/schedule";
 import { chooseCells, clustersOf } from "./selection";
 import { sum } from "../../../core/base/collections";
@@ -90,11 +91,13 @@ export async function plannedRun(matrix: MatrixSpec, options: RunnerOptions): Pr
     ...(cell.drill?.when === "every" ? { sweep: true as const } : {}),
   }));
   const { name, notes = [] } = matrix;
+  const shared = foldersTakenInTurn({ cells, test: matrix.test, hasCopies: isRemote });
   return {
     matrix: name,
     total,
     ...place,
-    notes: [...notes, ...place.notes],
+    slots: Math.min(place.slots, folderSlots(shared)),
+    notes: [...notes, ...place.notes, ...(folderSlots(shared) < place.slots ? [turnsNote(shared)] : [])],
     cells: longestFirst(all, timings),
   };
 }

@@ -52,7 +52,6 @@ import { valueAt } from "../../base/json";
 import { documentKind } from "./wrong-kind";
 import { printable } from "../../base/text";
 import { newestRelease } from "../../mesos/versions";
-import { withTurnsForSharedResults } from "../matrix/test-service";
 import { orUndefined } from "../../base/errors";
 
 /** The size limit for a config file. Even a matrix with thousands of cells needs less than a tenth of this. */
@@ -409,11 +408,11 @@ function matrixWithFiles(matrix: MatrixSpec, files: Files, shown: string): Matri
   const seen =
     mounts === undefined ? {} : { mounts: testMounts(locatedMounts(mounts, locate), shown, inspect) };
   const cells = matrix.cells.map((cell) => ({ ...cell, cluster: withFiles(cell.cluster, files, shown) }));
-  return withTurnsForSharedResults({
+  return {
     ...matrix,
     cells,
     test: { ...matrix.test, env, image, ...seen, ...locatedUpgrade(matrix.test, locate) },
-  });
+  };
 }
 
 function readText(file: string): string {

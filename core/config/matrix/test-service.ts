@@ -5,7 +5,7 @@ import { schedulerContainer } from "../../model/spec/drill-spec";
 import { type Fault, show } from "../../validation/fault";
 import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
-import type { CellSpec, ContainerSpec, MatrixSpec, TestSpec } from "../../model/spec/spec";
+import type { CellSpec, ContainerSpec, TestSpec } from "../../model/spec/spec";
 
 /** `MESOS_MATRIX_OUT` in the service. It is in a volume, so that it is writable with `read_only` too. */
 export const serviceOut = "/mesos-matrix/out";
@@ -90,23 +90,6 @@ export function withTestService(cell: CellSpec, { service, command, env }: TestS
     one.name === service.name ? asTest(one) : one,
   );
   return { ...cell, cluster: { ...cell.cluster, containers } };
-}
-
-/** Makes the cells take turns if the service writes its JUnit files into a folder that they all mount. */
-export function withTurnsForSharedResults(matrix: MatrixSpec): MatrixSpec {
-  const { cells, test, notes = [] } = matrix;
-  if (test.service?.junit === undefined || test.parallel === false) return matrix;
-  const results = fixedPart(test.service.junit);
-  const contains = (outer: string, inner: string): boolean => `${inner}/`.startsWith(posix.join(outer, "/"));
-  const isShared = ({ name, mounts = [], volumes }: ContainerSpec): boolean =>
-    name === test.service?.name &&
-    mounts.some(({ target, readOnly }) => {
-      const isCovered = volumes.some((one) => contains(target, one.target) && contains(one.target, results));
-      return !readOnly && !isCovered && (contains(target, results) || contains(results, target));
-    });
-  if (!cells.some(({ cluster }) => cluster.containers?.some(isShared))) return matrix;
-  const note = `test.junit: all cells share ${show(results)}, so test.parallel is false\n  to run them side by side, make the folder of the results a volume`;
-  return { ...matrix, test: { ...test, parallel: false }, notes: [...notes, note] };
 }
 
 /** As with `test.image`, the command replaces the entrypoint too, and the password is left to a shell. */

@@ -12,7 +12,7 @@ import {
   stack,
   stackFile,
 } from "./problems";
-import { buildNotes, cellNotes } from "../../../core/change/notes";
+import { buildNotes } from "../../../core/change/notes";
 import { containerImage } from "../../../core/images/sources/container-image";
 
 const keys = (containers: string): string =>
@@ -166,40 +166,6 @@ describe("containers", () => {
   it("suggests a named volume for a missing folder", () => {
     const spec = cluster(file('db: { image: x, volumes: ["./pgdata:/data"] }'));
     assert.throws(() => withMountedPaths(spec, "c.yaml", () => undefined), /named volume pgdata/);
-  });
-
-  it("warns about a writable folder only if several cells share it", () => {
-    const notes = (mode: string, values: string): string => {
-      const rest = `axes: { containers.db.image: [${values}] }\ntest: { command: [x] }`;
-      return cellNotes(matrix(matrixFile(keys(`db: { volumes: ["./a:/a:${mode}"] }`), rest)).cells).join();
-    };
-    assert.match(notes("rw", "a, b"), /^containers: several cells can write .*: \/a \(db\)\n.*named volume/);
-    assert.deepEqual([notes("rw", "a"), notes("ro", "a, b")], ["", ""]);
-  });
-
-  it("warns that a drill's baselines share a writable folder with its steps", () => {
-    const notes = (drill: string): string => {
-      const rest = `axes: { drill: [message-lost] }\ntest: { command: [x], drill: { ${drill} } }`;
-      return cellNotes(
-        matrix(matrixFile(keys('db: { image: a, volumes: ["./a:/a:rw"] }'), rest)).cells,
-      ).join();
-    };
-    for (const drill of ["when: every", "when: every, waive: [outcome]", "when: { call: ACCEPT }"])
-      assert.match(notes(drill), /baselines and steps can write .*: \/a \(db\)\n.*named volume/);
-    assert.equal(notes("when: { call: ACCEPT }, waive: [outcome]"), "");
-  });
-
-  it("recognises a shared folder by its source, not by its mount point", () => {
-    const notes = (...volumes: string[]): string => {
-      const [cell] = matrix(
-        matrixFile(keys("db: { image: a }"), "axes: { masters.count: [1] }\ntest: { command: [x] }"),
-      ).cells;
-      return cellNotes(
-        volumes.map((list) => ({ ...cell!, cluster: cluster(file(`db: { image: a, volumes: [${list}] }`)) })),
-      ).join();
-    };
-    assert.match(notes("./a:/x:rw", "./a:/y:rw"), /: \/x \(db\), \/y \(db\)\n/);
-    assert.deepEqual([notes("./a:/x:rw", "./b:/x:rw"), notes("./a:/x:rw, ./a:/y:rw")], ["", ""]);
   });
 
   it("reports all problems together", () => {

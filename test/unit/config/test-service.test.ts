@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import type { MatrixSpec } from "../../../core/model/spec/spec";
-import { withTurnsForSharedResults } from "../../../core/config/matrix/test-service";
 import { matrix, matrixFile, refusals } from "./problems";
 
 function withTest(test: string, sut = "depends_on: [db]"): MatrixSpec {
@@ -35,14 +34,5 @@ describe("test.service", () => {
       cells[0]?.cluster.containers?.[1]?.entrypoint[2],
       "a $${MESOS_MATRIX_SECRET} ${MESOS_MATRIX_ZK} $$B",
     );
-  });
-
-  it("makes the cells take turns only if they share the folder of the results", () => {
-    const takesTurns = (volumes: string): boolean =>
-      withTurnsForSharedResults(withTest('service: sut, junit: "/app/out/**/*.xml"', `volumes: [${volumes}]`))
-        .test.parallel === false;
-    for (const volumes of ['".:/app:rw"', '".:/app/out/unit:rw"']) assert.ok(takesTurns(volumes), volumes);
-    for (const volumes of ['".:/app:ro"', '".:/ap:rw"', '".:/app:rw", /app/out'])
-      assert.ok(!takesTurns(volumes), volumes);
   });
 });
