@@ -66,7 +66,7 @@ function freshRunner(bench: Bench): { folder: string; clone: string; env: NodeJS
     name: bench.name,
     cluster: { mesos: { image: "apache" }, timings: "fast" },
     axes: { mesos: ["1.11.0"] },
-    test: { command: ["true"] },
+    test: { command: ["true"], untested: "warn" },
   };
   writeFileSync(path.join(folder, "matrix.yaml"), text("Matrix", matrix));
   const { NODE_COMPILE_CACHE: _, MESOS_MATRIX_PULUMI_ROOT: pulumi = "", ...inherited } = process.env;

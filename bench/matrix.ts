@@ -143,7 +143,7 @@ function runArguments(bench: Bench, record = false, { command, slots } = quick):
     name: bench.name,
     cluster,
     axes: { "masters.env.CELL": cellsOf(bench) },
-    test: { command, record },
+    test: { command, record, untested: "warn" },
   };
   writeFileSync(file, text("Matrix", matrix));
   return ["run", file, "--concurrency", `${slots}`, "--out", path.join(bench.folder, "runs"), "--json"];

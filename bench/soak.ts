@@ -85,7 +85,7 @@ function matrix(): string {
     axes: {
       "agents[0].resources": Array.from({ length: cells }, (_, i) => `cpus:1;mem:${128 + i}`),
     },
-    test: { command: ["sh", "-c", "yes 'a line of the test' | head -c 1000000; sleep 2"] },
+    test: { command: ["sh", "-c", "yes 'a line of the test' | head -c 1000000; sleep 2"], untested: "warn" },
   });
 }
 

@@ -42,8 +42,6 @@ axes:
 test:
   command: [npm, test]
   timeout: 10m
-  # Fails a cell whose test exits with 0 but never reached its cluster, or ran no test case. Default: warn.
-  untested: fail
   # Compiles the test once, before any cluster is created. All cells run their tests in this folder, at the same time.
   # build: [make, tests]
   # Makes the cells take turns, if two tests would write the same files. `junit` then also matches files in this folder.

@@ -19,8 +19,7 @@ export function podmanFindings(
   const withoutRoot = warning(
     "podman-rootless",
     "a rootless Podman cannot capture packets on this machine's network",
-    "requests to agents are not recorded, and a test whose command runs no framework is unverified\n" +
-      "for such a test, set test.framework: false, or use root's Podman",
+    "requests to agents are not recorded\nto record them, use root's Podman",
     "",
   );
   const old = warning(

@@ -41,17 +41,15 @@ export function drillProblem({
   return { of: "framework", reason: failed.map(({ message }) => message).join("\n") };
 }
 
-/** Names the claims that could not be checked. They leave a drill unverified, and fail it only if it is strict. */
-export function drillDoubt(result: DrillResult | undefined): string | undefined {
+/** Names and describes the claims that could not be checked. They fail a drill unless the user accepts that. */
+export function drillDoubt(
+  result: DrillResult | undefined,
+): { readonly claims: readonly string[]; readonly text: string } | undefined {
   const unverified = result?.claims.filter((claim) => claim.unverified) ?? [];
   if (unverified.length === 0) return undefined;
   const lines = [...groupBy(unverified, ({ message }) => message)].map(
     ([message, claims]) =>
       `the ${plural(claims.length, "claim")} ${claims.map(({ id }) => id).join(", ")} ${message}`,
   );
-  // Waiving could hide a bug, so it is not suggested if there is a way to get the evidence.
-  if (unverified.some(({ remedy }) => remedy !== undefined)) return lines.join("\n");
-  return [...lines, `to accept that, waive ${plural(unverified.length, "the claim", "those claims")}`].join(
-    "\n",
-  );
+  return { claims: unverified.map(({ id }) => id), text: lines.join("\n") };
 }

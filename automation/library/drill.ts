@@ -20,13 +20,13 @@ export type DrillConfig = DrillName | DrillSettings;
 /** The options of a cluster's `drill`. */
 export interface DrillOptions {
   /**
-   * Whether a claim that could not be checked fails the drill. Otherwise it causes a process warning.
-   * @default false
+   * @deprecated It has no effect: a claim that could not be checked fails the drill, unless the drill waives it.
+   * @default true
    */
   readonly strict?: boolean;
 }
 
-/** Thrown if a drill (a fault injection) was never triggered, or one of its recovery checks failed. */
+/** Thrown if a drill (a fault injection) was never triggered, or one of its claims failed or could not be checked. */
 export class DrillError extends Error {
   override readonly name = "DrillError";
 
@@ -46,7 +46,7 @@ export class DrillError extends Error {
 export async function drillInProgram(
   plan: ClusterPlan,
   words: DrillConfig,
-  { strict = false, isSilent, ...options }: SiteOptions & DrillOptions & Pick<ScriptCaller, "isSilent">,
+  { isSilent, ...options }: SiteOptions & Pick<ScriptCaller, "isSilent">,
 ): Promise<DrillResult> {
   const drill = withoutLines("drill", () => checked(words));
   using waits = longWaits(`drill ${drill.name}`);
@@ -58,19 +58,18 @@ export async function drillInProgram(
     onStep: isSilent ? waits.end : options.onProgress,
     onWaiting: (text) => onWaiting(text === forTask ? `${text} (${remedy})` : text),
   });
-  return passedDrillResult(outcome, strict);
+  return passedDrillResult(outcome);
 }
 
 /** @throws DrillError if the drill did not pass */
-export function passedDrillResult(outcome: DrillOutcome, strict: boolean): DrillResult {
-  const { name, result } = outcome;
+export function passedDrillResult(outcome: DrillOutcome): DrillResult {
+  const { result } = outcome;
   const problem = drillProblem(outcome);
   if (problem !== undefined || result === undefined) throw new DrillError(problem?.reason ?? "", result);
   const doubt = drillDoubt(result);
   if (doubt === undefined) return result;
-  if (strict) throw new DrillError(doubt, result);
-  process.emitWarning(`the drill ${name} is unverified: ${doubt}`, "DrillWarning");
-  return result;
+  const waiver = `waive: ${JSON.stringify(doubt.claims)}`;
+  throw new DrillError(`${doubt.text}\nto accept that, add ${waiver} to the drill`, result);
 }
 
 function checked(words: DrillConfig): DrillSpec {

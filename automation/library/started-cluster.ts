@@ -38,8 +38,7 @@ export interface RunningCluster {
   /**
    * Injects a fault once a task is running, undoes it, and checks that the cluster and its frameworks recover
    * (docs/drills.md).
-   * @throws DrillError if a recovery check fails or the drill is never triggered; with `strict`, also if a claim
-   * could not be checked
+   * @throws DrillError if a claim fails or could not be checked, or the drill is never triggered
    * @throws PreconditionError if the drill is impossible on this cluster
    */
   readonly drill: (drill: DrillConfig, options?: DrillOptions) => Promise<DrillResult>;
@@ -229,7 +228,6 @@ export function startedCluster(
           onProgress,
           isSilent,
           registry: loan.registry(),
-          strict: options.strict === true,
         }).finally(followLeader);
       }),
     saveEvidence: (parent) =>

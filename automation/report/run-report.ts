@@ -22,6 +22,7 @@ const warningIds = [
   "replaced-cluster",
   "no-framework",
   "no-junit",
+  // Only in reports up to 0.10.0.
   "ignored-failures",
   "omitted-steps",
   "encrypted-exchange",
@@ -490,7 +491,10 @@ export const runReportSchema = z
         "The exit code of `mesos-matrix run`: 0 for success, 4 if a cluster was not ready, 5 if a test failed, 130 if interrupted.",
       ),
     strict: z.literal(true).optional().describe("Set if the run had the option `strict`."),
-    untested: z.literal("fail").optional().describe('Set if the matrix has `test.untested: "fail"`.'),
+    untested: z
+      .enum(["fail", "warn"])
+      .optional()
+      .describe("The matrix's `test.untested`. Reports up to 0.10.0 have it only if it was `fail`."),
   })
   .describe(
     "The results of a run, as in its `report.json`. Times are in UTC, such as `2025-01-31T12:00:00.000Z`, and seconds come from a monotonic clock.",

@@ -5,7 +5,6 @@ import { groupBy } from "../../core/base/collections";
 import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict, Setup } from "./run-report";
-import { oneLine } from "./text";
 import { warningTexts } from "./warnings";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed without the evidence that a pass needs. */
@@ -140,8 +139,7 @@ function background(cells: readonly CellResult[]): string[] {
 }
 
 /** Builds the notes on what a run's verdicts do not cover. */
-function limitations(report: RunReport): string[] {
-  const { cells, total } = report;
+function limitations({ cells, total }: RunReport): string[] {
   return [
     ...(cells.length < total
       ? [`not in this report: ${total - cells.length} of the run's ${count(total, "cell")}`]
@@ -150,7 +148,6 @@ function limitations(report: RunReport): string[] {
     ...strayTasks(cells),
     ...waivers(cells),
     ...new Set(cells.flatMap((cell) => warningTexts(cell, "omitted-steps"))),
-    ...doubtNotes(report),
     ...strictlyFlaky(cells),
     ...unreadFiles(cells),
     ...withoutJunit(cells),
@@ -200,39 +197,6 @@ export const abortedDriverCause = "driver-aborted";
 
 /** The warning that is shown if no framework registered with Mesos during a cell's test. */
 export const noFramework = "no framework registered with Mesos while the test ran";
-
-/** Says what untested and unverified cells mean for the run, and how to change that. */
-function doubtNotes({ cells }: RunReport): string[] {
-  const texts = {
-    untested: (which: string, fails: boolean): string =>
-      [
-        `${which}: untested, although the test exited with code 0`,
-        ...untestedRemedy(cells),
-        ...(fails ? [] : ["--strict or test.untested: fail makes that a failure"]),
-      ].join("\n  "),
-    unverified: (which: string): string =>
-      `${which}: unverified, because some evidence for a pass is missing\n  see docs/matrix.md#untested-cells`,
-  };
-  return doubts.flatMap((doubt) => {
-    const marked = cells.filter((cell) => cell[doubt]);
-    const fails = marked.some(({ verdict }) => verdict === "failed");
-    return marked.length === 0 ? [] : texts[doubt](named(marked), fails);
-  });
-}
-
-/** A test that skipped itself, or had a framework elsewhere, does need a cluster. Turning the check off would hide that. */
-function untestedRemedy(cells: readonly CellResult[]): string[] {
-  const untested = cells.filter((cell) => cell.untested);
-  const skipped = untested.flatMap(({ tests }) => skippedCases(tests));
-  const why = skipped.find(({ message, detail }) => message + detail !== "");
-  if (why !== undefined) return [`it skipped ${oneLine(caseLine(why), 200)}`];
-  const needsCluster =
-    skipped.length > 0 ||
-    untested.some(({ setup }) => setup?.containers) ||
-    untested.some(({ tests, testTail }) => tests === null && testTail.some((line) => /\bskip/i.test(line))) ||
-    cells.some(({ contact, reached }) => contact === "framework" || reached === true);
-  return needsCluster ? [] : ["if the test needs no cluster, set test.framework: false"];
-}
 
 function strictlyFlaky(cells: readonly CellResult[]): string[] {
   const flaky = cells.filter(({ verdict, exitCode }) => verdict === "flaky" && exitCode !== 0);

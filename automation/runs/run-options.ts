@@ -66,8 +66,7 @@ export interface PublicRunOptions {
    */
   readonly failFast?: boolean;
   /**
-   * Whether the run fails if a cell is flaky, untested or unverified, passes despite failed test cases, or is refused by
-   * a compatibility rule.
+   * Whether the run also fails for a flaky cell, and for any combination that a compatibility rule refuses.
    * @default false
    */
   readonly strict?: boolean;

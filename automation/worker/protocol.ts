@@ -136,7 +136,7 @@ export interface Progress {
 /** The settings of a run that decide what an attempt's facts mean. */
 export interface VerdictPolicy extends Pick<
   TestSpec,
-  "timeout" | "junit" | "framework" | "record" | "untested" | "service"
+  "timeout" | "junit" | "framework" | "untested" | "service"
 > {
   readonly strict: boolean;
   /** The rules that the cell's cluster waives. */

@@ -142,6 +142,7 @@ export interface DockerInfo {
   readonly OperatingSystem?: string;
   readonly OSType?: string;
   readonly KernelVersion?: string;
+  readonly SystemTime?: string;
   /** The CPU architecture as the kernel names it, such as `x86_64` or `aarch64`. */
   readonly Architecture?: string;
   readonly NCPU?: number;

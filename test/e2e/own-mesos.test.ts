@@ -100,7 +100,7 @@ needsClusters(2).describe("a framework's Compose file that starts its own Mesos"
       ...{ "cluster.mesos": { image: "apache" }, "cluster.readyTimeout": "5m", ...changes },
     };
     for (const [key, value] of Object.entries(keys)) matrix.setIn(key.split("."), value);
-    return cli(["run", scratch.file("matrix.yaml", matrix.toString()), "--strict", "--json"], options);
+    return cli(["run", scratch.file("matrix.yaml", matrix.toString()), "--json"], options);
   }
 
   async function assertRunsOn(

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { textsBelow } from "../helpers/containers-example";
 import { inOrder } from "../helpers/in-order";
 import { cli, type Folder, patient, reportOf, root, Scratch, type Ended } from "../helpers/harness";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 import { useScratch } from "../helpers/scratch";
 import { messagesOf } from "../helpers/sweep-example";
 
@@ -39,7 +39,7 @@ describe("a cluster with TLS and authentication", function () {
       `ask() { echo "user = $MESOS_MATRIX_PRINCIPAL:$MESOS_MATRIX_SECRET" | curl --config - -sS -o /dev/null -w '%{http_code}' --cacert "$MESOS_MATRIX_CA_FILE" "https://$MESOS_MATRIX_LEADER/flags" | grep 200; }`,
       `ask && ${framework} && ask`,
     ];
-    const config = matrixFile({
+    const config = verifiedMatrixFile({
       command: ["sh", "-c", script.join("\n")],
       cluster: {
         ...secured,
@@ -47,7 +47,7 @@ describe("a cluster with TLS and authentication", function () {
       },
       test: { timeout: "5m", drill: "leader-dies" },
     });
-    const args = ["run", scratch.file("matrix.yaml", config), "--json", "--strict", "--out", "runs"];
+    const args = ["run", scratch.file("matrix.yaml", config), "--json", "--out", "runs"];
     const ended = await cli(args, { cwd: scratch.path, seconds: 560 });
     assert.equal(ended.code, 0, ended.stdout + ended.stderr);
     const report = reportOf(ended.stdout);
@@ -79,8 +79,8 @@ describe("a cluster with TLS and authentication", function () {
     /** Runs a script as the test, and returns the summary. */
     async function summaryOf(script: string): Promise<string> {
       const cluster = { ...secured, masters: { flags: patient } };
-      const config = matrixFile({ command: ["sh", "-c", `${tellPassword}; ${script}`], cluster });
-      const args = ["run", scratch.file("matrix.yaml", config), "--reuse", "--strict", "--out", "runs"];
+      const config = verifiedMatrixFile({ command: ["sh", "-c", `${tellPassword}; ${script}`], cluster });
+      const args = ["run", scratch.file("matrix.yaml", config), "--reuse", "--out", "runs"];
       const ended = await cli(args, { cwd: scratch.path });
       const report = /^report: (.*)\.html$/m.exec(ended.stdout)?.[1] ?? assert.fail(ended.stderr);
       const { cells } = reportOf(readFileSync(path.resolve(scratch.path, `${report}.json`), "utf8"));

@@ -256,6 +256,7 @@ describe("a test that runs during an upgrade", function () {
         "cluster: { masters: { image: apache }, agents: [{ count: 1, image: apache }] }",
         'axes: { mesos: ["1.8.1"] }',
         "test:",
+        "  framework: false",
         "  command: [sh, -c, 'until [ -e \"$MESOS_MATRIX_OUT/upgraded\" ]; do sleep 0.2; done']",
         '  upgrade: { to: "1.11.0", after: 1s }',
         "",

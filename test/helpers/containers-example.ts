@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { cli, type Folder, reportOf, root, type Ended } from "./harness";
-import { matrixFile } from "./matrix-file";
+import { verifiedMatrixFile } from "./matrix-file";
 
 type Container = Readonly<Record<string, unknown>> & { readonly environment?: object };
 
@@ -51,11 +51,11 @@ export interface Ran extends Ended {
 /** Runs a matrix in a scratch folder, with Mesos' default timings. */
 export async function runMatrix(
   scratch: Folder,
-  config: Parameters<typeof matrixFile>[0],
+  config: Parameters<typeof verifiedMatrixFile>[0],
   { args = [], env = {} }: { args?: readonly string[]; env?: Readonly<Record<string, string>> } = {},
 ): Promise<Ran> {
-  const text = matrixFile({ ...config, cluster: { timings: "default", ...config.cluster } });
-  const argv = ["run", scratch.file("matrix.yaml", text), "--json", "--strict", "--out", "runs", ...args];
+  const text = verifiedMatrixFile({ ...config, cluster: { timings: "default", ...config.cluster } });
+  const argv = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs", ...args];
   const ended = await cli(argv, { cwd: scratch.path, seconds: 800, env });
   assert.notEqual(ended.stdout, "", ended.stderr);
   const report = reportOf(ended.stdout);

@@ -1,11 +1,18 @@
-/** Returns a small matrix file for real Mesos. It is written as JSON, which is valid YAML. */
-export function matrixFile(change: {
+interface Change {
   readonly versions?: readonly string[];
   readonly axes?: Readonly<Record<string, readonly unknown[]>>;
   readonly command?: readonly string[];
   readonly cluster?: Readonly<Record<string, unknown>>;
   readonly test?: Readonly<Record<string, unknown>>;
-}): string {
+}
+
+/** Returns a matrix file that accepts missing evidence, for tests of other subjects whose commands need not reach Mesos. */
+export function matrixFile(change: Change): string {
+  return verifiedMatrixFile({ ...change, test: { untested: "warn", ...change.test } });
+}
+
+/** Returns a small matrix file for real Mesos, with the default verdicts. It is written as JSON, which is valid YAML. */
+export function verifiedMatrixFile(change: Change): string {
   return JSON.stringify({
     apiVersion: "mesos-matrix/v1",
     kind: "Matrix",

@@ -31,7 +31,7 @@ import {
   succeeds,
   uniqueName,
 } from "../helpers/harness";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 import { useScratch } from "../helpers/scratch";
 
@@ -144,7 +144,7 @@ describe("the user's containers @soak", function () {
     using scratch = new Scratch();
     const images = [debian, (await apacheImage("1.11.0", quietOptions)).reference];
     const script = 'docker inspect --format "{{.Image}}" $MESOS_MATRIX_CLUSTER-app > $MESOS_MATRIX_OUT/image';
-    const text = matrixFile({
+    const text = verifiedMatrixFile({
       command: ["sh", "-c", script],
       cluster: { timings: "default", containers: { app: { entrypoint: "sleep 600" } } },
       test: { framework: false },
@@ -171,7 +171,11 @@ describe("the user's containers @soak", function () {
         app: { image: debian, command: "sleep 600", depends_on: ["db"], ports: ["8080:80"] },
       };
       const axes = { "containers.db.environment.MODE": ["crash", "stuck"] };
-      const text = matrixFile({ command: ["true"], cluster: { containers, timings: "default" }, axes });
+      const text = verifiedMatrixFile({
+        command: ["true"],
+        cluster: { containers, timings: "default" },
+        axes,
+      });
       const args = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs"];
       const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800, ...withToken });
       assert.equal(code, 4, stdout + stderr);
@@ -310,7 +314,10 @@ describe("the user's containers @soak", function () {
       `echo $MESOS_MATRIX_CLUSTER $(docker exec $MESOS_MATRIX_CLUSTER-app cat /word) >> ${seen}`,
     ];
     const cluster = { timings: "default", containers: { app: { build: "./image" } } };
-    const file = scratch.file("matrix.yaml", matrixFile({ command, cluster, test: { framework: false } }));
+    const file = scratch.file(
+      "matrix.yaml",
+      verifiedMatrixFile({ command, cluster, test: { framework: false } }),
+    );
     const watch = start(["bin/mesos-matrix", "run", file, "--watch"], { cwd: scratch.path, seconds: 800 });
     const shows = async (word: string): Promise<void> => {
       const look = (): Promise<{ state: "ready" | "waiting"; value: string }> => {

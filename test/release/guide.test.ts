@@ -61,7 +61,7 @@ describe("the last steps of docs/getting-started.md", () => {
 
     for (const text of [matrix, matrix.replace("cluster:\n", securedCluster)]) {
       writeFileSync(path.join(project.path, "matrix.yaml"), text);
-      const stdout = await succeeds(cli(["run", "matrix.yaml", "--strict", "--json"], options));
+      const stdout = await succeeds(cli(["run", "matrix.yaml", "--json"], options));
       const { cells } = reportOf(stdout);
       assert.deepEqual(
         cells.map(({ verdict }) => verdict),

@@ -20,7 +20,6 @@ describe("the example in which Marathon starts the scheduler", function () {
           "run",
           "examples/marathon/matrix.yaml",
           "--reuse",
-          "--strict",
           "--json",
           ...options,
         );

@@ -100,7 +100,7 @@ test: { command: [node, ${test}], timeout: 5m }
             agents: [{ count: 1, resources: "cpus:1;mem:128" }],
           },
           axes: { mesos },
-          test: { command: ["sh", "-c", script], timeout: "5m" },
+          test: { command: ["sh", "-c", script], timeout: "5m", untested: "warn" },
         }),
       );
     const run = (file: string): Running => {

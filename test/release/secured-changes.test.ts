@@ -21,7 +21,7 @@ import {
   uniqueName,
   vendorImage,
 } from "../helpers/harness";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
 const secured = { tls: true, authentication: true };
@@ -31,9 +31,12 @@ async function succeeds(args: readonly string[], cwd = root): Promise<string> {
   return (await succeeded(cli(args, { cwd, seconds: 500 }))).stdout;
 }
 
-async function passes(scratch: Scratch, config: Parameters<typeof matrixFile>[0]): Promise<RunReport> {
-  const file = scratch.file("matrix.yaml", matrixFile(config));
-  return reportOf(await succeeds(["run", file, "--json", "--strict"], scratch.path));
+async function passes(
+  scratch: Scratch,
+  config: Parameters<typeof verifiedMatrixFile>[0],
+): Promise<RunReport> {
+  const file = scratch.file("matrix.yaml", verifiedMatrixFile(config));
+  return reportOf(await succeeds(["run", file, "--json"], scratch.path));
 }
 
 describe("a secured cluster", function () {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { cli, clustersIn, objectsOfRun, patient, reportOf, Scratch } from "../helpers/harness";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 import { needsClusters } from "../helpers/needs";
 import { useScratch } from "../helpers/scratch";
 
@@ -21,7 +21,7 @@ case $MESOS_MATRIX_MESOS_VERSION in
   1.11.0) "$1" framework.mjs ;;
 esac`;
 
-describe("a strict run in which the test starts its framework in only one cell", function () {
+describe("a run in which the test starts its framework in only one cell", function () {
   this.timeout(600_000);
 
   needsClusters(2).it("fails the others, and says which of them it could not observe", async () => {
@@ -34,8 +34,11 @@ describe("a strict run in which the test starts its framework in only one cell",
     };
     const command = ["sh", "-c", script, "sh", process.execPath];
     const test = { build: ["sh", "-c", "echo compiled >executor.jar"] };
-    scratch.file("m.yaml", matrixFile({ versions: ["1.7.3", "1.8.1", "1.11.0"], command, cluster, test }));
-    const { code, stdout, stderr } = await cli(["run", "m.yaml", "--strict", "--json"], {
+    scratch.file(
+      "m.yaml",
+      verifiedMatrixFile({ versions: ["1.7.3", "1.8.1", "1.11.0"], command, cluster, test }),
+    );
+    const { code, stdout, stderr } = await cli(["run", "m.yaml", "--json"], {
       cwd: scratch.path,
       seconds: 550,
     });
@@ -69,7 +72,7 @@ const replay = `
 echo '<testsuite><testcase name="launches"/></testsuite>' >"$MESOS_MATRIX_OUT/junit.xml"
 echo "1 passed (from the cache)"`;
 
-describe("a strict run whose test command only replays an old result @soak", function () {
+describe("a run whose test command only replays an old result @soak", function () {
   this.timeout(600_000);
   const scratch = useScratch("suite");
   after(async () => {
@@ -78,8 +81,8 @@ describe("a strict run whose test command only replays an old result @soak", fun
 
   it("fails, and is retried, kept and documented like any other failure", async () => {
     const test = { junit: "**/junit.xml" };
-    const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", replay], test }));
-    const flags = ["--strict", "--retry", "1", "--keep", "on-failure", "--out", scratch.path, "--json"];
+    const file = scratch.file("m.yaml", verifiedMatrixFile({ command: ["sh", "-c", replay], test }));
+    const flags = ["--retry", "1", "--keep", "on-failure", "--out", scratch.path, "--json"];
     const { code, stdout, stderr } = await cli(["run", file, ...flags], { seconds: 550 });
     assert.equal(code, 5, stderr + stdout);
     const [cell] = reportOf(stdout).cells;

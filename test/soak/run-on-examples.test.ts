@@ -13,7 +13,7 @@ import { useScratch } from "../helpers/scratch";
 import type { Lab } from "../lab/lab";
 import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines";
 import { finish } from "../lab/run";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 
 needsLab.and(needsClusters(4)).describe("an example on three other machines", function () {
   this.timeout(3_600_000);
@@ -89,7 +89,7 @@ needsLab.and(needsClusters(4)).describe("an example on three other machines", fu
     const command = ["node", "examples/node-framework/main.js", "1"];
     const test = { drill: { name: "message-lost", when: "every" }, timeout: "2m" };
     const { cells } = await compare([
-      scratch.file("sweep.yaml", matrixFile({ command, cluster: { timings: "default" }, test })),
+      scratch.file("sweep.yaml", verifiedMatrixFile({ command, cluster: { timings: "default" }, test })),
     ]);
     assert.equal(new Set(cells.map(({ machine }) => machine)).size, 3);
   });

@@ -263,7 +263,9 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--recovery <time>", "how long to wait for the claims to hold (default: 90s)", durationText)
     .option("--container <name>", "the container that scheduler-dies kills (default: scheduler)")
     .addOption(new Option("--waive <claim...>", "claims that must not fail the drill").choices(claimIds))
-    .option("--strict", "fail if a claim could not be checked")
+    .addOption(
+      new Option("--strict", "has no effect: a claim that could not be checked always fails").hideHelp(),
+    )
     .addOption(json)
     .action((name: string, drill: string, options: DrillCommandOptions) =>
       actOn(name, async (i) =>

@@ -11,13 +11,12 @@ import { answer, rest, info, warn, working } from "../messages";
 
 export interface DrillCommandOptions extends Omit<DrillInput, "name"> {
   readonly json?: boolean;
-  readonly strict?: boolean;
 }
 
 /**
  * `mesos-matrix drill NAME DRILL`: injects a fault into a running cluster, undoes it, and checks the
- * recovery. Exits with 5 if the framework failed a check or the drill never started, and with 4 if the
- * cluster did not recover. With `--strict`, a claim that could not be checked counts as failed.
+ * recovery. Exits with 5 if a claim failed or could not be checked, or the drill never started, and with 4 if the
+ * cluster did not recover.
  */
 export async function drillCommand(
   cluster: string,
@@ -41,12 +40,12 @@ export async function drillCommand(
   const { result, missed } = outcome;
   const problem = drillProblem(outcome);
   const doubt = problem === undefined ? drillDoubt(result) : undefined;
-  const passed = problem === undefined && (doubt === undefined || options.strict !== true);
+  const passed = problem === undefined && doubt === undefined;
   const lines =
     result === undefined
       ? []
       : [`${drillSummary(result)}: ${claimCounts(result)}`, ...claimLines(result), ""];
-  const reason = problem?.reason ?? doubt ?? "";
+  const reason = problem?.reason ?? doubt?.text ?? "";
   answer(
     options,
     { cluster, passed, ...(doubt === undefined ? {} : { unverified: true }), reason, drill: result ?? null },
@@ -57,7 +56,7 @@ export async function drillCommand(
   else if ((missed ?? outcome.ineffective) !== undefined) warn(`${reason}\nsee ${advise("logs", cluster)}`);
   else if (doubt !== undefined)
     warn(
-      `the drill is unverified, because a claim could not be checked\n${passed ? "--strict makes that a failure, and " : ""}--waive accepts it`,
+      `the drill is unverified, because a claim could not be checked\nto accept that, pass --waive ${doubt.claims.join(" ")}`,
     );
   return passed ? 0 : problem?.of === "cluster" ? 4 : 5;
 }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { readSource } from "../../../core/config/yaml/source";
+import { untestedValues } from "../../../core/config/axes/untested-values";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import {
   loadAnyFile,
@@ -30,7 +31,7 @@ import { noteLine, refusedCell } from "../../../core/model/spec/rule";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
- * 2 if there are problems, or if the compatibility rules reject every cell. It starts nothing, and contacts
+ * 2 if there are problems, or if the compatibility rules leave a value on an axis untested. It starts nothing, and contacts
  * neither Docker nor a registry.
  */
 export function checkCommand(
@@ -72,7 +73,11 @@ export function checkCommand(
     // Wrapping would break these lines.
     process.stdout.write(`${yamlLines(containers, "    ").join("\n")}\n`);
   }
-  return found.kind === "Matrix" && found.matrix.cells.every(({ refused }) => refused.length > 0) ? 2 : 0;
+  const cells = found.kind === "Matrix" ? found.matrix.cells : [];
+  const untested = untestedValues(cells, cells);
+  if (untested === undefined) return 0;
+  warn(untested);
+  return 2;
 }
 
 /**

@@ -88,10 +88,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
     )
     .option("--fail-fast", "start no more cells after one that did not pass")
     .addOption(refresh)
-    .option(
-      "--strict",
-      "a cell that is flaky, untested, unverified, refused by a rule or has failed test cases makes the run fail",
-    )
+    .option("--strict", "also fail the run for a flaky cell, and for any combination that a rule refuses")
     .option("--dry-run", "show which cells would run, where and in which order; nothing is started")
     .addOption(out)
     .addOption(json)

@@ -10,7 +10,7 @@ import { aboutSweep } from "../../report/summary";
 
 export interface Omission {
   readonly text: string;
-  /** Set if launches or kills stay untested, which fails a strict run. Says how to have them tested. */
+  /** Set if launches or kills stay untested, which fails the sweep. Says how to have them tested. */
   readonly remedy?: string | undefined;
 }
 

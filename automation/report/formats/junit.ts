@@ -31,7 +31,7 @@ const kinds: Readonly<Record<Standing, Kind>> = {
   skipped: "skipped",
 };
 
-/** With `--strict`, a flaky or refused cell fails the run, so a CI system must not show it as harmless. */
+/** If a flaky or refused cell fails the run, a CI system must not show it as harmless. */
 function kindOf(cell: CellResult): Kind {
   if (cell.exitCode === 5) return "failure";
   return cell.verdict === "refused" && cell.exitCode !== 0 ? "error" : kinds[standingOf(cell)];

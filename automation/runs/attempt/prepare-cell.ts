@@ -16,7 +16,7 @@ export async function prepareCell(
   const { images, machine } = run;
   const chosen = run.cells.find(({ index }) => index === source);
   if (chosen === undefined) throw new Error(`the run has no cell ${source}`);
-  if (chosen.cell.refused.length > 0) return judgeRefused(chosen.cell.refused, run.options.strict);
+  if (chosen.cell.refused.length > 0) return judgeRefused(chosen.cell, run.matrix, run.options.strict);
   const found = machine === undefined ? await images.prepare(chosen) : await imagesOn(machine, chosen);
   if (found !== undefined) run.record.imagesReady();
   return judgeImages(found);

@@ -130,7 +130,7 @@ export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
     ...omissions.map(({ text, remedy }) =>
       remedy === undefined || drill.waivesCoverage
         ? text
-        : `${text}\n  ${remedy}\n  --strict fails for this, unless the drill has waive: [coverage]`,
+        : `${text}\n  ${remedy}\n  every step fails for this, unless the drill has waive: [coverage]`,
     ),
   ];
   return moments.slice(0, maxSteps).map((when) => ({

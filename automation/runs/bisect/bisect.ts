@@ -198,7 +198,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     // Judge all results again, because the first framework casts doubt on every earlier pass without one.
     for (const one of [...tested.values()].filter(({ reused }) => reused)) reuse(one.version);
     for (const [probed, { cell: result, report: run }] of probes)
-      tested.set(probed, testedCell(probed, judgeContact(result, frameworkSeen, false), run, false));
+      tested.set(probed, testedCell(probed, judgeContact(result, frameworkSeen, run.untested), run, false));
     if (!isConclusive(cell.verdict) && ![good, bad].includes(version))
       onProgress(
         `bisect: ${version} cannot be tested, so it is left out: ${cell.reason.split(/ \(|; |\n/)[0] ?? ""}`,

@@ -1,7 +1,8 @@
 import { printable } from "../../../core/base/text";
 import { errorMessage } from "../../../core/base/errors";
 import type { CellResult, RunReport } from "../../report/run-report";
-import { unknownCause } from "../../report/summary";
+import { isPass } from "../../report/judged-cell";
+import { doubtOf, unknownCause } from "../../report/summary";
 import { readRunReport, runFolders } from "../results/run-folder";
 import { hadFramework, isMoot, judgeContact } from "../results/verdicts";
 import type { VersionStatus } from "./search";
@@ -50,8 +51,8 @@ export function earlierVerdict(
 ): Tested | undefined {
   const found = reports.flatMap(({ run, out, cells }) =>
     cells
-      .map((cell) => judgeContact(cell, frameworkSeen, false))
-      .filter((cell) => prints.includes(cell.fingerprint) && !isMoot(cell) && isConclusive(cell.verdict))
+      .map((cell) => judgeContact(cell, frameworkSeen))
+      .filter((cell) => prints.includes(cell.fingerprint) && isReusable(cell))
       .map((cell) => ({ run, out, cell })),
   );
   const [newest] = found;
@@ -61,6 +62,13 @@ export function earlierVerdict(
   if (contradiction === undefined) return tested;
   const reason = `${newest.cell.verdict} in run ${newest.run}, ${contradiction.cell.verdict} in run ${contradiction.run}`;
   return { ...tested, verdict: "flaky", reason };
+}
+
+/** Releases up to 0.10.0 passed a cell despite missing evidence or a failed test case, so such a version is tested again. */
+function isReusable(cell: CellResult): boolean {
+  const { failures = 0, errors = 0 } = cell.tests ?? {};
+  const isRefuted = isPass(cell) && failures + errors > 0;
+  return isConclusive(cell.verdict) && doubtOf(cell) === undefined && !isRefuted;
 }
 
 /** Whether an earlier cell with one of these fingerprints had a framework. */

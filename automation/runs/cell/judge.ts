@@ -1,35 +1,32 @@
 import { executorRemedy } from "../../../core/drills/wording";
 import type { UpFailure } from "../../../core/pulumi/up-outcome";
-import { clip, count, plural } from "../../../core/base/text";
-import { drillDoubt, drillProblem } from "../../drills/problem";
-import { otherAgentRule } from "../../../core/config/compatibility/observed";
-import { strayTasksText, taskTotal } from "../../report/agents";
+import { count } from "../../../core/base/text";
+import { drillProblem } from "../../drills/problem";
 import { failedClaims } from "../../report/claims";
 import { faultLabel, lostText } from "../../report/fault-moment";
 import type { CellTests } from "../../report/run-report";
-import { badTests, caseLine, unrunCases } from "../../report/summary";
+import { caseLine } from "../../report/summary";
 import { oneLine } from "../../report/text";
 import type {
   AttemptFacts,
-  ContainersAfterTest,
   DrillOutcome,
   EngineStop,
   OwnCrash,
   TestOutcome,
-  TroubledContainer,
   UpgradeOutcome,
 } from "../../observation/evidence/facts";
 import type { CellOutcome, Cleanup, VerdictPolicy } from "../../worker/protocol";
-import { failsUntested, judgeContact, judgeMissing } from "../results/verdicts";
+import { acceptLine, judgeContact, judgeMissing } from "../results/verdicts";
+import { type Doubt, doubtsAbout } from "./doubts";
 import { testFailure } from "./test-failure";
-import { otherMasterLines, ranOwnMaster } from "../../observation/evidence/causes/other-master";
+import { ranOwnMaster } from "../../observation/evidence/causes/other-master";
 import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
   if (facts.interrupted) return interrupted;
   const own = { ...judgeWork(facts, policy), contact: facts.test?.contact };
-  const { contact: _, ...compared } = judgeContact(own, facts.frameworkSeen === true, failsUntested(policy));
+  const { contact: _, ...compared } = judgeContact(own, facts.frameworkSeen === true, policy.untested);
   const judged = facts.ownCrash ? judgeOwnCrash(facts.ownCrash) : withMoment(compared, facts.drill);
   // An engine that stopped explains any failure.
   if (isPass(judged) || facts.engineStop === undefined) return judged;
@@ -84,10 +81,8 @@ function withMoment(judged: Judged, drill: DrillOutcome | undefined): Judged {
   };
 }
 
-function judgeWork(
-  { up, test, upgrade, drill, containers, agents }: AttemptFacts,
-  policy: VerdictPolicy,
-): Judged {
+function judgeWork(facts: AttemptFacts, policy: VerdictPolicy): Judged {
+  const { up, test, upgrade, drill } = facts;
   if (up.kind !== "ready") return judgeFailure(up);
   if (upgrade?.failure !== undefined) return judgeStoppedUpgrade(upgrade);
   // A test that exits with 0 after its timeout has not passed.
@@ -99,7 +94,7 @@ function judgeWork(
     const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
     return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
-  return judgeSuccess(test, { drill, containers, agents }, policy, upgradeNote(upgrade));
+  return judgeSuccess(test, facts, policy);
 }
 
 function judgeStoppedUpgrade({ to, failure = "", byOwnExecutors }: UpgradeOutcome): Judged {
@@ -117,185 +112,28 @@ function judgeFailure({ kind, message: reason }: UpFailure): Judged {
   return { verdict: "error", reason, exitCode: kind === "precondition" || kind === "locked" ? 3 : 1 };
 }
 
-/** A reason not to take a test's exit code of 0 at its word. */
-interface Doubt {
-  /** `untested`: the facts show that the test did not run. `unverified`: some facts are missing. */
-  readonly mark?: "untested" | "unverified";
-  readonly text: string;
-  readonly fails: boolean;
-}
-
-/** Judges a test that exited with 0. Missing facts have the effect that the worst of their values could have. */
-function judgeSuccess(
-  test: TestOutcome,
-  { drill, containers, agents }: Pick<AttemptFacts, "drill" | "containers" | "agents">,
-  policy: VerdictPolicy,
-  note: string,
-): Judged {
-  const doubts = [
-    ...failedCases(test, policy),
-    ...crashedContainers(containers, policy),
-    ...unverifiedClaims(drill, policy),
-    ...missingFaults(drill, policy),
-    ...otherMesos(test, policy),
-    ...otherAgents(agents, policy),
-    ...missingCases(test, policy),
-    ...missingRequests(test, policy, containers),
-    ...missingResults(test, policy),
-  ];
-  const has = (wanted: Doubt["mark"]): boolean => doubts.some(({ mark }) => mark === wanted);
+/** Judges a test that exited with 0. It passes only if we saw it work, and saw nothing against it. */
+function judgeSuccess(test: TestOutcome, facts: AttemptFacts, policy: VerdictPolicy): Judged {
+  const doubts = doubtsAbout(test, facts, policy);
+  const flakes = flakyCases(test.tests);
+  const { names = [] } = test.otherMasters ?? {};
+  const reason = lines(
+    ...doubts.flatMap((doubt) => doubt.lines),
+    test.contact === "framework" && names.length > 0 ? ranOwnMaster(names) : "",
+    flakes,
+    upgradeNote(facts.upgrade),
+  );
+  const has = (wanted: Doubt["kind"]): boolean => doubts.some(({ kind }) => kind === wanted);
+  if (has("against")) return failed(reason);
   const mark = has("untested")
     ? { untested: true as const }
     : has("unverified") && { unverified: true as const };
-  const flakes = flakyCases(test.tests);
-  const reason = lines(...doubts.map(({ text }) => text), flakes, note);
-  if (doubts.some(({ fails }) => fails)) return { ...failed(reason), ...mark };
+  const [open, another] =
+    policy.untested === "warn" ? [] : doubts.filter(({ isAccepted }) => isAccepted !== true);
+  if (open !== undefined)
+    return { ...failed(reason, acceptLine(another === undefined ? open.acceptedBy : undefined)), ...mark };
   if (flakes !== "") return { verdict: "flaky", reason, exitCode: policy.strict ? 5 : 0, ...mark };
   return { verdict: "passed", reason, exitCode: 0, ...mark };
-}
-
-/** Maven's `testFailureIgnore`, for example, hides failed test cases from the exit code. */
-function failedCases(test: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
-  const ignored = ignoredFailures(test);
-  return strict && ignored !== undefined
-    ? [{ text: lines(ignored, ...badTests(test).slice(0, 1)), fails: true }]
-    : [];
-}
-
-/** A claim that could not be checked may hide a failure. One that does not apply, or is waived, cannot. */
-function unverifiedClaims(drill: DrillOutcome | undefined, { strict }: VerdictPolicy): Doubt[] {
-  const text = drillDoubt(drill?.result);
-  return text === undefined ? [] : [{ mark: "unverified", text, fails: strict }];
-}
-
-/** A sweep shows nothing about a moment at which it caused no fault. */
-function missingFaults(drill: DrillOutcome | undefined, { strict }: VerdictPolicy): Doubt[] {
-  const { absent, coverage } = drill ?? {};
-  const fails = strict && coverage !== "waived";
-  if (absent !== undefined) {
-    const remedy =
-      "have the test cause the same messages in every run, or write waive: [coverage] in the drill";
-    const text = lines(`this step had no fault, because ${absent}`, fails ? remedy : "");
-    return [{ mark: "unverified", text, fails }];
-  }
-  const text = "the sweep leaves out launches or kills, which --strict counts as a failure";
-  return fails && coverage === "partial" ? [{ mark: "unverified", text, fails }] : [];
-}
-
-/** A test need not notice that the scheduler or its database has crashed. */
-function crashedContainers(containers: ContainersAfterTest | undefined, { strict }: VerdictPolicy): Doubt[] {
-  if (containers === undefined) return [];
-  if ("gap" in containers) {
-    const what = "could not observe your containers after the test";
-    return [{ mark: "unverified", text: lines(what, containers.gap), fails: strict }];
-  }
-  // If the cell fails for this, no evidence is missing, so it gets no mark.
-  return containers.troubled.map((one) => ({
-    ...(strict ? {} : { mark: "unverified" }),
-    text: crashText(one),
-    fails: strict,
-  }));
-}
-
-function crashText({ key, trouble, lastLines }: TroubledContainer): string {
-  const what = `your container ${key} ${trouble}, although the test passed`;
-  return lines(what, ...lastLines.map((line) => `| ${clip(line, 200)}`));
-}
-
-/** Describes the failed test cases of a test that exited with 0, if it has any. */
-export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tests">): string | undefined {
-  const bad = (tests?.failures ?? 0) + (tests?.errors ?? 0);
-  if (code !== 0 || bad === 0) return undefined;
-  return `the test exited with code 0, but its JUnit files report ${bad} that did not pass`;
-}
-
-/** Beside another master, a request to ours may be a mere health check. Only a framework shows which Mesos was tested. */
-function otherMesos({ otherMasters, contact }: TestOutcome, policy: VerdictPolicy): Doubt[] {
-  const { names = [], gap } = otherMasters ?? {};
-  if (contact === "framework") return names.length === 0 ? [] : [{ text: ranOwnMaster(names), fails: false }];
-  const fails = policy.framework === false ? policy.strict : failsUntested(policy);
-  if (names.length === 0) {
-    const what = "could not observe whether one of your containers is a Mesos master";
-    return gap === undefined ? [] : [{ mark: "unverified", text: lines(what, gap), fails }];
-  }
-  const text = lines(...otherMasterLines(names, contact, policy.service?.name));
-  return [{ mark: contact === "none" ? "untested" : "unverified", text, fails }];
-}
-
-/** A task on an agent of another version shows nothing about the version that the cell names. */
-function otherAgents(agents: AttemptFacts["agents"] = [], policy: VerdictPolicy): Doubt[] {
-  const text = strayTasksText(agents);
-  if (text === undefined || policy.allow?.includes(otherAgentRule.id) === true) return [];
-  const isAll = taskTotal(agents.filter(({ otherVersion }) => otherVersion)) === taskTotal(agents);
-  const remedy = `if a Compose service is that agent, list it under containers.agents, so that ours replace it; to test with it, write allow: [${otherAgentRule.id}]`;
-  return [
-    { mark: isAll ? "untested" : "unverified", text: lines(text, remedy), fails: failsUntested(policy) },
-  ];
-}
-
-/** A build tool that skips every test also exits with 0, so a pass needs a test case that ran. */
-function missingCases({ tests, unread }: TestOutcome, policy: VerdictPolicy): Doubt[] {
-  if (policy.framework === false || (tests?.total ?? 0) !== unrunCases(tests)) return [];
-  const fails = failsUntested(policy);
-  if (unread.length > 0)
-    return [{ mark: "unverified", text: "could not tell whether any test case ran", fails }];
-  if (tests === undefined) return [];
-  const why =
-    tests.total === 0 ? "its JUnit files list none" : `${tests.total} of ${tests.total} were skipped`;
-  return [{ mark: "untested", text: `no test case ran: ${why}`, fails }];
-}
-
-/** A cached test also exits with 0, so a pass needs a request to the cluster. */
-function missingRequests(
-  test: TestOutcome,
-  policy: VerdictPolicy,
-  containers: ContainersAfterTest | undefined,
-): Doubt[] {
-  if (policy.framework === false) return [];
-  const { reach } = test;
-  const { reached = [], clients = [] } = reach.containers ?? {};
-  // A scheduler in a container subscribes whatever the command does, and may do so after the command has begun.
-  const contact = clients.length > 0 ? undefined : (test.commandContact ?? test.contact);
-  if (reach.seen || contact === "framework") return [];
-  const ofContact: Pick<Doubt, "mark" | "text"> =
-    reach.gap === undefined
-      ? {
-          mark: "untested",
-          text: lines(noContact(reached), policy.service ? "" : serviceRemedy(clients, containers)),
-        }
-      : { mark: "unverified", text: `could not observe whether the test reached its cluster\n${reach.gap}` };
-  // With `record: false`, the user has chosen not to have this observed.
-  return [{ ...ofContact, fails: failsUntested(policy) && policy.record !== false }];
-}
-
-/** A command may only wait for a container that has the real test. */
-function serviceRemedy(clients: readonly string[], containers: ContainersAfterTest | undefined): string {
-  const finished = containers !== undefined && "finished" in containers ? containers.finished : [];
-  const key = clients.find((one) => finished.includes(one));
-  if (key === undefined) return "";
-  return `requests from your container ${key} do not count; if it is the test, write test: { service: ${key} }`;
-}
-
-/** @param reached the keys of the user's containers that the test did reach */
-function noContact(reached: readonly string[]): string {
-  if (reached.length === 0) return "the test reached no node of its cluster";
-  const which = `${plural(reached.length, "container")} ${reached.join(", ")}`;
-  return `the test reached only your ${which}, which did not contact Mesos`;
-}
-
-/** Results that are missing may hide a failure. If all are, they may also hide that no test case ran. */
-function missingResults({ tests, unread }: TestOutcome, policy: VerdictPolicy): Doubt[] {
-  const { junit, framework, strict } = policy;
-  if (unread.length === 0) {
-    if (junit === undefined || tests !== undefined) return [];
-    const fails = framework === false ? strict : failsUntested(policy);
-    return [{ mark: "unverified", text: `no JUnit file matches ${policy.service?.junit ?? junit}`, fails }];
-  }
-  const text = lines(
-    "some JUnit results are missing",
-    ...unread.map(({ file, reason }) => `${file} ${reason}`),
-  );
-  return [{ mark: "unverified", text, fails: strict }];
 }
 
 function flakyCases(tests: CellTests | undefined): string {

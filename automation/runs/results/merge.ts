@@ -1,6 +1,6 @@
 import { ConfigError, type Problem, problemIn } from "../../../core/validation/problem";
 import { printable } from "../../../core/base/text";
-import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
+import { hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { isLaterStep } from "./later-step";
 
@@ -30,14 +30,14 @@ export function mergeReports(shards: readonly ShardReport[], out: string): RunRe
   ];
   if (problems.length > 0) throw new ConfigError(problems);
   const reports = shards.map(({ report }) => report);
-  const policy = {
-    ...(reports.some(({ strict }) => strict) ? { strict: true as const } : {}),
-    ...(reports.some(({ untested }) => untested) ? { untested: "fail" as const } : {}),
-  };
+  const strict = reports.some((report) => report.strict);
+  const untested = (["fail", "warn"] as const).find((value) => reports.some((one) => one.untested === value));
+  // Reports up to 0.10.0 may lack the setting. It was then `warn`, unless the run was strict.
+  const inEffect = untested ?? (strict ? "fail" : "warn");
   // A shard does not know whether the cells of other shards had a framework.
   const frameworkSeen = reports.some((report) => report.cells.some(hadFramework));
   const all = reports
-    .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, failsUntested(policy))))
+    .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, inEffect)))
     .sort((a, b) => a.index - b.index);
   const cells = sweeps.length + later > 0 ? withEachSweepOnce(all) : all;
   const total = Math.max(cells.length, ...reports.map((report) => commonTotal(report) + later));
@@ -61,7 +61,8 @@ export function mergeReports(shards: readonly ShardReport[], out: string): RunRe
     cells,
     warnings,
     exitCode: exitCode === 0 && !whole ? 1 : exitCode,
-    ...policy,
+    ...(strict && { strict }),
+    ...(untested && { untested }),
   };
 }
 

@@ -3,7 +3,7 @@ import { isoTime, secondsBetween, type Clock } from "./timeline";
 import { beginReports, writeData, writeReports } from "./run-folder";
 import { unstarted, type CellBasics } from "./cell-basics";
 import { withDifferences } from "./differences";
-import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
+import { hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
 
 /**
@@ -31,7 +31,7 @@ export class RunRecord {
       /** The number of cells across all shards. */
       readonly total: number;
       readonly strict?: boolean;
-      readonly untested?: "fail" | undefined;
+      readonly untested?: RunReport["untested"] | undefined;
       /** The command that repeats this run with a retry. */
       readonly confirm?: string | undefined;
       /** Earlier results of the same test, which show whether it normally has a framework. */
@@ -125,7 +125,7 @@ export class RunRecord {
   #judgeAgain(): CellResult[] {
     const untested = this.results()
       .filter((cell) => cell.untested !== true)
-      .map((cell) => judgeContact(cell, this.#frameworkSeen, failsUntested(this.about)))
+      .map((cell) => judgeContact(cell, this.#frameworkSeen, this.about.untested))
       .filter((cell) => cell.untested);
     for (const cell of untested) this.#results.set(cell.index, cell);
     return untested;
@@ -152,7 +152,7 @@ export class RunRecord {
   }
 
   #report(): RunReport {
-    const { run, matrix, out, strict, untested } = this.about;
+    const { run, matrix, out, strict, untested = "fail" } = this.about;
     const { cells, total } = this.#planned;
     const reason = "the run ended before this cell did";
     const results = cells.map(
@@ -173,7 +173,7 @@ export class RunRecord {
       warnings: [...this.#left],
       exitCode: this.#left.length > 0 && exitCode === 0 ? 1 : exitCode,
       ...(strict === true ? { strict } : {}),
-      ...(untested === undefined ? {} : { untested }),
+      untested,
     };
   }
 }

@@ -1,13 +1,19 @@
 // Pure.
-import type { RuleNote } from "../../../core/model/spec/spec";
-import type { CellResult } from "../../report/run-report";
+import { untestedValues } from "../../../core/config/axes/untested-values";
+import type { CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
+import type { CellResult, RunReport } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";
 import { noteLine } from "../../../core/model/spec/rule";
 import { isPass, type Judged } from "../../report/judged-cell";
 
-/** Returns the verdict for a cell that a compatibility rule refused. With `--strict`, this is a config error. */
-export function judgeRefused(refused: readonly RuleNote[], strict: boolean): Judged {
-  return { verdict: "refused", reason: refused.map(noteLine).join("\n"), exitCode: strict ? 2 : 0 };
+/**
+ * Returns the verdict for a cell that a compatibility rule refused. That is a config error if it leaves a value on an
+ * axis untested, or with `--strict`.
+ */
+export function judgeRefused(cell: CellSpec, { cells }: Pick<MatrixSpec, "cells">, strict: boolean): Judged {
+  const untested = untestedValues([cell], cells);
+  const reason = [...cell.refused.map(noteLine), untested ?? []].flat().join("\n");
+  return { verdict: "refused", reason, exitCode: strict || untested !== undefined ? 2 : 0 };
 }
 
 /** Returns the verdict for a cell that could not start because this machine lacks a prerequisite. */
@@ -21,8 +27,8 @@ export function mayPassOnRetry({ verdict, exitCode }: Pick<CellResult, "verdict"
 }
 
 /** Whether a cell counts as unsuccessful, so that `--fail-fast` stops at it and `--rerun` selects it. */
-export function mayRunAgain(cell: Pick<CellResult, "verdict">): boolean {
-  return !isPass(cell) && cell.verdict !== "refused";
+export function mayRunAgain(cell: Pick<CellResult, "verdict" | "exitCode">): boolean {
+  return cell.verdict === "refused" ? cell.exitCode !== 0 : !isPass(cell);
 }
 
 /**
@@ -81,12 +87,9 @@ export function isMoot({
   return untested === true || (unverified === true && verdict === "failed");
 }
 
-/** Whether a run's settings make an untested cell fail. */
-export function failsUntested(policy: {
-  readonly strict?: boolean | undefined;
-  readonly untested?: "fail" | undefined;
-}): boolean {
-  return policy.strict === true || policy.untested === "fail";
+/** Ends the reason of a cell that fails for lack of evidence. */
+export function acceptLine(setting = "untested: warn under test"): string {
+  return `to accept that, write ${setting}`;
 }
 
 /** Whether Mesos saw a framework from a cell's test, in any attempt. */
@@ -95,21 +98,23 @@ export function hadFramework(cell: CellResult): boolean {
 }
 
 /**
- * Marks a cell as untested if it passed without a framework, although the same test had one in another cell or
+ * Judges a cell as untested if it passed without a framework, although the same test had one in another cell or
  * attempt. `judgeAttempt` applies this rule. A run, a merge and a bisection apply it again when a later cell
  * is the first to have a framework. Repeating it changes nothing.
  * @param frameworkSeen whether `hadFramework` is true for any cell of the run
- * @param fails whether an untested cell fails
+ * @param untested the matrix's `test.untested`
  */
 export function judgeContact<Cell extends Judged & Pick<CellResult, "contact">>(
   cell: Cell,
   frameworkSeen: boolean,
-  fails: boolean,
+  untested?: RunReport["untested"],
 ): Cell {
   if (!isPass(cell) || cell.contact !== "none" || !frameworkSeen) return cell;
   const reason = cell.untested ? cell.reason : `${untestedReason}\n${cell.reason}`.trimEnd();
   const { unverified: _, ...rest } = cell;
-  return { ...(rest as Cell), ...(fails ? { verdict: "failed", exitCode: 5 } : {}), reason, untested: true };
+  const marked = { ...(rest as Cell), reason, untested: true };
+  if (untested === "warn") return marked;
+  return { ...marked, verdict: "failed", reason: `${reason}\n${acceptLine()}`, exitCode: 5 };
 }
 
 const untestedReason = [

@@ -46,8 +46,11 @@ function queuedCell(run: PreparedRun, planned: PlannedCell): Omit<QueuedMatrixCe
 }
 
 /** Returns a verdict if a cell cannot start. */
-function decisionOf({ options, local }: PreparedRun, { cell, source }: PlannedCell): Judged | undefined {
-  if (cell.refused.length > 0) return judgeRefused(cell.refused, options.strict);
+function decisionOf(
+  { matrix, options, local }: PreparedRun,
+  { cell, source }: PlannedCell,
+): Judged | undefined {
+  if (cell.refused.length > 0) return judgeRefused(cell, matrix, options.strict);
   return judgeImages(local?.images.images.get(source)) ?? cell.obstacle?.judged;
 }
 

@@ -12,7 +12,6 @@ import type { CellJob } from "../../worker/protocol";
 import type { TestOutcome } from "../../observation/evidence/facts";
 import type { Cell } from "../cell/cell";
 import { learnWhatWasSent } from "../cell/redact-cell";
-import { ignoredFailures } from "../cell/judge";
 import { collectTests } from "../junit/junit-collect";
 import { trackProjectJunit } from "../junit/junit-project";
 import { PacedLines } from "./line-batches";
@@ -159,7 +158,6 @@ async function runAndObserve(
       warningsWith("unanswered-node", unasked),
       warningsWith("test-files", fileWarnings),
       warningsWith("no-junit", warnings),
-      warningsWith("ignored-failures", ignoredFailures({ code: end.code, tests })),
     ].flat(),
   };
 }

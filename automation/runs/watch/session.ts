@@ -13,7 +13,7 @@ export interface Round {
   readonly superseded: AbortSignal;
 }
 
-type Result = Pick<CellResult, "displayName" | "verdict">;
+type Result = Pick<CellResult, "displayName" | "verdict" | "exitCode">;
 
 /** Whether a cell ran to its end in a round. */
 export function isJudged({ verdict }: Result): boolean {

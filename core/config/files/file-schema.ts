@@ -129,16 +129,16 @@ const testSchema = field(
           "Whether drills need a framework, and a pass needs evidence. Set it to false if the test registers no framework.",
         default: true,
         see: "matrix.md#untested-cells",
-        wanted: "false if the test registers no framework, so that no hint, --strict or drill expects one",
+        wanted: "false if the test registers no framework, so that no verdict or drill expects one",
         example: "false",
       }),
       untested: optional(z.enum(["fail", "warn"]), {
         about:
-          "How to treat an untested cell. That is one whose test passed without having tested its cluster.",
-        default: "warn",
+          "What happens to a cell that lacks evidence. With `warn`, it passes, and is marked as untested or unverified.",
+        default: "fail",
         see: "matrix.md#untested-cells",
-        wanted: "fail or warn, for a cell whose test passes without having tested its cluster",
-        example: "fail",
+        wanted: "fail or warn, for a cell whose test exits with 0 but lacks the evidence for a pass",
+        example: "warn",
       }),
       record: optional(z.boolean(), {
         about: "Whether to record the exchange with Mesos.",

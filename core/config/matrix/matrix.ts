@@ -205,7 +205,7 @@ function testSpec({
       : serviceSettings(service, junit)),
     ...(parallel === false ? { parallel } : {}),
     ...(framework === false ? { framework } : {}),
-    ...(untested === "fail" ? { untested } : {}),
+    ...(untested === "warn" ? { untested } : {}),
     ...(record === false ? { record } : {}),
     ...(show === undefined || show.length === 0 ? {} : { show }),
     ...(upgrade === undefined

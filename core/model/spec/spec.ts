@@ -441,8 +441,8 @@ export interface TestSpec {
   readonly parallel?: false;
   /** Set to false if the test is not expected to register a framework. */
   readonly framework?: false;
-  /** Set if an untested cell fails a plain run, as it does with `--strict`. `framework: false` overrides it. */
-  readonly untested?: "fail";
+  /** Set if a cell may pass although some evidence for that is missing. */
+  readonly untested?: "warn";
   /** Set to false if the exchange with Mesos is not recorded. */
   readonly record?: false;
   /** The names of the variables and labels whose values are not hidden. */

@@ -52,7 +52,7 @@ function planAction(inputs, job) {
   // Neither the file nor an option's value may be taken for a flag.
   const operand = file.startsWith("-") ? `./${file}` : file;
   const args = {
-    run: ["run", operand, "--strict", "--retry", "1", ...(shard ? [`--shard=${shard}`] : [])],
+    run: ["run", operand, ...(shard ? [`--shard=${shard}`] : [])],
     preview: stack ? ["preview", `--stack=${stack}`] : ["preview", operand, `--against=${against}`],
     merge: ["merge"],
   }[command];

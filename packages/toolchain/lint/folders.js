@@ -18,7 +18,8 @@ const folders = {
   "core/redaction": "filter free-text in-cluster in-json redact values",
   "core/drills": `connections drill-schema earlier facts faults linger message-moment needs-baseline
     obstacles packet-rules performed scheduler-apps wording`,
-  "core/config": `cluster/cluster-file cluster/cluster-overrides cluster/cluster-schema cluster/settings
+  "core/config": `axes/untested-values
+    cluster/cluster-file cluster/cluster-overrides cluster/cluster-schema cluster/settings
     compatibility/apache compatibility/clusterd compatibility/environment compatibility/host
     compatibility/observed compatibility/review compatibility/rules compatibility/security compose/file-text
     compose/node-settings compose/overrides compose/request compose/run compose/selection
@@ -106,7 +107,7 @@ const folders = {
     visibility witness`,
   "automation/observation/evidence": `causes/other-master crash-loops crash-output engine-events
     engine-stop evidence exceptions facts files inspect keep own-crashes story task-output test-lines
-    values-on-nodes`,
+    traces values-on-nodes`,
   "automation/drills": `actions baseline baselines/coverage baselines/learn clear deliveries earlier
     gate/open journal leader-view moment perform poll problem registry running-cluster with-faults`,
   "automation/worker": "delegate-removal pool protocol serve spawn",

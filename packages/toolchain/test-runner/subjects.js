@@ -83,7 +83,7 @@ const subjects = {
     "frameworks-twice",
   ],
   "automation/observation/exchange/capture/tls/": [named("secured\\."), "tls", "secured"],
-  "automation/observation/recorder/": [named("exchange untested verdicts"), "pairs", "tls"],
+  "automation/observation/recorder/": [named("exchange untested verdicts without-record"), "pairs", "tls"],
   "automation/operations/": [named("up owner kill")],
   "automation/preview/": [named("preview true-previews ci-preview own-program"), "previews"],
   "automation/report/": [named("report"), "api", "pairs"],

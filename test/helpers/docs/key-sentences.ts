@@ -171,8 +171,8 @@ export const keySentences: Readonly<Record<string, string>> = {
     "Lets the tests of several cells run at once. Set it to `false` if they cannot share your project's folder.",
   "Whether drills need a framework, and a pass needs evidence":
     "Set this to `false` if the test registers no framework. A drill then runs without one, and a cell can pass without having contacted Mesos.",
-  "How to treat an untested cell":
-    "Decides whether to `warn` or `fail` if a test passes without having tested its cluster, as a cached test does.",
+  "What happens to a cell that lacks evidence":
+    "With `fail`, a cell passes only if we saw its test work. With `warn`, missing evidence only marks it as untested or unverified.",
   "Whether to record the exchange with Mesos":
     "Records the messages between the test and Mesos for the report.",
   "Variables and labels not to hide":

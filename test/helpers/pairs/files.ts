@@ -1,7 +1,7 @@
 // The cluster or matrix file of a configuration, and its options for `run`.
 import { localBase } from "../../../core/images/debian-base";
 import { patient } from "../harness";
-import { matrixFile } from "../matrix-file";
+import { verifiedMatrixFile } from "../matrix-file";
 import type { Configuration } from "./features";
 
 const declared = { PASSWORD: { secret: { env: "PAIRS_PASSWORD" } } };
@@ -33,7 +33,7 @@ export function matrixText(chosen: Configuration): string {
   const drill = drillOf(chosen);
   const upgrade = upgradeOf(chosen);
   const isSweep = chosen.disturbance === "sweep";
-  return matrixFile({
+  return verifiedMatrixFile({
     versions: [mastersVersion(chosen)],
     axes: cellCount(chosen) > 1 && !isSweep ? { "masters.env.TWIN": ["a", "b"] } : {},
     cluster: clusterOf(chosen),

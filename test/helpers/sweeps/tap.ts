@@ -54,11 +54,11 @@ function shareWarmCluster(): void {
 function tapWorker(load: NodeJS.Require, out: string): void {
   load("../core/system/patches");
   const run = load("./runs/cell/run") as typeof Run;
-  const observer = load("./observation/claims/outcome/observer") as typeof Observer;
-  const footprint = load("./observation/claims/outcome/footprint") as typeof Footprint;
-  const history = load("./observation/claims/history") as typeof History;
-  const monitor = load("./observation/claims/monitor") as typeof Monitor;
-  const result = load("./observation/claims/result") as typeof Result;
+  const observer = load("./drills/claims/outcome/observer") as typeof Observer;
+  const footprint = load("./drills/claims/outcome/footprint") as typeof Footprint;
+  const history = load("./drills/claims/history") as typeof History;
+  const monitor = load("./drills/claims/monitor") as typeof Monitor;
+  const result = load("./drills/claims/result") as typeof Result;
   const real = { ...run, ...observer, ...footprint, ...history, ...monitor, ...result };
   let cell: TappedCell;
   const counted = <T extends object>(value: T, count: number): T => {

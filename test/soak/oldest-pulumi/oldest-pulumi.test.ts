@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { launchScript } from "../../../core/system/launch";
 import { clusterText, labelled, objectsOfRun, root, Scratch, uniqueName } from "../../helpers/harness";
-import { matrixFile } from "../../helpers/matrix-file";
+import { verifiedMatrixFile } from "../../helpers/matrix-file";
 import { outside } from "../../helpers/outside";
 import { copyPulumi } from "../../lab/pulumi-copy";
 import { pack } from "../install/packages";
@@ -121,8 +121,11 @@ describe(`the installed package on Pulumi's CLI and SDK ${oldestPulumi}`, functi
 
   it("runs a matrix", async () => {
     const command = ["sh", "-c", 'curl -sSf "http://$MESOS_MATRIX_MASTER/version"'];
-    const file = scratch.file("project/matrix.yaml", matrixFile({ versions: ["1.4.3", "1.11.0"], command }));
-    await ours("run", file, "--out", "runs", "--concurrency", "1", "--strict");
+    const file = scratch.file(
+      "project/matrix.yaml",
+      verifiedMatrixFile({ versions: ["1.4.3", "1.11.0"], command }),
+    );
+    await ours("run", file, "--out", "runs", "--concurrency", "1");
     const report = readRunReport(path.dirname(globSync(scratch.at("project/runs/*/report.json"))[0] ?? ""));
     assert.deepEqual(
       report.cells.map(({ verdict }) => verdict),

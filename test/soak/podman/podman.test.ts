@@ -8,7 +8,7 @@ import { drillCluster } from "../../helpers/drills/scenes";
 import { composeProgram, restartedOnce, shopFiles } from "../../helpers/compose-project";
 import { exampleContainers } from "../../helpers/containers-example";
 import { patient, reportOf } from "../../helpers/harness";
-import { matrixFile } from "../../helpers/matrix-file";
+import { verifiedMatrixFile } from "../../helpers/matrix-file";
 import type { CurrentMachine } from "../../lab/current-machine";
 import { podmanHosts } from "../../lab/podman";
 import { inProject, loadSlowImages, startWithClone } from "../../lab/project";
@@ -56,14 +56,14 @@ needsLab.describe("Podman", function () {
     const shell = (script: string): Promise<Finished> => machine.shell(`${prefix} ${script}`, 1500);
     const must = (script: string): Promise<string> => machine.must(`${prefix} ${script}`, 1500);
 
-    const run = (matrix: Parameters<typeof matrixFile>[0], flags = ""): Promise<Finished> => {
-      write(`${mode}.json`, matrixFile({ ...matrix, test: { timeout: "5m", ...matrix.test } }));
+    const run = (matrix: Parameters<typeof verifiedMatrixFile>[0], flags = ""): Promise<Finished> => {
+      write(`${mode}.json`, verifiedMatrixFile({ ...matrix, test: { timeout: "5m", ...matrix.test } }));
       return shell(`mesos-matrix run ${mode}.json ${flags}`);
     };
 
     /** Runs a matrix, all of whose cells must pass with complete evidence. */
     const passed = async (
-      matrix: Parameters<typeof matrixFile>[0],
+      matrix: Parameters<typeof verifiedMatrixFile>[0],
       flags = "",
     ): Promise<readonly CellResult[]> => {
       const { code, stdout, stderr } = await run(matrix, `--strict --json ${flags}`);
@@ -261,7 +261,7 @@ needsLab.describe("Podman", function () {
 
       it("refuses what this Podman cannot do", async () => {
         const refusal = async (
-          matrix: Omit<Parameters<typeof matrixFile>[0], "command">,
+          matrix: Omit<Parameters<typeof verifiedMatrixFile>[0], "command">,
         ): Promise<string> => {
           const { code, stdout, stderr } = await run({ ...matrix, command: ["true"] });
           assert.notEqual(code, 0);

@@ -151,7 +151,7 @@ const scenes: readonly [
     "podman-rootless",
     "warn",
     findingsForEngine({ ...podman, rootless: true }),
-    /unverified.*framework: false/s,
+    /not recorded.*root's Podman/s,
     findingsForEngine(podman),
   ],
   [

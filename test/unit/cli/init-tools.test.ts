@@ -130,14 +130,6 @@ describe("mesos-matrix init for Maven and sbt", () => {
     }
   });
 
-  it("warns about a testFailureIgnore that the command cannot override", () => {
-    using project = new SampleProject({
-      "pom.xml": "",
-      "it/pom.xml": "<testFailureIgnore>true</testFailureIgnore>",
-    });
-    assert.match(testCommand(project.path)?.note ?? "", /--strict/);
-  });
-
   it("runs Failsafe's tests, and turns off Maven's build cache", () => {
     assert.equal(
       command({ "pom.xml": "", "it/pom.xml": "maven-failsafe-plugin" }),

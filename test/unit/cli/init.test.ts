@@ -44,10 +44,6 @@ describe("mesos-matrix init", () => {
     assert.equal(spec.test.timeout, 600);
   });
 
-  it("writes a matrix file in which an untested cell fails", () => {
-    assert.equal(matrix(startingFile("matrix", "matrix.yaml", { command: ["a"] })).test.untested, "fail");
-  });
-
   it("says how to use a project's Compose file", () => {
     const hints = (example: string) =>
       findComposeFile(path.join(packageRoot, "examples", example), "m.yaml").notes;

@@ -117,7 +117,7 @@ describe("a sweep", () => {
       "the sweep leaves out what came in only one of two runs without a fault: REVIVE",
       'the sweep leaves out what came only after the file "drilled": KILL, TEARDOWN, UPDATE TASK_KILLED, a further ACCEPT' +
         "\n  write work: 40s in the drill, and have the test do its work before it waits for that file" +
-        "\n  --strict fails for this, unless the drill has waive: [coverage]",
+        "\n  every step fails for this, unless the drill has waive: [coverage]",
     ]);
   });
 
@@ -162,7 +162,7 @@ describe("a sweep", () => {
     it(`is ${isPartial ? "partial" : "complete"} with ${what}`, () => {
       const [{ expected, omittedSteps = [] } = {}] = cellsAfter(sweep, lesson(first, second));
       assert.deepEqual(
-        [expected?.isPartial === true, omittedSteps.join().includes("--strict fails")],
+        [expected?.isPartial === true, omittedSteps.join().includes("every step fails")],
         [isPartial, isPartial],
       );
     });

@@ -44,13 +44,9 @@ describe("the answer in the HTML report", () => {
     assert.match(htmlReport(runReport([...sampleReport().cells, failed])), /TASK_STARTING.*<h2 id="matrix"/s);
   });
 
-  it("says why a test skipped, and does not advise turning the check off", () => {
-    const idle = cellResult({ untested: true });
-    const skipped = { ...idle, tests: testsWith("skipped", "MASTER is not set") };
+  it("says why a test skipped", () => {
+    const skipped = cellResult({ untested: true, tests: testsWith("skipped", "MASTER is not set") });
     assert.match(shown(skipped), /MASTER is not set/);
-    assert.match(htmlReport(runReport([idle])), /framework: false/);
-    for (const cell of [skipped, { ...idle, testTail: ["--- SKIP: TestWeb"] }])
-      assert.doesNotMatch(htmlReport(runReport([cell])), /framework: false/);
   });
 
   it("names its test case in plain text only if several failed", () => {

@@ -102,7 +102,9 @@ describe("a cell that passes without a framework", () => {
   });
 
   it("is marked if its own failed attempt had a framework", () => {
-    const report = run([combineAttempts([cell(0, "framework", "failed"), cell(0, "none")], false)]);
+    const report = run([combineAttempts([cell(0, "framework", "failed"), cell(0, "none")], false)], {
+      untested: "warn",
+    });
     assert.deepEqual([report.cells[0]?.verdict, marked(report)], ["flaky", [true]]);
     assert.match(report.cells[0]?.reason ?? "", /^may not have been tested\n[^]*\npassed on attempt 2\n/);
     assert.deepEqual(
@@ -111,12 +113,12 @@ describe("a cell that passes without a framework", () => {
     );
   });
 
-  it("still fails under --strict when it is rerun alone", () => {
-    assert.equal(run([cell(0, "none")], { strict: true, earlier: [cell(1, "framework")] }).exitCode, 5);
+  it("still fails when it is rerun alone", () => {
+    assert.equal(run([cell(0, "none")], { earlier: [cell(1, "framework")] }).exitCode, 5);
   });
 
-  it("keeps exit code 0, but every format points it out", async () => {
-    const report = run([cell(0, "none"), cell(1, "framework")]);
+  it("keeps exit code 0 with untested: warn, but every format points it out", async () => {
+    const report = run([cell(0, "none"), cell(1, "framework")], { untested: "warn" });
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [0, "passed"]);
     const table = verdictTable(report);
     assert.match(table, /^\? {2}mesos=1\.4\.3 +untested [^]*^mesos=1\.4\.3:\n {2}may not have been tested$/m);
@@ -134,22 +136,22 @@ describe("a cell that passes without a framework", () => {
     assert.equal(jsonReport(readRunReport(out.path)), readFileSync(out.at("report.json"), "utf8"));
   });
 
-  it("fails under --strict, without a suggestion to bisect", () => {
-    const report = run([cell(0, "none"), cell(1, "framework")], { strict: true });
+  it("fails by default, without a suggestion to bisect", () => {
+    const report = run([cell(0, "none"), cell(1, "framework")]);
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [5, "failed"]);
     assert.match(
       verdictTable(report),
-      /^✗ .* failed [^]*^ {2}may not have been tested$[^]*^1 of 2 cells passed in [^]*: untested, although/m,
+      /^✗ .* failed [^]*^ {2}may not have been tested$[^]*^ {2}to accept that, write untested: warn under test$[^]*^1 of 2 cells passed in /m,
     );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);
     assert.equal(jsonReport(readRunReport(out.path)), readFileSync(out.at("report.json"), "utf8"));
   });
 
-  it("fails with test.untested: fail, also if only a merge reveals it", () => {
+  it("fails also if only a merge reveals it", () => {
     const shards = [cell(0, "none"), cell(1, "framework")].map((one) => ({
       folder: one.name,
-      report: run([one], { untested: "fail", total: 2 }),
+      report: run([one], { total: 2 }),
     }));
     assert.deepEqual([shards[0]?.report.exitCode, mergeReports(shards, out.path).exitCode], [0, 5]);
   });
@@ -162,6 +164,15 @@ describe("a cell that passes without a framework", () => {
     assert.equal(earlierVerdict("1.4.3", [untested.fingerprint], [report]), undefined);
   });
 
+  it("is tested again by bisect if an earlier release passed it against its evidence", () => {
+    const tests = { files: 1, total: 1, failures: 1, errors: 0, skipped: 0, cases: [] };
+    const reused = [{}, { unverified: true as const }, { tests }].map((facts) => {
+      const stored = { ...cell(0, "framework"), ...facts };
+      return earlierVerdict("1.4.3", [stored.fingerprint], [runReport([stored])])?.verdict;
+    });
+    assert.deepEqual(reused, ["passed", undefined, undefined]);
+  });
+
   it("gets the same verdict from merged shards as from a single run", async () => {
     const plan = fc.record({
       contact: fc.constantFrom<Contact | undefined>("framework", "none", "unknown", undefined),
@@ -169,17 +180,21 @@ describe("a cell that passes without a framework", () => {
       shard: fc.boolean(),
     });
     await fc.assert(
-      fc.property(fc.array(plan, { minLength: 1, maxLength: 4 }), fc.boolean(), (plans, strict) => {
-        const cells = plans.map(({ contact, verdict }, i) => cell(i, contact, verdict));
-        const shards = [true, false].map((shard) => {
-          run(
-            cells.filter((_, i) => plans[i]?.shard === shard),
-            { strict, total: cells.length },
-          );
-          return { folder: String(shard), report: readRunReport(out.path) };
-        });
-        assert.deepEqual(mergeReports(shards, out.path), run(cells, { strict }));
-      }),
+      fc.property(
+        fc.array(plan, { minLength: 1, maxLength: 4 }),
+        fc.constantFrom("fail", "warn"),
+        (plans, untested) => {
+          const cells = plans.map(({ contact, verdict }, i) => cell(i, contact, verdict));
+          const shards = [true, false].map((shard) => {
+            run(
+              cells.filter((_, i) => plans[i]?.shard === shard),
+              { untested, total: cells.length },
+            );
+            return { folder: String(shard), report: readRunReport(out.path) };
+          });
+          assert.deepEqual(mergeReports(shards, out.path), run(cells, { untested }));
+        },
+      ),
       { numRuns: 60 },
     );
   });

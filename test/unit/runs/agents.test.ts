@@ -10,7 +10,7 @@ import { standingOf } from "../../../automation/report/summary";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { cluster, clusterFile } from "../config/problems";
 import { cellResult, runReport } from "../report/fixtures";
-import { factsOf, plain, strict } from "./attempt-facts";
+import { factsOf, lenient, plain } from "./attempt-facts";
 import { samplePlan } from "../fixtures";
 
 const spec = cluster(
@@ -64,7 +64,7 @@ function censusOf(...states: Json[]): AgentCensus {
 }
 
 const standings = (census: AgentCensus, allow: string[] = []): string =>
-  [plain, strict]
+  [lenient, plain]
     .map((policy) =>
       standingOf(judgeAttempt({ ...factsOf(), agents: census.agents() }, { ...policy, allow })),
     )

@@ -3,6 +3,7 @@ import type { AttemptFacts, TestOutcome } from "../../../automation/observation/
 import type { VerdictPolicy } from "../../../automation/worker/protocol";
 
 export const plain: VerdictPolicy = { timeout: 60, junit: undefined, strict: false };
+export const lenient: VerdictPolicy = { ...plain, untested: "warn" };
 export const strict: VerdictPolicy = { ...plain, strict: true };
 
 /** The facts of an attempt whose test reached its cluster and exited with 0, unless `test` says otherwise. */

@@ -95,7 +95,13 @@ describe("an attempt's entry in the report", () => {
       "has the judge's mark",
       factsOf({ reach: { seen: false } }),
       {},
-      { untested: true, reached: false, reason: "the test reached no node of its cluster" },
+      {
+        verdict: "failed",
+        exitCode: 5,
+        untested: true,
+        reached: false,
+        reason: "the test reached no node of its cluster\nto accept that, write untested: warn under test",
+      },
     ],
     [
       "is an error if something was left",

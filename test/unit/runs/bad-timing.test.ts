@@ -1,28 +1,5 @@
 import assert from "node:assert/strict";
 import { awaitMessage } from "../../../automation/drills/await-moment";
-import type { DrillOutcome } from "../../../automation/observation/evidence/facts";
-import { judgeAttempt } from "../../../automation/runs/cell/judge";
-import { factsOf, strict } from "./attempt-facts";
-
-describe("a step of a sweep", () => {
-  /** Returns the exit code and the mark, with and without --strict. */
-  const judged = (step: Partial<DrillOutcome>) =>
-    [strict, { ...strict, strict: false }].map((policy) => {
-      const drill = { name: "message-lost" as const, steps: [], ...step };
-      const { exitCode, unverified } = judgeAttempt({ ...factsOf({}), drill }, policy);
-      return `${exitCode}${unverified ? " unverified" : ""}`;
-    });
-
-  it("is unverified without its fault, and fails with --strict unless coverage is waived", () => {
-    const absent = "KILL did not come";
-    assert.deepEqual(judged({ absent }), ["5 unverified", "0 unverified"]);
-    assert.deepEqual(judged({ absent, coverage: "waived" }), ["0 unverified", "0 unverified"]);
-  });
-
-  it("fails with --strict if the sweep leaves out launches or kills", () => {
-    assert.deepEqual(judged({ coverage: "partial" }), ["5 unverified", "0"]);
-  });
-});
 
 describe("a message that does not come", () => {
   const never = new Promise(() => undefined);

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { standingOf } from "../../../automation/report/summary";
 import type { AttemptFacts } from "../../../automation/observation/evidence/facts";
-import { factsOf, plain, strict } from "./attempt-facts";
+import { factsOf, lenient, plain } from "./attempt-facts";
 
 const standings = (facts: AttemptFacts): string =>
-  [plain, strict].map((policy) => standingOf(judgeAttempt(facts, policy))).join();
+  [lenient, plain].map((policy) => standingOf(judgeAttempt(facts, policy))).join();
 
 describe("the verdict of a cell with the user's containers", () => {
   it("needs evidence from the command, although a container has subscribed", () => {
@@ -25,7 +25,7 @@ describe("the verdict of a cell with the user's containers", () => {
     });
     assert.equal(standings(late), "untested,failed");
     assert.equal(
-      judgeAttempt(late, plain).reason,
+      judgeAttempt(late, lenient).reason,
       "the test reached only your container db, which did not contact Mesos",
     );
   });
@@ -33,7 +33,7 @@ describe("the verdict of a cell with the user's containers", () => {
   it("names one that is in trouble, with its last lines", () => {
     const troubled = [{ key: "db", trouble: "exited with code 7", lastLines: ["disk full"] }];
     const facts = { ...factsOf(), containers: { troubled } };
-    assert.equal(standings(facts), "unverified,failed");
+    assert.equal(standings(facts), "failed,failed");
     assert.match(judgeAttempt(facts, plain).reason, /^your container db exited with code 7.*\n\| disk full$/);
   });
 

@@ -4,47 +4,96 @@ import { otherMasterLines, ranOwnMaster } from "../../../automation/observation/
 import { standingOf } from "../../../automation/report/summary";
 import { judgeAttempt, outcomeOf, withCleanup } from "../../../automation/runs/cell/judge";
 import { testFailure } from "../../../automation/runs/cell/test-failure";
-import { casesWith, factsOf, plain, strict } from "./attempt-facts";
+import { casesWith, factsOf, lenient, plain, strict } from "./attempt-facts";
 
-/** The standings in a plain run, with `test.untested: fail` and with `--strict`. */
+/** The standings by default, with `--strict`, with `untested: warn`, and with both. */
 const expectations = {
-  passes: "passed 0, passed 0, passed 0",
-  fails: "failed 5, failed 5, failed 5",
-  "is untested": "untested 0, failed 5, failed 5",
-  "may be untested": "unverified 0, failed 5, failed 5",
-  "is unverified": "unverified 0, unverified 0, failed 5",
-  "is unverified, even with --strict": "unverified 0, unverified 0, unverified 0",
-  "is untested, but fails only with --strict": "untested 0, untested 0, failed 5",
-  "is flaky": "flaky 0, flaky 0, flaky 5",
-  "is not ready": "not-ready 4, not-ready 4, not-ready 4",
-  "lacks a prerequisite": "error 3, error 3, error 3",
+  passes: "passed 0, passed 0, passed 0, passed 0",
+  fails: "failed 5, failed 5, failed 5, failed 5",
+  "is untested": "failed 5, failed 5, untested 0, untested 0",
+  "is unverified": "failed 5, failed 5, unverified 0, unverified 0",
+  "is unverified, but accepted": "unverified 0, unverified 0, unverified 0, unverified 0",
+  "is flaky": "flaky 0, flaky 5, flaky 0, flaky 5",
+  "is not ready": "not-ready 4, not-ready 4, not-ready 4, not-ready 4",
+  "lacks a prerequisite": "error 3, error 3, error 3, error 3",
 };
 
-/** The reason is that of the plain run. */
+/** The reason is that with `untested: warn`. By default, a cell that fails for lack of evidence adds `accept` to it. */
 type Row = [
   what: string,
   facts: object,
   expected: keyof typeof expectations,
   reason: string | RegExp,
   policy?: object,
+  accept?: string,
 ];
 
 function table(title: string, rows: readonly Row[]): void {
   describe(title, () => {
-    for (const [what, facts, expected, reason, policy] of rows)
+    for (const [what, facts, expected, reason, policy, accept = "untested: warn under test"] of rows)
       it(`${expected} if ${what}`, () => {
-        const judged = [plain, { ...plain, untested: "fail" as const }, strict].map((one) =>
+        const judged = [plain, strict, lenient, { ...lenient, strict: true }].map((one) =>
           judgeAttempt({ ...factsOf(), ...facts }, { ...one, ...policy }),
         );
         assert.equal(
           judged.map((one) => `${standingOf(one)} ${one.exitCode}`).join(", "),
           expectations[expected],
         );
-        if (typeof reason === "string") assert.equal(judged[0]!.reason, reason);
-        else assert.match(judged[0]!.reason, reason);
+        const [byDefault, , accepted] = judged.map((one) => one.reason);
+        if (typeof reason === "string") assert.equal(accepted, reason);
+        else assert.match(accepted!, reason);
+        const lacksEvidence = expected === "is untested" || expected === "is unverified";
+        assert.equal(byDefault, lacksEvidence ? `${accepted}\nto accept that, write ${accept}` : accepted);
       });
   });
 }
+
+const noNode = "the test reached no node of its cluster";
+const idle = { reach: { seen: false } };
+const unseen = { reach: { seen: false, gap: "test.record is false" } };
+
+table("a cell whose test exited with 0", [
+  ["it reached Mesos", {}, "passes", ""],
+  ["it reached no node", factsOf(idle), "is untested", noNode],
+  ["it only replayed its JUnit files", factsOf({ ...idle, tests: casesWith() }), "is untested", noNode],
+  [
+    "it need not reach Mesos",
+    factsOf({ ...idle, tests: casesWith({ skipped: 3 }) }),
+    "passes",
+    "",
+    { framework: false },
+  ],
+  [
+    "its requests could not be observed",
+    factsOf(unseen),
+    "is unverified",
+    "could not observe whether the test reached its cluster\ntest.record is false",
+  ],
+  ["only Mesos saw its framework", factsOf({ ...unseen, contact: "framework" }), "passes", ""],
+  [
+    "it had a framework only in another cell",
+    { ...factsOf({ contact: "none" }), frameworkSeen: true },
+    "is untested",
+    /^may not have been tested\n/,
+  ],
+]);
+
+const onAgents = (...otherVersion: boolean[]) => ({
+  agents: otherVersion.map((other, i) => ({
+    name: `agent-${i}`,
+    version: other ? "1.4.3" : "1.11.0",
+    tasks: 1,
+    ...(other && { foreign: true, otherVersion: true }),
+  })),
+});
+const allowing = "allow: [task-on-other-version] under cluster";
+
+table("a cell with agents of another version", [
+  ["all tasks ran there", onAgents(true), "is untested", /1\.4\.3/, {}, allowing],
+  ["some did", onAgents(true, false), "is unverified", /1\.4\.3/, {}, allowing],
+  ["its file allows that", onAgents(true), "passes", "", { allow: ["task-on-other-version"] }],
+  ["it has a second doubt", { ...onAgents(true), ...factsOf(idle) }, "is untested", /1\.4\.3[^]*no node/],
+]);
 
 const names = ["mesos"];
 const beside = (contact: "none" | "unknown", service?: string) =>
@@ -75,15 +124,10 @@ table("a cell whose containers may include a Mesos master", [
   [
     "that is not known",
     factsOf({ otherMasters: { names }, contact: "unknown" }),
-    "may be untested",
+    "is unverified",
     beside("unknown"),
   ],
-  [
-    "they were not observed",
-    factsOf({ otherMasters: blind, contact: "none" }),
-    "may be untested",
-    unobserved,
-  ],
+  ["they were not observed", factsOf({ otherMasters: blind, contact: "none" }), "is unverified", unobserved],
   [
     "its test needs no framework",
     factsOf({ otherMasters: blind }),
@@ -102,7 +146,6 @@ table("a cell whose containers may include a Mesos master", [
 
 const reaching = (reached: string[], clients: string[] = []) =>
   factsOf({ reach: { seen: false, containers: { reached, clients } } });
-const noNode = "the test reached no node of its cluster";
 const finished = { containers: { troubled: [], finished: ["it"] } };
 
 table("a cell with the user's containers", [
@@ -115,7 +158,7 @@ table("a cell with the user's containers", [
   [
     "one crashed",
     { containers: { troubled: [{ key: "db", trouble: "exited with code 1", lastLines: ["full"] }] } },
-    "is unverified",
+    "fails",
     "your container db exited with code 1, although the test passed\n| full",
   ],
   [
@@ -149,7 +192,44 @@ table("a cell with the user's containers", [
 const unread = [{ file: "a.xml", reason: "is empty" }];
 const rerun = { suite: "", classname: "", seconds: 1, detail: "", outcome: "passed", message: "" } as const;
 
+const failure = "the test exited with code 0, but its JUnit files report 1 that did not pass";
+const skip = { ...rerun, name: "launch", outcome: "skipped", message: "no MESOS_URL" } as const;
+
 table("a cell with JUnit files", [
+  ["a test case failed", factsOf({ tests: casesWith({ failures: 1 }) }), "fails", failure],
+  ["a test case had an error", factsOf({ tests: casesWith({ errors: 1 }) }), "fails", failure],
+  [
+    "one failed in a test without a framework",
+    factsOf({ tests: casesWith({ failures: 1 }) }),
+    "fails",
+    failure,
+    { framework: false },
+  ],
+  [
+    "one failed, and evidence is missing too",
+    factsOf({ ...idle, tests: casesWith({ failures: 1 }) }),
+    "fails",
+    `${failure}\n${noNode}`,
+  ],
+  ["some test cases were skipped", factsOf({ tests: casesWith({ skipped: 2 }) }), "passes", ""],
+  [
+    "all were skipped",
+    factsOf({ ...idle, tests: casesWith({ skipped: 3, cases: [skip] }) }),
+    "is untested",
+    `no test case ran: 3 of 3 were skipped\nit skipped launch: no MESOS_URL\n${noNode}`,
+  ],
+  [
+    "those that need Mesos were skipped",
+    factsOf({ ...idle, tests: casesWith({ skipped: 1, cases: [skip] }) }),
+    "is untested",
+    `${noNode}\nit skipped launch: no MESOS_URL`,
+  ],
+  [
+    "one of them could not be read",
+    factsOf({ tests: casesWith(), unread }),
+    "is unverified",
+    "some JUnit results are missing\na.xml is empty",
+  ],
   [
     "they list no test case",
     factsOf({ tests: casesWith({ total: 0 }) }),
@@ -159,14 +239,14 @@ table("a cell with JUnit files", [
   [
     "none could be read",
     factsOf({ unread }),
-    "may be untested",
+    "is unverified",
     "could not tell whether any test case ran\nsome JUnit results are missing\na.xml is empty",
   ],
-  ["none was written", {}, "may be untested", "no JUnit file matches *.xml", { junit: "*.xml" }],
+  ["none was written", {}, "is unverified", "no JUnit file matches *.xml", { junit: "*.xml" }],
   [
     "its service wrote none",
     {},
-    "may be untested",
+    "is unverified",
     "no JUnit file matches /in/*.xml",
     { junit: "*.xml", service: { junit: "/in/*.xml" } },
   ],
@@ -292,13 +372,30 @@ table("a cell with a drill", [
     "a claim could not be checked",
     drill(claims({ id: "tasks", outcome: "skipped", unverified: true, message: "is hidden" })),
     "is unverified",
-    /^the claim tasks is hidden\n/,
+    "the claim tasks is hidden",
+    {},
+    "waive: [tasks] in the drill",
   ],
-  ["its message never came", drill({ absent: "no KILL came" }), "is unverified", absent],
+  [
+    "its message never came",
+    drill({ absent: "no KILL came" }),
+    "is unverified",
+    `${absent}\nhave the test cause the same messages in every run`,
+    {},
+    "waive: [coverage] in the drill",
+  ],
+  [
+    "its sweep is partial",
+    drill({ coverage: "partial" }),
+    "is unverified",
+    "the sweep leaves out launches or kills",
+    {},
+    "waive: [coverage] in the drill",
+  ],
   [
     "the user accepts that",
     drill({ absent: "no KILL came", coverage: "waived" }),
-    "is unverified, even with --strict",
+    "is unverified, but accepted",
     absent,
   ],
 ]);

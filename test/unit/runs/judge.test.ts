@@ -4,42 +4,16 @@ import { judgeAttempt, withCleanup } from "../../../automation/runs/cell/judge";
 import type { CellEvent, Contact } from "../../../automation/report/run-report";
 import { standingOf } from "../../../automation/report/summary";
 import type { AttemptFacts, TestOutcome } from "../../../automation/observation/evidence/facts";
-import type { VerdictPolicy } from "../../../automation/worker/protocol";
 import { casesWith, factsOf, plain, strict } from "./attempt-facts";
 import type { Judged } from "../../../automation/report/judged-cell";
 
 const passed = factsOf();
-const required: VerdictPolicy = { ...plain, untested: "fail" };
-
-/** The standing and exit code in a plain run, with `test.untested: fail`, and with `--strict`. */
-function standings(test: Partial<TestOutcome>, more: Partial<VerdictPolicy> = {}): string {
-  return [plain, required, strict]
-    .map((policy) => judgeAttempt(factsOf(test), { ...policy, ...more }))
-    .map((judged) => `${standingOf(judged)} ${judged.exitCode}`)
-    .join(", ");
-}
-
-const reasonFor = (test: Partial<TestOutcome>): string => judgeAttempt(factsOf(test), strict).reason;
 
 describe("judgeAttempt", () => {
   it("passes an attempt only if its test ran to the end", () => {
     assert.deepEqual(judgeAttempt(passed, strict), { verdict: "passed", reason: "", exitCode: 0 });
     assert.equal(judgeAttempt({ ...passed, test: undefined }, plain).verdict, "failed");
     assert.equal(judgeAttempt({ ...passed, interrupted: true }, plain).verdict, "interrupted");
-  });
-
-  it("does not pass a test without a framework once another cell has had one", () => {
-    const judged = (frameworkSeen: boolean) =>
-      [plain, strict]
-        .map((policy) => judgeAttempt({ ...factsOf({ contact: "none" }), frameworkSeen }, policy))
-        .map((one) => `${standingOf(one)} ${one.exitCode}`);
-    assert.deepEqual(
-      [judged(false), judged(true)],
-      [
-        ["passed 0", "passed 0"],
-        ["untested 0", "failed 5"],
-      ],
-    );
   });
 
   it("is an error if one of our own programs crashed, whatever the test says", () => {
@@ -133,73 +107,6 @@ describe("judgeAttempt", () => {
   });
 });
 
-describe("a test that exits with 0", () => {
-  const idle = { reach: { seen: false } };
-  const blind = { reach: { seen: false, gap: "the capture on h1 stopped" } };
-  const unread = [{ file: "a.xml", reason: "is empty" }];
-
-  it("is untested if it reached no node", () => {
-    assert.equal(standings(idle), "untested 0, failed 5, failed 5");
-    assert.equal(standings({ ...idle, tests: casesWith() }), "untested 0, failed 5, failed 5");
-    assert.equal(judgeAttempt(factsOf(idle), strict).untested, true);
-    assert.equal(reasonFor(idle), "the test reached no node of its cluster");
-  });
-
-  it("is untested if its JUnit files show that no test case ran", () => {
-    for (const counts of [{ skipped: 3 }, { total: 0 }])
-      assert.equal(standings({ tests: casesWith(counts) }), "untested 0, failed 5, failed 5");
-    assert.equal(reasonFor({ tests: casesWith({ skipped: 3 }) }), "no test case ran: 3 of 3 were skipped");
-    assert.equal(standings({ tests: casesWith({ skipped: 2 }) }), "passed 0, passed 0, passed 0");
-  });
-
-  it("needs no such evidence with test.framework: false", () => {
-    const nothing = { ...idle, tests: casesWith({ skipped: 3 }) };
-    assert.equal(standings(nothing, { framework: false }), "passed 0, passed 0, passed 0");
-  });
-
-  it("is unverified, and not untested, if its requests could not be observed", () => {
-    assert.equal(standings(blind), "unverified 0, failed 5, failed 5");
-    assert.equal(judgeAttempt(factsOf(blind), strict).untested, undefined);
-    assert.match(reasonFor(blind), /^could not observe whether .*\nthe capture on h1 stopped$/);
-  });
-
-  it("needs no capture if Mesos itself counted its framework", () => {
-    assert.equal(standings({ ...blind, contact: "framework" }), "passed 0, passed 0, passed 0");
-  });
-
-  it("does not fail for want of a capture that test.record: false turned off", () => {
-    assert.equal(standings(blind, { record: false }), "unverified 0, unverified 0, unverified 0");
-  });
-
-  it("fails only with --strict if a test case failed", () => {
-    for (const counts of [{ failures: 1 }, { errors: 1 }]) {
-      assert.equal(standings({ tests: casesWith(counts) }), "passed 0, passed 0, failed 5");
-      assert.match(
-        reasonFor({ tests: casesWith(counts) }),
-        /exited with code 0, but its JUnit files report 1 /,
-      );
-    }
-  });
-
-  it("is unverified if a JUnit file was not read, even with test.framework: false", () => {
-    assert.equal(standings({ tests: casesWith(), unread }), "unverified 0, unverified 0, failed 5");
-    assert.equal(standings({ unread }, { framework: false }), "unverified 0, unverified 0, failed 5");
-    assert.match(reasonFor({ unread }), /^a\.xml is empty$/m);
-  });
-
-  it("is unverified if it wrote none of the JUnit files that it should have", () => {
-    assert.equal(standings({}, { junit: "*.xml" }), "unverified 0, failed 5, failed 5");
-  });
-
-  it("is flaky if its own tool had to rerun a test case", () => {
-    const about = { suite: "", classname: "Launch", name: "starts", seconds: 1, detail: "" };
-    const cases = [{ ...about, outcome: "passed" as const, flaky: true as const, message: "no offer" }];
-    const tests = casesWith({ flaky: 1, cases });
-    assert.equal(standings({ tests }), "flaky 0, flaky 0, flaky 5");
-    assert.equal(reasonFor({ tests }), "1 test case passed only on a rerun\nLaunch: starts: no offer");
-  });
-});
-
 describe("withCleanup", () => {
   const after = (code: number, cleanup: object): string => {
     const judged = judgeAttempt(factsOf({ code }), plain);
@@ -245,9 +152,8 @@ describe("the judge, with generated facts", () => {
       timeout: fc.constant(60),
       junit: fc.constant("*.xml"),
       strict: fc.boolean(),
-      untested: fc.constant("fail" as const),
+      untested: fc.constant("warn" as const),
       framework: fc.constant(false as const),
-      record: fc.constant(false as const),
     },
     { requiredKeys: ["timeout", "junit", "strict"] },
   );
@@ -290,7 +196,9 @@ describe("the judge, with generated facts", () => {
         const [partial, whole] = [false, true].map((isComplete) =>
           judgeAttempt(observed(real, isComplete), policy),
         );
-        assert.ok(merit(partial!) <= merit(whole!), JSON.stringify({ partial, whole }));
+        // With `untested: warn`, the user accepts that missing facts may hide a failure. They never earn a green tick.
+        const best = Math.max(merit(whole!), policy.untested === "warn" ? 1 : 0);
+        assert.ok(merit(partial!) <= best, JSON.stringify({ partial, whole }));
       }),
       runs,
     );
@@ -307,10 +215,23 @@ describe("the judge, with generated facts", () => {
     );
   });
 
-  it("calls an attempt untested only if it really was", async () => {
+  it("gives exit code 0 by default only to a test that worked, whatever was observed", async () => {
+    await fc.assert(
+      fc.property(world, fc.boolean(), (real, isComplete) => {
+        if (judgeAttempt(observed(real, isComplete), { ...plain, junit: "*.xml" }).exitCode !== 0) return;
+        assert.notEqual(real.sent, "nothing");
+        assert.ok(real.files.every(({ failures }) => failures === 0));
+        assert.ok(real.files.some(({ passed, flaky }) => passed + flaky > 0));
+      }),
+      runs,
+    );
+  });
+
+  it("calls an attempt untested only if it really was, or really failed", async () => {
     await fc.assert(
       fc.property(world, policies, (real, policy) => {
         if (judgeAttempt(observed(real, false), policy).untested !== true) return;
+        if (real.files.some(({ failures }) => failures > 0)) return;
         assert.equal(judgeAttempt(observed(real, true), policy).untested, true);
       }),
       runs,

@@ -12,7 +12,7 @@ import {
   mayRunAgain,
   runExitCode,
 } from "../../../automation/runs/results/verdicts";
-import type { RuleNote } from "../../../core/model/spec/spec";
+import type { CellSpec, RuleNote } from "../../../core/model/spec/spec";
 import { cellResult, runReport } from "../report/fixtures";
 import { isPass } from "../../../automation/report/judged-cell";
 
@@ -30,7 +30,8 @@ describe("a verdict", () => {
     ["not-ready 4", false, true, true],
     ["error 1", false, true, true],
     ["error 3", false, false, true],
-    ["refused 2", false, false, false],
+    ["refused 0", false, false, false],
+    ["refused 2", false, false, true],
     ["skipped 1", false, false, true],
     ["interrupted 130", false, false, true],
   ] as const)
@@ -50,18 +51,34 @@ describe("a verdict", () => {
     it(`${text} with ${JSON.stringify(mark)} says ${expected ? "nothing" : "something"} about its version`, () => {
       assert.equal(isMoot(cell(text, mark)), expected);
     });
+});
 
-  it("of a refused cell is an error only with --strict, and has a line for each rule", () => {
-    const notes = ["a", "b"].map(
-      (rule) => ({ rule, message: `breaks ${rule}`, cure: "c" }) as unknown as RuleNote,
-    );
-    assert.deepEqual(
-      [false, true].map((strict) => judgeRefused(notes, strict).exitCode),
-      [0, 2],
-    );
-    assert.equal(judgeRefused(notes, false).verdict, "refused");
-    assert.match(judgeRefused(notes, false).reason, /breaks a.*explain a\n.*breaks b/s);
-  });
+describe("a refused cell", () => {
+  const notes = ["a", "b"].map(
+    (rule) => ({ rule, message: `breaks ${rule}`, cure: "c" }) as unknown as RuleNote,
+  );
+  /** @param text the values of two axes, after a `!` if the cell is refused */
+  const spec = (text: string) => {
+    const [mesos, marathon] = text.replace("!", "").split(" ");
+    return {
+      coordinates: { mesos, marathon },
+      refused: text.startsWith("!") ? notes : [],
+    } as unknown as CellSpec;
+  };
+
+  for (const [texts, untested] of [
+    [["!a x", "a y", "b x"], undefined],
+    [["!a x", "!a y", "b x", "b y"], "mesos=a"],
+    [["!a x", "a y"], "marathon=x"],
+    [["!a x", "x a"], "mesos=a and marathon=x"],
+  ] as const)
+    it(`${untested === undefined ? "fails only a strict run" : `fails the run for ${untested}`} among ${texts.join(", ")}`, () => {
+      const cells = texts.map(spec);
+      const [plain, strict] = [false, true].map((flag) => judgeRefused(cells[0]!, { cells }, flag));
+      assert.deepEqual([plain!.verdict, plain!.exitCode, strict!.exitCode], ["refused", untested ? 2 : 0, 2]);
+      assert.match(plain!.reason, /breaks a.*explain a\n.*breaks b/s);
+      assert.equal(/no cell can test (.*), so/.exec(plain!.reason)?.[1], untested);
+    });
 });
 
 describe("the exit code of a run", () => {
@@ -140,29 +157,29 @@ describe("a cell with several attempts", () => {
 });
 
 describe("a cell next to one that had a framework", () => {
-  for (const [text, contact, fails, expected] of [
-    ["passed 0", "none", false, "passed 0 untested"],
-    ["flaky 0", "none", true, "failed 5 untested"],
-    ["passed 0", "unknown", true, "passed 0 unverified"],
-    ["passed 0", "framework", true, "passed 0 unverified"],
-    ["error 1", "none", true, "error 1 unverified"],
+  for (const [text, contact, policy, expected] of [
+    ["passed 0", "none", "warn", "passed 0 untested"],
+    ["flaky 0", "none", "fail", "failed 5 untested"],
+    ["passed 0", "unknown", "fail", "passed 0 unverified"],
+    ["passed 0", "framework", "fail", "passed 0 unverified"],
+    ["error 1", "none", "fail", "error 1 unverified"],
   ] as const)
     it(`goes from ${text} to ${expected} with the contact "${contact}"`, () => {
       const own = cell(text, { contact, unverified: true });
-      const judged = judgeContact(own, true, fails);
+      const judged = judgeContact(own, true, policy);
       const marks = ["untested", "unverified"].filter((mark) => mark in judged);
       assert.equal([judged.verdict, judged.exitCode, ...marks].join(" "), expected);
-      assert.equal(judgeContact(own, false, fails), own);
+      assert.equal(judgeContact(own, false, policy), own);
     });
 
   it("explains that once, before its own reason", () => {
-    const judged = judgeContact(cell("passed 0", { contact: "none", reason: "a note" }), true, false);
+    const judged = judgeContact(cell("passed 0", { contact: "none", reason: "a note" }), true, "warn");
     assert.match(
       judged.reason,
       /^may not have been tested\n.*no framework.*\n.*another cell.*\ncheck test\.log.*\na note$/,
     );
-    assert.deepEqual(judgeContact(judged, true, false), judged);
-    assert.match(judgeContact(cell("passed 0", { contact: "none" }), true, false).reason, /tests$/);
+    assert.deepEqual(judgeContact(judged, true, "warn"), judged);
+    assert.match(judgeContact(cell("passed 0", { contact: "none" }), true, "warn").reason, /tests$/);
   });
 });
 
@@ -176,6 +193,7 @@ describe("the verdicts of merged shards", () => {
     [{}, 0],
     [{ strict: true }, 5],
     [{ untested: "fail" }, 5],
+    [{ untested: "warn", strict: true }, 0],
   ] as const)
     it(`end with ${exitCode} for an untested cell if the other shard had ${JSON.stringify(policy)}`, () => {
       const merged = mergeReports(

@@ -52,7 +52,11 @@ class Watched extends WatchedFolder {
       const verdicts = (await play(n)) ?? { cell: "passed" };
       await this.watcher.settle();
       if (verdicts === "error") return undefined;
-      return Object.entries(verdicts).map(([displayName, verdict]) => ({ displayName, verdict }));
+      return Object.entries(verdicts).map(([displayName, verdict]) => ({
+        displayName,
+        verdict,
+        exitCode: 0,
+      }));
     };
     this.session = new WatchSession(
       matrixFile,

@@ -47,7 +47,7 @@ describe("the GitHub Action", () => {
 
   it("turns no input into a flag", () => {
     const { args } = plan({ file: "--dry-run", shard: "1/2 --watch" });
-    assert.deepEqual(args, ["run", "./--dry-run", "--strict", "--retry", "1", "--shard=1/2 --watch"]);
+    assert.deepEqual(args, ["run", "./--dry-run", "--shard=1/2 --watch"]);
     assert.equal(plan({ command: "preview", against: "--yes" }).args.at(-1), "--against=--yes");
   });
 

@@ -15,14 +15,11 @@ export const maven: Detector = (project, { jar }) => {
   const mvn = [...project.wrapperOr("mvnw", "mvn"), "-B", ...uncached];
   // Failsafe runs integration tests, which `mvn test` leaves out.
   const failsafe = project.find(/(?:^|\/)pom\.xml$/, /maven-failsafe-plugin/) !== undefined;
-  // A value in the plugin's own configuration takes precedence over the property.
-  const ignores = project.find(/(?:^|\/)pom\.xml$/, /<testFailureIgnore>\s*true\s*</) !== undefined;
   return {
     file,
     command: [...mvn, failsafe ? "verify" : "test", "-Dmaven.test.failure.ignore=false"],
     build: [...mvn, ...(jar === true || failsafe ? ["package", "-DskipTests"] : ["test-compile"])],
     junit: "**/{surefire,failsafe}-reports/TEST-*.xml",
     turns: "Maven writes to the same target folders in every cell",
-    ...(ignores ? { note: "testFailureIgnore hides failed tests: remove it, or run with --strict" } : {}),
   };
 };

@@ -9,6 +9,7 @@ import { crashLoopWatch } from "./crash-loops";
 import { hiddenValues } from "./redaction";
 import { ownCrashWatch } from "./own-crashes";
 import { TestStatus } from "./status";
+import { tracesInMesos } from "./traces";
 
 /** Lists what accompanies a cell's test. They start in this order, and end in the opposite one. */
 export async function companionsOf(cell: Cell, recorder: Companion): Promise<Companions> {
@@ -31,6 +32,8 @@ export async function companionsOf(cell: Cell, recorder: Companion): Promise<Com
     hasUserContainers(plan) ? userContainers(cell, status, drill) : undefined,
     upgrade,
     crashLoopWatch(cell),
+    // It starts last, so that it counts only what the command causes.
+    job.test.framework === false ? undefined : tracesInMesos(cell),
   ]);
 }
 

@@ -123,14 +123,11 @@ describe("compatibility check of matrix cells", () => {
     assert.match(notes.join("\n"), /^warning: agents\[0\]\.version: .*\(1 of 3 cells\)$/m);
   });
 
-  it("gives an incompatible cell a non-zero exit code only in strict mode", () => {
-    const [, , cell] = matrix(skewed).cells;
-    assert.ok(cell !== undefined);
-    const judged = judgeRefused(cell.refused, false);
-    assert.equal(judged.verdict, "refused");
-    assert.match(judged.reason, /are ignored by masters/);
-    assert.equal(judged.exitCode, 0);
-    assert.equal(judgeRefused(cell.refused, true).exitCode, 2);
+  it("fails the run if no other cell has the value of an incompatible one", () => {
+    const spec = matrix(skewed);
+    const judged = judgeRefused(spec.cells[2]!, spec, false);
+    assert.deepEqual([judged.verdict, judged.exitCode], ["refused", 2]);
+    assert.match(judged.reason, /are ignored by masters[^]*\nno cell can test /);
   });
 
   it("tolerates incompatible cells in a run as long as another cell passes", () => {

@@ -15,13 +15,12 @@ const refusedFile = matrixFile(
 describe("a matrix run in which every cell fails the compatibility check", () => {
   const scratch = useScratch("suite");
 
-  const run = async (strict: boolean): Promise<{ report: RunReport; events: RunEvent[] }> => {
+  const run = async (): Promise<{ report: RunReport; events: RunEvent[] }> => {
     const events: RunEvent[] = [];
     const { signal } = new AbortController();
     const onEvent = (event: RunEvent): void => void events.push(event);
     const report = await runMatrixSpec(matrix(refusedFile), {
       concurrency: 2,
-      strict,
       out: scratch.path,
       onEvent,
       signal,
@@ -31,12 +30,12 @@ describe("a matrix run in which every cell fails the compatibility check", () =>
   };
 
   it("reports a reason for each cell without contacting Docker", async () => {
-    const { report, events } = await run(false);
+    const { report, events } = await run();
     assert.deepEqual(
       report.cells.map(({ verdict, exitCode, started }) => [verdict, exitCode, started]),
       [
-        ["refused", 0, null],
-        ["refused", 0, null],
+        ["refused", 2, null],
+        ["refused", 2, null],
       ],
     );
     for (const { reason } of report.cells)
@@ -46,13 +45,5 @@ describe("a matrix run in which every cell fails the compatibility check", () =>
     const folder = readdirSync(report.out, { withFileTypes: true });
     assert.ok(folder.every((entry) => !entry.isDirectory()));
     assert.match(readFileSync(path.join(report.out, "report.md"), "utf8"), /refused/);
-  });
-
-  it("fails every cell in strict mode", async () => {
-    const { report } = await run(true);
-    assert.deepEqual(
-      report.cells.map(({ exitCode }) => exitCode),
-      [2, 2],
-    );
   });
 });
