@@ -182,7 +182,7 @@ const found: readonly (readonly [id: string, what: string, Evidence, RegExp, abs
         ...declined(13, "f2"),
         ...declined(14, "f2"),
       ],
-      timedOut,
+      { test: { ...timedOut.test, lines: logLines("still waiting for a suitable offer") } },
     ),
     /^the framework picky declined all 2 offers and launched nothing/,
     true,

@@ -46,7 +46,7 @@ function scene(
   wire: Sent[],
   state: MesosState = { slaves: [plain] },
   metrics = {},
-  complaint = "",
+  complaint = "no offer came",
 ): Evidence {
   const usual = evidence().test!;
   const test = { ...usual, outcome: { ...usual.outcome!, complaint }, lines: logLines(complaint) };
@@ -58,12 +58,17 @@ const onlyFact = /^the framework web got no offer$/;
 const found: readonly (readonly [what: string, Evidence, RegExp])[] = [
   [
     "a REVIVE that was lost",
-    scene([...subscribe(), offer(), decline(3600), call(13, "REVIVE", {}, { arrived: false })]),
+    scene(
+      [...subscribe(), offer(), decline(3600), call(13, "REVIVE", {}, { arrived: false })],
+      undefined,
+      {},
+      "",
+    ),
     /its REVIVE was lost, so its filter of 3600 s stayed in force\n {2}repeat REVIVE [^\n]*$/,
   ],
   [
     "GPUs",
-    scene(subscribe(), { slaves: [withGpus] }),
+    scene(subscribe(), { slaves: [withGpus] }, {}, ""),
     /no offer\n {2}agents with GPUs need the capability GPU_RESOURCES/,
   ],
   [
@@ -106,13 +111,8 @@ const found: readonly (readonly [what: string, Evidence, RegExp])[] = [
     /no further offer\n {2}it suppressed offers/,
   ],
   [
-    "a suppression beside a running task, if the test says that it wants an offer",
-    scene(
-      [...subscribe(), offer(), launch(0.1), ...reaches("RUNNING"), suppress],
-      undefined,
-      {},
-      "no offer came",
-    ),
+    "a suppression beside a running task",
+    scene([...subscribe(), offer(), launch(0.1), ...reaches("RUNNING"), suppress]),
     /it suppressed offers/,
   ],
   [
@@ -150,11 +150,34 @@ const found: readonly (readonly [what: string, Evidence, RegExp])[] = [
   ],
 ];
 
+const badOption = "Error: Unrecognized option: --mater";
+const failsOtherwise = (wire: Sent[], complaint = badOption, metrics = {}) =>
+  scene(wire, undefined, metrics, complaint);
+
 const lookalikes: readonly (readonly [what: string, Evidence])[] = [
+  ["an idle framework's filter", failsOtherwise([...subscribe(), offer(), decline(3600)])],
+  [
+    "the same in a test that timed out",
+    failsOtherwise([...subscribe(), offer(), decline(3600)], "timed out"),
+  ],
+  [
+    "an idle framework's suppression",
+    failsOtherwise([...subscribe(), offer(), launch(0.1), ...reaches("FINISHED"), suppress]),
+  ],
+  ["one from the start", failsOtherwise(subscribe({}, 11, "f1", { suppressed_roles: ["*"] }), "timed out")],
+  ["a framework without offers in a test that waited for nothing", failsOtherwise(subscribe())],
+  [
+    "a quota that fits the framework's tasks",
+    failsOtherwise(
+      [...subscribe({ role: "db" }), offer(), launch(0.5), ...reaches("RUNNING")],
+      badOption,
+      quota("db", { guarantee: 0.5 }),
+    ),
+  ],
   ["a test that ends as soon as it has subscribed", scene(subscribe({}, 19.9))],
   ["a framework that tears itself down at once", scene([...subscribe(), call(11, "TEARDOWN")])],
   ["a framework that had subscribed before the test", scene(subscribe({ id: { value: "f1" } }))],
-  ["an earlier case's framework", scene([...subscribe({}, 10, "f0"), ...subscribe(), offer()])],
+  ["an earlier case's framework", failsOtherwise([...subscribe({}, 10, "f0"), ...subscribe(), offer()])],
   [
     "a suppression that was revived",
     scene([...subscribe(), offer(), decline(3600), suppress, call(13, "REVIVE")]),
@@ -167,7 +190,7 @@ const lookalikes: readonly (readonly [what: string, Evidence])[] = [
   ],
   [
     "a suppression while a task runs",
-    scene([...subscribe(), offer(), launch(0.1), ...reaches("RUNNING"), suppress]),
+    failsOtherwise([...subscribe(), offer(), launch(0.1), ...reaches("RUNNING"), suppress]),
   ],
   [
     "a suppression after a failed task",
@@ -203,6 +226,12 @@ describe("the cause for a framework without offers", () => {
   for (const [what, one] of lookalikes)
     it(`is not given for ${what}`, () =>
       assert.notEqual(likelyCause(one).id, "no-offer", likelyCause(one).text));
+
+  it("blames nothing on the offers that an idle framework declined, whatever it logged", () => {
+    const idle = failsOtherwise([...subscribe(), offer(), decline(120)]);
+    const lines = logLines("Declining offer: no resources needed, waiting", badOption);
+    assert.equal(likelyCause({ ...idle, test: { ...idle.test!, lines } }).id, "unknown");
+  });
 
   it("needs no record if the master's state shows that no agent was open", () => {
     const state = { slaves: [withGpus], completed_frameworks: [{ name: "web", capabilities: [] }] };

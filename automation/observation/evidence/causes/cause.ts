@@ -54,13 +54,23 @@ export function failureMessageOf(test: Evidence["test"]): string | undefined {
   return test?.outcome?.complaint ?? test?.outcome?.message;
 }
 
-/**
- * Whether the test seems to have given up waiting for a task. This is needed as evidence, because offers that are
- * declined or suppressed do not indicate a problem: an idle framework does both.
- */
+/** Whether the test timed out, or says that it gave up waiting. */
 export function gaveUpWaiting({ test }: Evidence): boolean {
-  const signs = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b|\boffers?\b|\bresources?\b/i;
-  return test?.outcome?.timedOut === true || firstMatch(test?.lines ?? [], signs) !== undefined;
+  const signs = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b/i;
+  return test?.outcome?.timedOut === true || signs.test(complaintOf(test));
+}
+
+/**
+ * Whether the test's failure is about offers or resources. Having no tasks does not show that a framework wanted an
+ * offer: an idle one has none either, and declines, filters or suppresses its offers.
+ */
+export function wantedOffers({ test }: Evidence): boolean {
+  return /\boffer(?:s|ed)?\b|\bresources\b/i.test(complaintOf(test));
+}
+
+/** The rest of a test's output does not count, because a healthy framework logs offers and timeouts too. */
+function complaintOf(test: Evidence["test"]): string {
+  return failureMessageOf(test) ?? test?.lines.at(-1)?.text ?? "";
 }
 
 /** Whether the same test has passed on the same agents, as the baselines of a drill at a message have. */

@@ -6,7 +6,6 @@ import type { Evidence } from "../evidence";
 import {
   type Cause,
   everythingSent,
-  failureMessageOf,
   frameworkName,
   frameworksOf,
   gaveUpWaiting,
@@ -14,6 +13,7 @@ import {
   hasTasks,
   messagesOf,
   nodesWithRole,
+  wantedOffers,
 } from "./cause";
 import { amountIn, type OfferHistory, offerHistories, type ReceivedOffer } from "./offer-history";
 import { closedAgents, fullQuota, type Master, otherQuotas, ownRefusal } from "./offer-obstacles";
@@ -31,10 +31,16 @@ export const noOffer: Cause = {
     const histories = offerHistories(messages);
     const testEnd = Date.parse(evidence.exchange?.ended ?? evidence.test.ended);
     // A test of several cases leaves frameworks behind that were not meant to get anything.
-    const suspects = gaveUpWaiting(evidence) ? histories.toReversed() : histories.slice(-1);
+    const isWaiting = gaveUpWaiting(evidence) || wantedOffers(evidence);
+    const suspects = isWaiting ? histories.toReversed() : histories.slice(-1);
     return suspects
       .flatMap((history) => {
-        const wait = { evidence, history, end: history.tornDown ?? testEnd, isLast: history === suspects[0] };
+        const wait = {
+          evidence,
+          history,
+          end: history.tornDown ?? testEnd,
+          isAwaited: isWaiting && history === suspects[0],
+        };
         if (history.roles.length === 0) return withoutRoles(wait) ?? [];
         return history.roles.flatMap((role) => neverOffered(wait, role) ?? noLongerOffered(wait, role) ?? []);
       })
@@ -47,8 +53,8 @@ interface Wait {
   readonly history: OfferHistory;
   /** When the framework stopped waiting, in epoch milliseconds. */
   readonly end: number;
-  /** Whether no framework subscribed after it. */
-  readonly isLast: boolean;
+  /** Whether the test says that it waited in vain, and no framework subscribed after this one. */
+  readonly isAwaited: boolean;
 }
 
 /** Mesos allocates once a second by default, so a shorter wait for a first offer shows nothing. */
@@ -66,47 +72,55 @@ function withoutRoles({ history, end }: Wait): string | undefined {
 }
 
 /** Describes a role that never had an offer on which a task could run. */
-function neverOffered({ evidence, history, end, isLast }: Wait, role: string): string | undefined {
+function neverOffered(wait: Wait, role: string): string | undefined {
+  const { evidence, history, end, isAwaited } = wait;
   const offers = [...history.offers.values()];
   const own = offers.filter((offer) => offer.role === role);
   const lacking = kinds.filter((kind) => own.every((offer) => lacks(offer, kind)));
   if (lacking.length === 0 || end - history.subscribed < firstOfferMilliseconds) return undefined;
+  if (history.suppressed.includes(role) && !wantsOffersAfterAll(wait)) return undefined;
   const obstacles = [
     ...closedAgents(masterOf(evidence).state, history.capabilities, role),
     ...otherQuotas(masterOf(evidence), role),
     ...fullQuota(masterOf(evidence), history, role),
-    ...ownRefusal(history, role, end, !hadSameOffersWithoutFault(evidence)),
+    ...refusalOf(wait, role),
   ];
   // Mesos may give a whole agent to one role or framework, and the others often need nothing.
   const isBusyElsewhere = history.tasks.size > 0 || (own.length === 0 && offers.length > 0);
-  const isRelevant =
-    obstacles.length > 0 ||
-    (isLast && (!isBusyElsewhere || gaveUpWaiting(evidence) || isSilent(history, end)));
-  if (!isRelevant || (hadFailedTask(evidence) && (isBusyElsewhere || obstacles.length === 0)))
-    return undefined;
+  if (obstacles.length === 0 && !isAwaited) return undefined;
+  if (hadFailedTask(evidence) && (isBusyElsewhere || obstacles.length === 0)) return undefined;
   const what = own.length === 0 ? "" : ` with ${lacking.join(" or ")}`;
   return described(history, `got no offer${what}${forRole(history, role)}`, obstacles);
 }
 
 /** Describes a role whose offers stopped. That is normal for an idle framework, so it takes an obstacle and a wait. */
-function noLongerOffered({ evidence, history, end }: Wait, role: string): string | undefined {
+function noLongerOffered(wait: Wait, role: string): string | undefined {
+  const { evidence, history, end, isAwaited } = wait;
   const own = [...history.offers.values()].filter((offer) => offer.role === role);
   const isUsable = (offer: ReceivedOffer): boolean => kinds.every((kind) => !lacks(offer, kind));
   if (own.length === 0 || own.some((one) => one.isOpen && isUsable(one)) || hadFailedTask(evidence))
     return undefined;
-  const hasRunningTasks = [...history.tasks.values()].some((resources) => resources.length > 0);
-  const wantsOffers = !hasRunningTasks || /\boffers?\b/i.test(failureMessageOf(evidence.test) ?? "");
   // A role at its limit may still be offered the resources that its quota does not name.
-  const isWaiting = isSilent(history, end) || own.slice(-1).every((offer) => !isUsable(offer));
+  const hasStopped = isSilent(history, end) || own.slice(-1).every((offer) => !isUsable(offer));
   const obstacles = [
-    ...(isWaiting ? fullQuota(masterOf(evidence), history, role) : []),
-    ...(isSilent(history, end) && wantsOffers
-      ? ownRefusal(history, role, end, !hadSameOffersWithoutFault(evidence))
-      : []),
+    ...(hasStopped && isAwaited ? fullQuota(masterOf(evidence), history, role) : []),
+    ...(isSilent(history, end) ? refusalOf(wait, role) : []),
   ];
   return obstacles.length === 0
     ? undefined
     : described(history, `got no further offer${forRole(history, role)}`, obstacles);
+}
+
+/** Whether a framework that turned offers away was seen to want them after all. */
+function wantsOffersAfterAll({ evidence, history }: Wait): boolean {
+  return history.isReviveLost || wantedOffers(evidence);
+}
+
+function refusalOf(wait: Wait, role: string): string[] {
+  const { evidence, history, end } = wait;
+  return wantsOffersAfterAll(wait)
+    ? ownRefusal(history, role, end, !hadSameOffersWithoutFault(evidence))
+    : [];
 }
 
 /** Without a record, only the master's state can show that a framework without tasks had no use of any agent. */

@@ -9,7 +9,7 @@ import {
   everythingSent,
   frameworkName,
   frameworksOf,
-  gaveUpWaiting,
+  wantedOffers,
   hadSameOffersWithoutFault,
   hasTasks,
   messagesOf,
@@ -87,7 +87,7 @@ function idleFrameworks(messages: readonly Message[]): Conduct[] {
 
 /** Detects a framework that declined every offer and launched nothing. */
 function tooSmall(evidence: Evidence, idle: readonly Conduct[]): string | undefined {
-  if (!gaveUpWaiting(evidence) || hadSameOffersWithoutFault(evidence)) return undefined;
+  if (!wantedOffers(evidence) || hadSameOffersWithoutFault(evidence)) return undefined;
   const [framework] = idle.toSorted((a, b) => b.declined - a.declined);
   if (framework === undefined || framework.declined === 0) return undefined;
   const { declined, offered } = framework;
@@ -95,7 +95,7 @@ function tooSmall(evidence: Evidence, idle: readonly Conduct[]): string | undefi
   const largest = kinds.map(
     (name) => `${name}:${Math.max(0, ...agents.map((agent) => agent.unreserved_resources?.[name] ?? 0))}`,
   );
-  return `the framework ${frameworkName(framework)} declined ${offered === 1 ? "its only offer" : declined < offered ? `${declined} of ${offered} offers` : `all ${declined} offers`} and launched nothing\n  if it had a task to launch, the offers were too small (at most ${largest.join(";")} on an agent): give agents more (agents[].resources)${quotas(evidence)}`;
+  return `the framework ${frameworkName(framework)} declined ${offered === 1 ? "its only offer" : declined < offered ? `${declined} of ${offered} offers` : `all ${declined} offers`} and launched nothing\n  the offers may have been too small (at most ${largest.join(";")} on an agent): give agents more (agents[].resources)${quotas(evidence)}`;
 }
 
 /** Detects a framework that never responds to its offers. */

@@ -12,6 +12,7 @@ import {
   type Cause,
   failureMessageOf,
   firstMatch,
+  gaveUpWaiting,
   libprocessRemedy,
   messagesOf,
   nodesWithRole,
@@ -31,9 +32,8 @@ const crashLoop: Cause = {
   source: "apache/mesos docs/task-state-reasons.md, docs/sandbox.md",
   find: (evidence) => {
     const { test, tasks } = evidence;
-    if (test === undefined) return undefined;
-    const complaint = failureMessageOf(test) ?? test.lines.at(-1)?.text ?? "";
-    if (test.outcome?.timedOut !== true && !waitedInVain.test(complaint)) return undefined;
+    // A test may also make its tasks fail on purpose, and fail for another reason.
+    if (test === undefined || !gaveUpWaiting(evidence)) return undefined;
     const found = new CrashLoops();
     for (const message of messagesOf(evidence)) found.add(message);
     const loop = found
@@ -189,9 +189,6 @@ export const testCauses: readonly Cause[] = [
   despiteFailovers(killedDuringTest),
   unnamedPath,
 ];
-
-/** Matches a failure that a crash loop explains. A test may also make its tasks fail on purpose, and fail otherwise. */
-const waitedInVain = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b/i;
 
 /** A loop whose last failure is older than this, and than its earlier rounds took, has probably ended. */
 const quietMilliseconds = 10_000;
