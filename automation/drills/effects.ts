@@ -31,6 +31,8 @@ interface Scene {
   readonly agent: LeaderView["agents"][number];
   /** Whether every framework that is able to detect a dead connection has resubscribed. */
   readonly resubscribed: () => boolean;
+  /** Whether a task on the agent has no replacement yet, so that a duplicate could not show. */
+  readonly lacksReplacement: () => boolean;
 }
 
 /** Extra seconds to wait, on top of the Mesos timeout that triggers the effect. */
@@ -50,56 +52,27 @@ const heartbeatSeconds = 15;
  */
 const shortestCutSeconds = 10;
 
-/**
- * Returns the effect to wait for, or undefined if the fault is undone immediately. Call this after injecting
- * the fault.
- */
-export function effectOf(
-  name: DrillName,
-  { plan, links, leader, agent, resubscribed }: Scene,
-): FaultEffect | undefined {
+/** How long a partition goes on after the master has given up the agent, if the framework replaces no task. */
+const replacementSeconds = 60;
+
+/** Returns the effects to wait for, one after another. Call this after injecting the fault. */
+export function effectsOf(name: DrillName, scene: Scene): FaultEffect[] {
   switch (name) {
     case "leader-dies":
     case "leader-freezes":
-      return newLeader(plan, links, leader);
+      return [newLeader(scene)];
     case "agent-restarts":
     case "scheduler-dies":
     case "message-lost":
-      return undefined;
+      return [];
     case "agent-lost":
+      return [agentGivenUp(scene)];
     case "agent-partitioned":
-      return {
-        awaited: `the master gives up ${agent.node.key}`,
-        seconds: factsOfPlan(plan).agentTimeout + marginSeconds,
-        look: async () => {
-          const view = await leaderView(plan.readiness, links);
-          // Check that the leader has not changed, because a newly elected leader initially lists no agents.
-          const gone = view?.leader.key === leader.key && view.agents.every(({ id }) => id !== agent.id);
-          return gone ? `the master has given up ${agent.node.key}` : undefined;
-        },
-      };
+      return [agentGivenUp(scene), ...(scene.lacksReplacement() ? [tasksReplaced(scene)] : [])];
     case "zookeeper-quorum-lost":
-      return {
-        awaited: `${leader.key} steps down`,
-        seconds: masterSessionSeconds(plan) + marginSeconds,
-        look: async () => {
-          const [seen] = await observe({ ...plan.readiness, nodes: [leader] }, links);
-          return seen?.metrics["master/elected"] === 0 ? `${leader.key} has stepped down` : undefined;
-        },
-      };
-    case "connection-cut": {
-      const earliest = performance.now() + shortestCutSeconds * 1000;
-      const isOver = (): boolean => performance.now() >= earliest && resubscribed();
-      return {
-        awaited: "the framework subscribes again",
-        seconds: silenceSeconds,
-        optional: true,
-        look: () =>
-          Promise.resolve(
-            isOver() ? "no framework of the test is left on a dead HTTP connection" : undefined,
-          ),
-      };
-    }
+      return [leaderStepsDown(scene)];
+    case "connection-cut":
+      return [frameworksReconnect(scene)];
   }
 }
 
@@ -112,7 +85,7 @@ export function effectiveSeconds(faults: readonly Pick<NodeFault, "kind">[], sec
   return Math.max(0, seconds - (leaks ? heartbeatSeconds : 0));
 }
 
-function newLeader(plan: ClusterPlan, links: HostLinks, before: ReadinessNode): FaultEffect {
+function newLeader({ plan, links, leader: before }: Scene): FaultEffect {
   return {
     awaited: "another master leads",
     seconds: masterSessionSeconds(plan) + marginSeconds,
@@ -120,5 +93,51 @@ function newLeader(plan: ClusterPlan, links: HostLinks, before: ReadinessNode): 
       const now = (await findLeader(plan.readiness, links))?.node;
       return now === undefined || now.key === before.key ? undefined : `${now.key} leads`;
     },
+  };
+}
+
+function agentGivenUp({ plan, links, leader, agent }: Scene): FaultEffect {
+  return {
+    awaited: `the master gives up ${agent.node.key}`,
+    seconds: factsOfPlan(plan).agentTimeout + marginSeconds,
+    look: async () => {
+      const view = await leaderView(plan.readiness, links);
+      // Check that the leader has not changed, because a newly elected leader initially lists no agents.
+      const gone = view?.leader.key === leader.key && view.agents.every(({ id }) => id !== agent.id);
+      return gone ? `the master has given up ${agent.node.key}` : undefined;
+    },
+  };
+}
+
+function tasksReplaced({ agent, lacksReplacement }: Scene): FaultEffect {
+  return {
+    awaited: `the framework replaces its tasks on ${agent.node.key}, for at most ${replacementSeconds} s`,
+    seconds: replacementSeconds,
+    optional: true,
+    look: () =>
+      Promise.resolve(lacksReplacement() ? undefined : `the tasks on ${agent.node.key} have replacements`),
+  };
+}
+
+function leaderStepsDown({ plan, links, leader }: Scene): FaultEffect {
+  return {
+    awaited: `${leader.key} steps down`,
+    seconds: masterSessionSeconds(plan) + marginSeconds,
+    look: async () => {
+      const [seen] = await observe({ ...plan.readiness, nodes: [leader] }, links);
+      return seen?.metrics["master/elected"] === 0 ? `${leader.key} has stepped down` : undefined;
+    },
+  };
+}
+
+function frameworksReconnect({ resubscribed }: Scene): FaultEffect {
+  const earliest = performance.now() + shortestCutSeconds * 1000;
+  const isOver = (): boolean => performance.now() >= earliest && resubscribed();
+  return {
+    awaited: "the framework subscribes again",
+    seconds: silenceSeconds,
+    optional: true,
+    look: () =>
+      Promise.resolve(isOver() ? "no framework of the test is left on a dead HTTP connection" : undefined),
   };
 }

@@ -15,7 +15,7 @@ import { faultMoment, lostText } from "../report/fault-moment";
 import type { FaultMoment } from "../report/run-report";
 import { awaitMessage, awaitMoment, type Miss, type Moment } from "./await-moment";
 import { readEarlier } from "./earlier";
-import { type FaultEffect, effectiveSeconds, effectOf } from "./effects";
+import { type FaultEffect, effectiveSeconds, effectsOf } from "./effects";
 import type { OpenGate } from "./gate/open";
 import { busiestAgent, type DrillSubject, hasOwnFramework, type SeenMoments } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
@@ -53,6 +53,10 @@ export interface PerformOptions extends Pick<DrillSubject, "needsFramework" | "t
     readonly onFault: (undone: Promise<unknown>) => void;
     /** Called before an agent is erased, because only its state may have the tasks' values that must be hidden. */
     readonly beforeErase: () => Promise<unknown>;
+    /** Tells the test that the drill is over, waits for its end, and adds the claim `outcome`. */
+    readonly awaitTest: (outcome: DrillOutcome) => Promise<DrillOutcome>;
+    /** Returns when the test first caused a fault of its own after a time, or Infinity. */
+    readonly faultAfter: (time: string) => number;
   };
 }
 
@@ -61,7 +65,7 @@ const tooEarly =
 
 /**
  * Waits for the drill's trigger, injects its fault, undoes it, and checks that the cluster and its frameworks
- * recover.
+ * recover. In a cell, it keeps checking until the test has ended.
  * @throws PreconditionError if ACLs or authentication hide frameworks or tasks
  */
 export async function performDrill(
@@ -129,8 +133,11 @@ export async function performDrill(
       at: app === undefined ? await completeFault(drill, addresses, options) : Date.now(),
       tasks,
     };
-    const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
-    const ineffective = await hold(drill, effect, { ...options, signal: stop });
+    const effects = effectsOf(name, {
+      ...{ plan, links, leader, agent, resubscribed: monitor.resubscribed },
+      lacksReplacement: () => drill.waive?.includes("strays") !== true && monitor.lacksReplacement(agent.id),
+    });
+    const ineffective = await hold(drill, effects, { ...options, signal: stop });
     return { ineffective, released, struck, seconds: (performance.now() - injected) / 1000 };
   });
   cell?.onFault(undone);
@@ -172,13 +179,17 @@ export async function performDrill(
   // A hidden framework or task may have appeared only after the fault began.
   await requireFullView(plan.readiness, links, signal);
   if (moment.isAdopted === true && monitor.hasNewcomer()) return { name, missed: tooEarly };
-  return {
+  const judged = {
     name,
     result: held === undefined ? result : { ...result, moment: held },
     cutShort,
     ...(name === "scheduler-dies" && { crash: { ...struck, frameworks: monitor.disturbed() } }),
     ...(ineffective === undefined ? {} : { ineffective }),
   };
+  if (cell === undefined) return judged;
+  const { result: completed = judged.result } = await cell.awaitTest(judged);
+  if (signal.aborted) return judged;
+  return { ...judged, result: await monitor.judgeAgain(completed, cell.faultAfter(performed.ended)) };
 }
 
 /** @param hasResident whether the framework under test is one that the file's apps have started */
@@ -284,7 +295,7 @@ async function completeFault(
  */
 async function hold(
   drill: DrillSpec,
-  effect: FaultEffect | undefined,
+  effects: readonly FaultEffect[],
   { signal, onStep, onWaiting }: PerformOptions,
 ): Promise<string | undefined> {
   if (drill.for !== undefined) {
@@ -292,10 +303,12 @@ async function hold(
     await pause(drill.for * 1000, undefined, { signal }).catch(() => undefined);
     return undefined;
   }
-  if (effect === undefined) return undefined;
-  onWaiting(`waiting until ${effect.awaited}`);
-  const seen = await poll(effect.look, effect.seconds, signal);
-  if (seen !== undefined) onStep(seen);
-  const isFine = seen !== undefined || effect.optional === true || signal.aborted;
-  return isFine ? undefined : `timed out after ${effect.seconds} s waiting until ${effect.awaited}`;
+  for (const { awaited, look, seconds, optional } of effects) {
+    onWaiting(`waiting until ${awaited}`);
+    const seen = await poll(look, seconds, signal);
+    if (signal.aborted) break;
+    if (seen !== undefined) onStep(seen);
+    else if (optional !== true) return `timed out after ${seconds} s waiting until ${awaited}`;
+  }
+  return undefined;
 }

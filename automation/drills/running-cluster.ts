@@ -10,7 +10,7 @@ import { witnessOf } from "./claims/witness";
 import { recordExchange } from "../observation/recorder/recording";
 import type { Registry } from "../../core/images/registry/login";
 import { prepareRecorder } from "../observation/recorder/image";
-import { holdCluster } from "../../core/records/holds/hold";
+import { type Hold, holdCluster } from "../../core/records/holds/hold";
 import { requireOwnEngine } from "../../core/inventory/own-engine";
 import type { DrillOutcome } from "../observation/evidence/facts";
 import type { FaultSite } from "./network-tools";
@@ -77,15 +77,16 @@ export async function withSite<T>(
   plan: ClusterPlan,
   drill: DrillSpec,
   { signal, onProgress, registry, beforeTest }: SiteOptions & { readonly beforeTest?: true },
-  work: (site: FaultSite) => Promise<T>,
+  work: (site: FaultSite, hold: Pick<Hold, "release">) => Promise<T>,
 ): Promise<T> {
-  using _hold = holdCluster(plan.cluster, "fault", { work: `drill ${drill.name}` });
+  using hold = holdCluster(plan.cluster, "fault", { work: `drill ${drill.name}` });
   await requireOwnEngine(plan.cluster);
   return await withHosts(
     plan.hosts,
     async (links) =>
       work(
         await prepareSite(plan, drill, links, { signal, onProgress, registry, beforeTest, refresh: false }),
+        hold,
       ),
     signal,
   );

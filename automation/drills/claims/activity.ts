@@ -4,7 +4,12 @@ import { shownId } from "../../report/text";
 import { type Conduct, declinesOffers, type TrackedOffer, promptMilliseconds } from "./conduct";
 import { type ClaimResult, drilledFrameworks, type Facts, failed, isSubscribed } from "./facts";
 import type { FrameworkHistory } from "./history";
-import { isOverdue } from "./updates";
+
+/** A framework that usually answers an offer at once gets this long to do so, and a driver to answer a request. */
+export const answerMilliseconds = 2000;
+
+/** By default, Mesos repeats a declined offer after 5 seconds, in an allocation that comes once a second. */
+const nextOfferMilliseconds = 7000;
 
 /** Returns why a connected framework does not count as recovered. Unacknowledged updates have a claim of their own. */
 export function inactivityOf(framework: FrameworkHistory, facts: Facts): ClaimResult | undefined {
@@ -25,11 +30,24 @@ export function inactivityOf(framework: FrameworkHistory, facts: Facts): ClaimRe
   );
 }
 
-/** Returns the time from which each offer that a framework of the test has yet to answer could have been answered. */
-export function owedOffers(facts: Facts): number[] {
+/**
+ * Whether it is too early to tell if a framework can act: it has yet to get an offer after the fault, or still has time
+ * to answer one that was sent before `end`.
+ */
+export function awaitsAnswer(facts: Facts, end: number): boolean {
+  const { drill, after } = facts;
+  const offerDue = Date.parse(drill.ended) + nextOfferMilliseconds;
+  const awaitsOffer = ({ id, conduct }: { id: string; conduct: Conduct }): boolean =>
+    declinesOffers(conduct, Date.parse(drill.started)) && unanswered(id, facts).length === 0;
+  if (after.at < offerDue && silentFrameworks(facts).some(awaitsOffer)) return true;
   return drilledFrameworks(facts)
     .filter(isSubscribed)
-    .flatMap((framework) => owedBy(framework, facts));
+    .flatMap((framework) => owedBy(framework, facts))
+    .some((since) => !isOverdue(since, facts) && since < Math.max(end, offerDue));
+}
+
+function isOverdue(since: number, { testimony }: Facts): boolean {
+  return "until" in testimony && testimony.until - since >= answerMilliseconds;
 }
 
 /** Whether a framework keeps the offers since the fault, so that nothing shows if it can act. */

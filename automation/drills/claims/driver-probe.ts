@@ -4,7 +4,7 @@
 import { get } from "node:http";
 import { BlockList, isIPv4 } from "node:net";
 import { ownUserAgent } from "../../../core/model/own-requests";
-import { acknowledgeMilliseconds } from "./updates";
+import { answerMilliseconds } from "./activity";
 
 /** `unknown` covers a driver that speaks TLS, or that this machine cannot reach. */
 export type DriverState = "free" | "stuck" | "unknown";
@@ -15,7 +15,7 @@ export async function probeDriver(pid: string, subnet: string): Promise<DriverSt
   if (!isIPv4(host) || Number(port) > 65_535 || !isIn(subnet, host)) return "unknown";
   const ask = (path: string): Promise<"answered" | "silent" | "failed"> =>
     new Promise((resolve) => {
-      const signal = AbortSignal.timeout(acknowledgeMilliseconds);
+      const signal = AbortSignal.timeout(answerMilliseconds);
       const headers = { "User-Agent": ownUserAgent };
       const request = get({ host, port, path, headers, signal, agent: false }, (response) => {
         resolve("answered");

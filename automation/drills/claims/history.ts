@@ -112,6 +112,29 @@ export function withNoResponse(history: History, master: string, at: number): Hi
   return { ...history, leaders: [...history.leaders, silence] };
 }
 
+/** Returns what the masters had reported about frameworks and tasks before a time. */
+export function historyBefore({ leaders, frameworks, tasks, agents }: History, time: number): History {
+  const isEarlier = ({ at }: { readonly at: number }): boolean => at < time;
+  const earlierFramework = ({ inactiveSince, ...framework }: FrameworkHistory): FrameworkHistory => ({
+    ...framework,
+    changes: framework.changes.filter(isEarlier),
+    ...(inactiveSince !== undefined && inactiveSince < time && { inactiveSince }),
+  });
+  const cut = <T extends { readonly changes: readonly unknown[] }>(
+    all: ReadonlyMap<string, T>,
+    earlier: (one: T) => T,
+  ): Map<string, T> =>
+    new Map(
+      [...all].map(([key, one]) => [key, earlier(one)] as const).filter(([, one]) => one.changes.length > 0),
+    );
+  return {
+    leaders: leaders.filter(isEarlier),
+    frameworks: cut(frameworks, earlierFramework),
+    tasks: cut(tasks, (task) => ({ ...task, changes: task.changes.filter(isEarlier) })),
+    agents,
+  };
+}
+
 /**
  * Builds a unique key for a task. The task id alone is not unique, because a framework may reuse it on another
  * agent while the first task still exists.

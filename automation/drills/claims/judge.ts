@@ -1,4 +1,5 @@
 import { recoveryChanges } from "../../../core/mesos/changes/recovery";
+import type { ClaimId } from "../../../core/model/spec/drill-spec";
 import type { ReadinessNode } from "../../../core/model/plan";
 import { isAboutCluster } from "../../report/claims";
 import type { Claim } from "../../report/run-report";
@@ -15,7 +16,7 @@ import {
 import { straysClaim } from "./strays";
 import { subscriptionClaim } from "./subscription";
 import { tasksClaim } from "./tasks";
-import { updatesClaim } from "./updates";
+import { hasLateAcknowledgement, updatesClaim } from "./updates";
 
 /** Checks the claims of a drill. A claim is an assertion about recovery, such as "no task was lost". */
 export function judgeClaims(facts: Facts): Claim[] {
@@ -62,9 +63,11 @@ function waived({ id, title, outcome, message }: Claim): Claim {
 export function awaitedClaim(facts: Facts, testEnded: boolean): Claim | undefined {
   // Wait for the cluster even if its claims are waived, because the other claims depend on it.
   const waive = facts.waive.filter((id) => id !== "leader" && id !== "whole");
-  // Waiting cannot bring a lost task back.
+  // Waiting cannot bring a lost task back, or make an acknowledgement earlier.
+  const isFinal = (id: ClaimId): boolean =>
+    id === "tasks" || (id === "updates" && hasLateAcknowledgement(facts));
   return judgeClaims({ ...facts, waive }).find(
-    (claim) => claim.outcome === "failed" && claim.id !== "tasks" && (isAboutCluster(claim) || !testEnded),
+    (claim) => claim.outcome === "failed" && !isFinal(claim.id) && (isAboutCluster(claim) || !testEnded),
   );
 }
 

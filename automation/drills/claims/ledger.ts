@@ -18,9 +18,22 @@ export interface OpenUpdate extends TaskStatus {
   readonly misdirected?: true;
 }
 
+export interface LateUpdate extends OpenUpdate {
+  /** When it was acknowledged. */
+  readonly answered: number;
+}
+
+/**
+ * A framework has this long to acknowledge an update. After that, the agent assumes that it is lost, and repeats it.
+ * Source: apache/mesos src/slave/constants.hpp, STATUS_UPDATE_RETRY_INTERVAL_MIN.
+ */
+export const acknowledgeMilliseconds = 10_000;
+
 /** The frameworks' duties, as far as the record of the exchange shows them. */
 export interface Duties {
   readonly open: readonly OpenUpdate[];
+  /** The updates that were open for `acknowledgeMilliseconds` or longer before their acknowledgement. */
+  readonly late: readonly LateUpdate[];
   /** The number of acknowledged updates, by framework id. */
   readonly acknowledged: ReadonlyMap<string, number>;
   /** The frameworks that were asked to end, by a call or through the operator's endpoints. */
@@ -44,6 +57,7 @@ interface Answered {
 /** Matches acknowledgements to status updates, one message at a time. */
 export class Ledger {
   readonly #open = new Map<string, OpenUpdate>();
+  readonly #late: LateUpdate[] = [];
   /** By the update's uuid. */
   readonly #answered = new Map<string, Answered>();
   /** The uuid in each ACKNOWLEDGE call that has no response yet, by the call's id. */
@@ -83,6 +97,7 @@ export class Ledger {
       acknowledged.set(framework, (acknowledged.get(framework) ?? 0) + 1);
     return {
       open: [...this.#open.values()],
+      late: [...this.#late],
       acknowledged,
       tornDown: counted(this.#tornDown),
       dying: counted(this.#dying),
@@ -119,7 +134,9 @@ export class Ledger {
       return;
     }
     this.#open.delete(uuid);
-    this.#answered.set(uuid, { update, framework, at: Date.parse(at) });
+    const answered = Date.parse(at);
+    this.#answered.set(uuid, { update, framework, at: answered });
+    if (answered - update.since >= acknowledgeMilliseconds) this.#late.push({ ...update, answered });
     if (protocol !== "libmesos") this.#calls.set(id, uuid);
   }
 

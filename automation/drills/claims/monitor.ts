@@ -9,16 +9,18 @@ import type { PerformedDrill } from "../../../core/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/model/plan";
 import { gentlePause, waitFor, waitUntil } from "../../../core/base/wait";
 import type { DrillResult } from "../../report/run-report";
-import { owedOffers, silentFrameworks } from "./activity";
+import { answerMilliseconds, awaitsAnswer, silentFrameworks } from "./activity";
+import { withLaterFailures } from "./after-drill";
 import { probeDriver } from "./driver-probe";
 import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
+import { acknowledgeMilliseconds } from "./ledger";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
-import { awaitsKill } from "./strays";
+import { awaitsKill, lacksReplacement } from "./strays";
 import { hasReacted, hasResubscribed } from "./subscription";
-import { acknowledgeMilliseconds, isOverdue, owedUpdates } from "./updates";
+import { awaitsAcknowledgement } from "./updates";
 import type { Witness } from "./witness";
 
 /** Records what the masters report. Recording starts just before a fault and ends when this object is disposed of. */
@@ -27,6 +29,8 @@ export interface Monitor extends AsyncDisposable {
   readonly hasFramework: boolean | undefined;
   /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
   readonly resubscribed: () => boolean;
+  /** Whether one of the test's tasks on the agent with this id has no replacement elsewhere. */
+  readonly lacksReplacement: (agent: string) => boolean;
   /** Whether a framework with a new name has subscribed since the start. */
   readonly hasNewcomer: () => boolean;
   /** Returns the ids of the frameworks that have disconnected or subscribed again since the start. */
@@ -35,6 +39,11 @@ export interface Monitor extends AsyncDisposable {
    * Waits until all recovery checks pass or the timeout expires. Call this after the fault has been undone.
    */
   readonly judge: (drill: PerformedDrill, options: JudgeOptions) => Promise<DrillResult>;
+  /**
+   * Updates the result of `judge` with what has happened since. Call this when the test has ended.
+   * @param nextFault when the test caused a fault of its own, in epoch milliseconds
+   */
+  readonly judgeAgain: (result: DrillResult, nextFault: number) => Promise<DrillResult>;
 }
 
 export interface JudgeOptions {
@@ -64,7 +73,7 @@ const firstAnswerSeconds = 30;
  * The recovery checks must keep passing for this long, so that unacknowledged updates and late task losses
  * have time to appear.
  */
-const stableMilliseconds = acknowledgeMilliseconds + 1000;
+const stableMilliseconds = answerMilliseconds + 1000;
 
 /** Starts polling the masters, and resolves once the cluster's initial state has been recorded. */
 export async function monitorCluster(
@@ -120,6 +129,7 @@ export async function monitorCluster(
     );
   }
   const before = history;
+  let judged: Facts | undefined;
   const ignored = (known: History): Earlier => ignoredByClaims({ earlier, before, history: known }, unsaved);
 
   // A driver is asked again only if it was stuck, or has been sent more since.
@@ -144,6 +154,7 @@ export async function monitorCluster(
       );
       return frameworks.every((one) => hasReacted(one, before, history));
     },
+    lacksReplacement: (agent) => lacksReplacement(agent, { before, history, earlier: ignored(history) }),
     hasNewcomer: () => {
       const names = new Set([...before.frameworks.values()].map(({ name }) => name));
       return [...history.frameworks.values()].some(({ name }) => !names.has(name));
@@ -152,7 +163,7 @@ export async function monitorCluster(
       [...before.frameworks].flatMap(([id, { changes }]) =>
         history.frameworks.get(id)?.changes.length === changes.length ? [] : id,
       ),
-    judge: (drill, options) => {
+    judge: async (drill, options) => {
       const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
         // Keep the history as it is now, so that the record explains all of it.
@@ -171,7 +182,20 @@ export async function monitorCluster(
         };
         return { ...facts, stuck: await stuckAmong(facts) };
       };
-      return settle(collectFacts, options, signal);
+      judged = await settle(collectFacts, options, signal);
+      return drillResult(judged);
+    },
+    judgeAgain: async (result, nextFault) => {
+      if (judged === undefined || masters.length === 0) return result;
+      const known = history;
+      const testimony = await witness.testify();
+      const until = Math.min(nextFault, "until" in testimony ? testimony.until : Date.now());
+      const claims = withLaterFailures(result.claims, judged, { history: known, testimony, until });
+      if (claims.every((claim, i) => claim === result.claims[i])) return result;
+      // Extend the timeline, so that it shows the failure.
+      const extended = { ...judged, history: known, after: { ...judged.after, at: Date.now() } };
+      const { ended, lanes, omittedLanes } = drillResult(extended);
+      return { ...result, ended, claims, lanes, omittedLanes };
     },
     [Symbol.asyncDispose]: async () => {
       stop.abort();
@@ -193,7 +217,7 @@ async function settle(
   collectFacts: () => Promise<Facts>,
   { within, testEnded, onProgress, outcome }: JudgeOptions,
   signal: AbortSignal,
-): Promise<DrillResult> {
+): Promise<Facts> {
   const deadline = Date.now() + within * 1000;
   let stableSince: number | undefined;
   let reported: string | undefined;
@@ -205,16 +229,16 @@ async function settle(
       stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;
       const end = (stableSince ?? Infinity) + stableMilliseconds;
       // An update or an offer that was sent shortly before the end gets its full time, after which it is either answered or overdue.
-      const owed = [...owedUpdates(facts).map(({ since }) => since), ...owedOffers(facts)];
+      const isUnanswered =
+        awaitsAcknowledgement(facts, Math.min(end, deadline)) || awaitsAnswer(facts, Math.min(end, deadline));
       const undecided =
-        testEnded?.aborted !== true &&
-        (owed.some((since) => since < end && !isOverdue(since, facts)) || awaitsKill(facts));
+        testEnded?.aborted !== true && (isUnanswered || (awaitsKill(facts) && Date.now() < deadline));
       // One late answer must not leave a claim unverified, so its evidence has to stay missing for a while.
       const doubted = judgeClaims(facts).filter(({ unverified }) => unverified);
       doubtedSince = new Map(doubted.map(({ id }) => [id, doubtedSince.get(id) ?? facts.after.at]));
       const isSettled =
         facts.after.at >= Math.max(end, Math.max(...doubtedSince.values()) + stableMilliseconds);
-      const isOver = (isSettled && !undecided) || Date.now() >= deadline;
+      const isOver = (isSettled || Date.now() >= deadline) && !undecided;
       const isWorking =
         isOver && open === undefined && testEnded?.aborted !== true && (await outcome?.isPending()) === true;
       const awaited = isWorking ? "the framework has done what it does without the fault" : open?.title;
@@ -222,7 +246,12 @@ async function settle(
       reported = awaited;
       return { state: isOver && !isWorking ? "ready" : "waiting", value: facts };
     },
-    { timeoutSeconds: within + (outcome?.workSeconds ?? 0), pauseMilliseconds: 500, isGentle: true, signal },
+    {
+      timeoutSeconds: within + Math.max(acknowledgeMilliseconds / 1000, outcome?.workSeconds ?? 0),
+      pauseMilliseconds: 500,
+      isGentle: true,
+      signal,
+    },
   );
-  return drillResult(value);
+  return value;
 }

@@ -1,9 +1,10 @@
 import { count } from "../../../core/base/text";
 import { recoveryChanges } from "../../../core/mesos/changes/recovery";
 import { isOwnFramework } from "../../../core/drills/earlier";
-import type { OperatorTask } from "../../../core/observation/operator-state";
+import { isActive, type OperatorTask } from "../../../core/observation/operator-state";
 import { shownId } from "../../report/text";
 import {
+  agentOf,
   clusterFailed,
   everyMaster,
   type Facts,
@@ -14,7 +15,7 @@ import {
   passed,
   worstOf,
 } from "./facts";
-import { type TaskHistory, taskKey } from "./history";
+import { type History, type TaskChange, type TaskHistory, taskKey } from "./history";
 
 /** Checks the claim that every task running on an agent is still owned by a framework. */
 export function straysClaim(facts: Facts): ClaimResult {
@@ -51,7 +52,7 @@ export function awaitsKill(facts: Facts): boolean {
 
 /** Returns a finding if the task has no owner, or may have none. */
 function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimResult | undefined {
-  const { before, history, nodes } = facts;
+  const { history, nodes } = facts;
   const runs = `task ${shownId(running.task_id.value)} still runs on ${agent}`;
   const framework = history.frameworks.get(running.framework_id.value);
   if (framework === undefined) return undefined;
@@ -63,7 +64,7 @@ function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimRe
     );
   const key = taskKey(running);
   const task = history.tasks.get(key);
-  const loss = task?.changes.slice(before.tasks.get(key)?.changes.length ?? 0).find(({ lost }) => lost);
+  const loss = lossSinceFault(key, facts);
   if (task === undefined || loss === undefined) return undefined;
   const mayReturn =
     framework.partitionAware ||
@@ -73,33 +74,110 @@ function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimRe
       `${runs} after ${loss.state}; Mesos before 1.5 should kill it, so see the log of the leading master`,
     );
 
-  // Mesos has no notion of a replacement. A later task with the same name or id is taken as one. A later task with
-  // another name may equally be new work.
+  const replacement = surplusAmong(twinsOf(task, history), loss.at);
+  if (replacement !== undefined) return duplicated(task, agent, loss, replacement);
+  // A later task with another name may equally be new work.
   const siblings = [...history.tasks.values()].filter((other) => other.framework === task.framework);
-  const twins = siblings.filter(({ name, id }) => name === task.name || id === task.id);
-  const beside = ({ id }: TaskHistory): string =>
-    `${runs} after ${loss.state}, next to the later task ${shownId(id)}`;
-  const replacement = surplusAmong(twins, loss.at);
-  if (replacement !== undefined)
-    return failed(
-      `${beside(replacement)} of the same ${replacement.name === task.name ? "name" : "id"}; kill one of the two, or waive "strays" if both are wanted`,
-    );
   const other = surplusAmong(siblings, loss.at);
   return (
-    other && notChecked(`${beside(other)}, which has another name and may or may not be its replacement`)
+    other &&
+    notChecked(
+      `${besideText(task, agent, loss, other)}, which has another name and may or may not be its replacement`,
+    )
   );
 }
 
 /**
- * Returns a task that started after a loss, if more of these tasks are alive now than just before the loss. Counting
+ * Finds a task that the fault had lost, that came back, and that the framework replaced only after the drill. The two
+ * count if they ran together for `grace` milliseconds, or still did at the end without a KILL on its way.
+ */
+export function laterDuplicate(
+  judged: Facts,
+  { history, testimony, until }: Pick<Facts, "history" | "testimony"> & { readonly until: number },
+  grace: number,
+): ClaimResult | undefined {
+  for (const [key, task] of history.tasks) {
+    const loss = lossSinceFault(key, judged);
+    if (loss === undefined || !isOwnFramework(task.framework, judged.earlier)) continue;
+    const twins = twinsOf(task, history);
+    const isDying = "dying" in testimony && twins.some(({ id }) => testimony.dying.has(id));
+    const overdue = twins
+      .map((twin) => startOf(twin) + grace)
+      .filter((time) => time > judged.after.at + grace && time < until);
+    // The poll that shows the framework's departure may be the first to show its last launch.
+    for (const time of isDying ? overdue : [...overdue, until + 1]) {
+      const replacement = stateBefore(task, time) === "TASK_RUNNING" && surplusAmong(twins, loss.at, time);
+      if (replacement) return duplicated(task, agentOf(task, judged) ?? "its agent", loss, replacement);
+    }
+  }
+  return undefined;
+}
+
+/** Whether an agent that is cut off has a task of the test for which no replacement has been started since the fault. */
+export function lacksReplacement(
+  agent: string,
+  { before, history, earlier }: Pick<Facts, "before" | "history" | "earlier">,
+): boolean {
+  const isCutOff = ({ agent: own, framework, changes }: TaskHistory): boolean => {
+    const { state = "", lost = false } = changes.at(-1) ?? {};
+    return own === agent && isOwnFramework(framework, earlier) && (lost || isActive(state));
+  };
+  const old = new Set([...history.tasks].flatMap(([key, task]) => (before.tasks.has(key) ? task : [])));
+  return [...history.tasks.values()].filter(isCutOff).some((task) => {
+    const twins = twinsOf(task, history);
+    return (
+      twins.filter((twin) => twin.agent !== agent && !old.has(twin)).length < twins.filter(isCutOff).length
+    );
+  });
+}
+
+function lossSinceFault(key: string, { before, history }: Facts): TaskChange | undefined {
+  const changes = history.tasks.get(key)?.changes ?? [];
+  return changes.slice(before.tasks.get(key)?.changes.length ?? 0).find(({ lost }) => lost);
+}
+
+/** Mesos has no notion of a replacement, so a task with the same name or id is taken as one. The result includes the task. */
+function twinsOf(task: TaskHistory, { tasks }: History): TaskHistory[] {
+  return [...tasks.values()].filter(
+    ({ framework, name, id }) => framework === task.framework && (name === task.name || id === task.id),
+  );
+}
+
+function duplicated(
+  task: TaskHistory,
+  agent: string,
+  loss: TaskChange,
+  replacement: TaskHistory,
+): ClaimResult {
+  return failed(
+    `${besideText(task, agent, loss, replacement)} of the same ${replacement.name === task.name ? "name" : "id"}; kill one of the two, or waive "strays" if both are wanted`,
+  );
+}
+
+function besideText(task: TaskHistory, agent: string, loss: TaskChange, later: TaskHistory): string {
+  return `task ${shownId(task.id)} still runs on ${agent} after ${loss.state}, next to the later task ${shownId(later.id)}`;
+}
+
+/**
+ * Returns a task that started after a loss, if more of these tasks are alive `now` than just before the loss. Counting
  * lets a framework choose which of several equal tasks to kill.
  */
-function surplusAmong(tasks: readonly TaskHistory[], lostAt: number): TaskHistory | undefined {
+function surplusAmong(
+  tasks: readonly TaskHistory[],
+  lostAt: number,
+  now = Infinity,
+): TaskHistory | undefined {
   const aliveBefore = (time: number): TaskHistory[] =>
-    tasks.filter(({ changes }) =>
-      /^TASK_(?:STAGING|STARTING|RUNNING)$/.test(changes.findLast(({ at }) => at < time)?.state ?? ""),
-    );
-  const alive = aliveBefore(Infinity);
+    tasks.filter((task) => /^TASK_(?:STAGING|STARTING|RUNNING)$/.test(stateBefore(task, time)));
+  const alive = aliveBefore(now);
   if (alive.length <= aliveBefore(lostAt).length) return undefined;
-  return alive.find(({ changes }) => (changes[0]?.at ?? 0) >= lostAt);
+  return alive.find((task) => startOf(task) >= lostAt);
+}
+
+function stateBefore({ changes }: TaskHistory, time: number): string {
+  return changes.findLast(({ at }) => at < time)?.state ?? "";
+}
+
+function startOf({ changes }: TaskHistory): number {
+  return changes[0]?.at ?? 0;
 }

@@ -1,5 +1,6 @@
 // Pure.
 import { count } from "../../../core/base/text";
+import type { PerformedDrill } from "../../../core/drills/performed";
 import { oneLine, shownId } from "../../report/text";
 import {
   failed,
@@ -13,24 +14,24 @@ import {
   worstOf,
 } from "./facts";
 import type { FrameworkHistory } from "./history";
-import { type OpenUpdate, wrongAgent } from "./ledger";
+import { acknowledgeMilliseconds, type LateUpdate, type OpenUpdate, wrongAgent } from "./ledger";
 
-/**
- * An unacknowledged update is tolerated for this long, because its acknowledgement may still be in transit.
- */
-export const acknowledgeMilliseconds = 2000;
-
-/** Checks the claim that every status update was acknowledged. */
+/** Checks the claim that every status update was acknowledged in time. */
 export function updatesClaim(facts: Facts): ClaimResult {
   const { testimony, drivers } = facts;
   const subscribed = ownFrameworks(facts).filter(isSubscribed);
   if (subscribed.length === 0)
     return skipped("no framework of the test is subscribed, so none receives updates");
   if ("missing" in testimony) return byCounters(facts, testimony.missing);
-  const overdue = owedUpdates(facts).filter(({ since }) => isOverdue(since, facts));
-  const findings = overdue.map(({ owner, update: { state, task, refusal, misdirected } }) => {
+  const overdue = owedUpdates(facts).filter(({ waited }) => waited >= acknowledgeMilliseconds);
+  const findings = overdue.map(({ owner, waited, update }) => {
+    const { state, task, refusal, misdirected } = update;
     const what = `${shownId(state)} of task ${shownId(task)}`;
     if (owner === undefined) return notChecked(`it is not known which framework got ${what}`);
+    if ("answered" in update)
+      return failed(
+        `${shownId(owner.name)} left ${what} unacknowledged for ${Math.floor(waited / 1000)} s, which holds up the task's later updates; acknowledge each within ${acknowledgeMilliseconds / 1000} s`,
+      );
     const remedy =
       refusal !== undefined
         ? `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 120)}`
@@ -63,20 +64,30 @@ function byCounters({ after: { leader, unacknowledged } }: Facts, missing: strin
     : passed(`${leader} counts as many acknowledgements as updates`);
 }
 
-export function isOverdue(since: number, { testimony }: Facts): boolean {
-  return "until" in testimony && testimony.until - since >= acknowledgeMilliseconds;
+/** Whether an update that was sent before `end` is neither acknowledged nor overdue yet. */
+export function awaitsAcknowledgement(facts: Facts, end: number): boolean {
+  return owedUpdates(facts).some(
+    ({ update, waited }) => !("answered" in update) && update.since < end && waited < acknowledgeMilliseconds,
+  );
+}
+
+/** Whether an acknowledgement came too late, which no further waiting can undo. */
+export function hasLateAcknowledgement(facts: Facts): boolean {
+  return owedUpdates(facts).some(
+    ({ update, waited }) => "answered" in update && waited >= acknowledgeMilliseconds,
+  );
 }
 
 interface OwedUpdate {
-  readonly update: OpenUpdate;
+  readonly update: OpenUpdate | LateUpdate;
   /** Undefined if it could be one of several frameworks. */
   readonly owner: FrameworkHistory | undefined;
-  /** The time from which nothing kept the framework from answering. */
-  readonly since: number;
+  /** For how many milliseconds it was open while nothing kept the framework from answering. */
+  readonly waited: number;
 }
 
-/** Returns the open updates that the current leader sent to the test's subscribed frameworks. */
-export function owedUpdates(facts: Facts): OwedUpdate[] {
+/** Returns the open and the late updates that the current leader sent to the test's subscribed frameworks. */
+function owedUpdates(facts: Facts): OwedUpdate[] {
   const { testimony, after, drill, history } = facts;
   if ("missing" in testimony) return [];
   const subscribed = new Map(
@@ -90,13 +101,22 @@ export function owedUpdates(facts: Facts): OwedUpdate[] {
           one.id === task && one.agent === agent ? one.framework : [],
         )
       : [framework];
-  return testimony.open.flatMap((update) => {
+  return [...testimony.open, ...testimony.late].flatMap((update: OpenUpdate | LateUpdate) => {
     const ids = frameworksOf(update);
     if (update.master !== after.leader || (ids.length > 0 && !ids.some((id) => subscribed.has(id))))
       return [];
     const owner = ids.length === 1 ? subscribed.get(ids[0] ?? "") : undefined;
-    // A framework cannot acknowledge while it is disconnected, and the fault may block the update or its answer.
-    const since = Math.max(update.since, owner?.changes.at(-1)?.at ?? 0, Date.parse(drill.ended));
-    return { update, owner, since };
+    const since = Math.max(update.since, reachableSince(drill, owner?.changes.at(-1)?.at ?? 0));
+    const until = Math.min(testimony.until, "answered" in update ? update.answered : Infinity);
+    return { update, owner, waited: until - since };
   });
+}
+
+/** Returns the time from which neither the fault nor a disconnection could block an update or its answer. */
+function reachableSince({ name, started, ended }: PerformedDrill, subscribed: number): number {
+  const [from, to] = [Date.parse(started), Date.parse(ended)];
+  if (name.startsWith("agent-")) return Math.max(subscribed, from);
+  // TCP doubles its pauses between retransmissions, so a connection that outlives a cut may stay silent for as long again.
+  if (name === "connection-cut" && subscribed <= from) return to + (to - from);
+  return Math.max(subscribed, to);
 }

@@ -48,7 +48,7 @@ describe("the claims in a cluster that had a framework before the test", () => {
       { ...both, tasks: [app("old.1", "FINISHED"), app("old.2"), task("a.1")] },
     ];
     for (const end of ends) {
-      const steps = [both, { ...end, second: 2 }, { ...end, second: 9 }];
+      const steps = [both, { ...end, second: 2 }, { ...end, second: 19 }];
       const wire = end === ends[2] ? [{ ...update(2, "old.1", "FINISHED"), framework: "m" }] : [];
       assert.notEqual(blamed("agent-restarts", steps, { wire }), undefined);
       assert.equal(blamed("agent-restarts", steps, { earlier, wire }), undefined);
@@ -131,14 +131,14 @@ describe("what a framework could not prevent", () => {
     const wire = [update(1, "a.1", "FINISHED")];
     const updates = (steps: Step[], seconds: number, now: number) =>
       verdict("updates", "connection-cut", [baseline, ...steps], { seconds, after: { at: at(now) }, wire });
-    assert.match(updates([waiting], 30, 31), /^passed/);
-    assert.match(updates([waiting], 30, 32), /^failed/);
+    assert.match(updates([waiting], 30, 69), /^passed/);
+    assert.match(updates([waiting], 30, 70), /^failed/);
     const late = [
       { ...waiting, frameworks: [away] },
       { ...waiting, second: 40 },
     ];
-    assert.match(updates(late, 30, 41), /^passed/);
-    assert.match(updates(late, 30, 42), /^failed/);
+    assert.match(updates(late, 30, 49), /^passed/);
+    assert.match(updates(late, 30, 50), /^failed/);
   });
 
   it("includes the time that it took to cut and restore its connection", () => {

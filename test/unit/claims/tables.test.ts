@@ -13,7 +13,6 @@ import { noHistory, withNoResponse, withObservation } from "../../../automation/
 import { awaitedClaim, judgeClaims, judgeOutcome } from "../../../automation/drills/claims/judge";
 import { Ledger } from "../../../automation/drills/claims/ledger";
 import { hasReacted, hasResubscribed } from "../../../automation/drills/claims/subscription";
-import { owedUpdates } from "../../../automation/drills/claims/updates";
 import type { Claim } from "../../../automation/report/run-report";
 import type { ReadinessNode } from "../../../core/model/plan";
 import { at, framework, scene, type Step, task, verdict } from "./scene";
@@ -370,7 +369,7 @@ table("updates", [
     "ignores an update for a disconnected framework",
     "leader-dies",
     twins(2, [web, dbAway]),
-    { wire: [{ ...sent, framework: "f2" }] },
+    { wire: [{ ...sent, framework: "f2" }], after: { at: at(20) } },
     nothingDue,
   ],
   [
@@ -384,21 +383,21 @@ table("updates", [
     "finds an update's framework by its task and agent",
     "leader-dies",
     twins(2),
-    { wire: [anonymous] },
+    { wire: [anonymous], after: { at: at(20) } },
     /^failed: Mesos still waits for web/,
   ],
   [
     "blames neither of two that have such a task",
     "leader-dies",
     twins(1, [web, dbAway]),
-    { wire: [anonymous] },
+    { wire: [anonymous], after: { at: at(20) } },
     /^skipped: .*it is not known which framework got TASK_RUNNING of task a\.1$/,
   ],
   [
     "believes the record about an update's framework",
     "leader-dies",
     twins(1),
-    { wire: [sent] },
+    { wire: [sent], after: { at: at(20) } },
     /^failed: Mesos still waits for web/,
   ],
   [
@@ -488,10 +487,6 @@ describe("the judge of claims", () => {
         [resubscribed, false],
       );
     });
-
-  it("knows of no owed update without a record", () => {
-    assert.deepEqual(owedUpdates(scene("leader-dies", [before], { missing })), []);
-  });
 });
 
 describe("the history of a drill", () => {

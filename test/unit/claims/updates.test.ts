@@ -1,17 +1,19 @@
 import assert from "node:assert/strict";
+import { awaitedClaim } from "../../../automation/drills/claims/judge";
+import { awaitsAcknowledgement } from "../../../automation/drills/claims/updates";
 import { witnessOf } from "../../../automation/drills/claims/witness";
 import type { Gap } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
-import { at, framework, task, verdict } from "./scene";
+import { at, framework, scene, task, verdict } from "./scene";
 import { acknowledge, call, gap, request, response, type Sent, subscribe, update } from "./wire";
 
 const web = framework();
 const baseline = { second: -1, frameworks: [web], tasks: [task("a.1")] };
 const missing = "some packets were not captured";
 
-/** The fault lasts from second 0 to 5, and the claim is judged at second 10. */
+/** The fault lasts from second 0 to 5, and the claim is judged at second 20. */
 const updates = (wire: readonly Sent[], options: Parameters<typeof verdict>[3] = {}): string =>
-  verdict("updates", "agent-restarts", [baseline, { ...baseline, second: 9 }], { wire, ...options });
+  verdict("updates", "agent-restarts", [baseline, { ...baseline, second: 19 }], { wire, ...options });
 
 describe("the claim that every status update is acknowledged", () => {
   const running = update(6, "a.1", "RUNNING");
@@ -53,11 +55,46 @@ describe("the claim that every status update is acknowledged", () => {
   });
 
   it("excuses an update that was in flight", () => {
-    assert.match(updates([{ ...running, second: 8.5 }]), /^passed/, "just sent");
+    assert.match(updates([{ ...running, second: 10.5 }]), /^passed/, "just sent");
     assert.match(updates([running], { until: at(6.5) }), /^passed/, "the test ended");
     assert.match(updates([{ ...running, master: "master-2" }]), /^passed/, "its master ended");
     assert.match(updates([{ ...running, second: 1 }, ...subscribe(6)]), /^passed/, "its connection ended");
     assert.match(updates([{ ...running, second: 1 }, ...subscribe(6), running]), blame);
+  });
+
+  it("fails for an acknowledgement that came late, and does not wait any longer", () => {
+    const after = (second: number): Sent[] => [running, { ...answer, second }];
+    assert.match(updates(after(15.9)), /^passed/);
+    assert.match(updates(after(16)), /^failed: web left TASK_RUNNING of task a\.1 unacknowledged for 10 s/);
+    const awaited = (wire: readonly Sent[]) =>
+      awaitedClaim(scene("agent-restarts", [baseline, { ...baseline, second: 19 }], { wire }), false)?.id;
+    assert.deepEqual([awaited([running]), awaited(after(16))], ["updates", undefined]);
+  });
+
+  for (const [drill, latest] of [
+    ["agent-partitioned", 11],
+    ["zookeeper-quorum-lost", 15],
+    ["connection-cut", 20],
+  ] as const)
+    it(`gives an update from within ${drill} until second ${latest}`, () => {
+      const answeredAt = (second: number): string =>
+        verdict("updates", drill, [baseline, { ...baseline, second: 30 }], {
+          wire: [
+            { ...running, second: 1 },
+            { ...answer, second },
+          ],
+        });
+      assert.match(answeredAt(latest - 0.1), /^passed/);
+      assert.match(answeredAt(latest), /^failed/);
+    });
+
+  it("keeps the drill waiting only while an update still has time", () => {
+    const waits = (wire: readonly Sent[], now: number, end = 10): boolean =>
+      awaitsAcknowledgement(scene("agent-restarts", [baseline], { wire, after: { at: at(now) } }), at(end));
+    assert.deepEqual(
+      [waits([running], 15), waits([running], 16), waits([running, answer], 15), waits([running], 15, 6)],
+      [true, false, false, false],
+    );
   });
 
   it("finds the framework by the task if the recording joined its stream late", () => {

@@ -16,7 +16,7 @@ import { registryOf } from "../../../../core/images/registry/look-up";
 import { located } from "../../../../core/records/host-addresses";
 import type { CellJob } from "../../../worker/protocol";
 import type { DrillOutcome, TestOutcome } from "../../../observation/evidence/facts";
-import type { Cell } from "../cell";
+import { type Cell, faultsSoFar } from "../cell";
 import { learnWhatWasSent } from "../redact-cell";
 import type { Companion } from "./companion";
 import { meanwhile, type Meanwhile, type MeanwhileContext } from "./meanwhile";
@@ -119,12 +119,34 @@ async function runDrill(
   using witness = witnessOf(recording, testEnded);
   using moments = recording && momentsIn(recording);
   let gate: OpenGate | undefined;
+  let hasAwaitedTest = false as boolean;
+  const awaitTest = async (outcome: DrillOutcome): Promise<DrillOutcome> => {
+    hasAwaitedTest = true;
+    // If the setup failed, the test has yet to start, and `finish` waits for its end.
+    context.onPrepared();
+    await gate?.gate.release();
+    const { result } = outcome;
+    if (result === undefined || compared === undefined || signal.aborted) {
+      // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
+      await finish();
+      return outcome;
+    }
+    const found = await compared.judge(async () => {
+      await finish();
+      return failureOf(context.testOutcome(), outcome.cutShort === true);
+    });
+    const claim = judgeOutcome(found, {
+      nodes: plan.readiness.nodes,
+      waive: drill.waive ?? [],
+    });
+    return { ...outcome, result: { ...result, claims: [...result.claims, claim] } };
+  };
   const registry = registryOf(change.after.spec.registry);
   const outcome = await withSite(
     plan,
     drill,
     { signal, onProgress: show, registry, beforeTest: true },
-    async (site) => {
+    async (site, hold) => {
       if (isAtMessage(when)) {
         const leader = await findLeader(plan.readiness, site.links);
         if (leader === undefined) return { name, missed: clusterNotReady };
@@ -151,26 +173,18 @@ async function runDrill(
           outcome: compared,
           onFault,
           beforeErase: () => learnWhatWasSent(cell),
+          awaitTest: (judged) => {
+            // The test may cause faults of its own from now on.
+            hold.release();
+            return awaitTest(judged);
+          },
+          faultAfter: (time) =>
+            Math.min(
+              ...faultsSoFar(cell).flatMap(({ started }) => (started > time ? Date.parse(started) : [])),
+            ),
         },
       });
     },
   ).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
-  // If the setup failed, the test has yet to start, and `finish` waits for its end.
-  context.onPrepared();
-  await gate?.gate.release();
-  const { result } = outcome;
-  if (result === undefined || compared === undefined || signal.aborted) {
-    // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
-    await finish();
-    return outcome;
-  }
-  const found = await compared.judge(async () => {
-    await finish();
-    return failureOf(context.testOutcome(), outcome.cutShort === true);
-  });
-  const claim = judgeOutcome(found, {
-    nodes: plan.readiness.nodes,
-    waive: drill.waive ?? [],
-  });
-  return { ...outcome, result: { ...result, claims: [...result.claims, claim] } };
+  return hasAwaitedTest ? outcome : awaitTest(outcome);
 }

@@ -1,0 +1,162 @@
+import assert from "node:assert/strict";
+import { awaitsAnswer } from "../../../automation/drills/claims/activity";
+import { withLaterFailures } from "../../../automation/drills/claims/after-drill";
+import { judgeClaims } from "../../../automation/drills/claims/judge";
+import { lacksReplacement } from "../../../automation/drills/claims/strays";
+import { at, framework, scene, type Step, task } from "./scene";
+import { acknowledge, call, event, type Sent, subscribe, update } from "./wire";
+
+const web = framework();
+const running = (second: number, ...tasks: ReturnType<typeof task>[]): Step => ({
+  second,
+  frameworks: [web],
+  tasks,
+});
+const old = task("a.1");
+const replacement = task("a.2", "RUNNING", 2);
+const cutOff: Step[] = [running(-1, old), { ...running(2), unreachable: [task("a.1", "UNREACHABLE")] }];
+const offer = (second: number, id: string): Sent =>
+  event(second, "OFFERS", { offers: [{ id: { value: id } }] });
+const decline = (second: number, id: string): Sent => call(second, "DECLINE", { offer_ids: [{ value: id }] });
+const declines = [...subscribe(-30), offer(-10, "1"), decline(-10, "1")];
+
+describe("a partition", () => {
+  const elsewhere = (...tasks: ReturnType<typeof task>[]): Step => ({ ...cutOff[1]!, second: 3, tasks });
+  const two = [
+    running(-1, old, task("a.9")),
+    { ...running(2), unreachable: [task("a.1", "LOST"), task("a.9", "LOST")] },
+  ];
+
+  for (const [what, steps, goesOn] of [
+    ["the master has yet to report the loss", [running(-1, old)], true],
+    ["the lost task has no replacement", cutOff, true],
+    ["the framework has started other work", [...cutOff, elsewhere(task("b.1", "RUNNING", 2))], true],
+    ["an equal task ran elsewhere all along", [running(-1, old, replacement), elsewhere(replacement)], true],
+    ["one of two equal tasks has a replacement", [...two, { ...two[1]!, tasks: [replacement] }], true],
+    ["a replacement is starting", [...cutOff, elsewhere(task("a.2", "STAGING", 2))], false],
+    ["the agent had no task", [running(-1, replacement)], false],
+    [
+      "its task has finished",
+      [running(-1, old), { ...running(1), completed: [task("a.1", "FINISHED")] }],
+      false,
+    ],
+  ] as const)
+    it(`${goesOn ? "goes on" : "may end"} if ${what}`, () => {
+      assert.equal(lacksReplacement("S1", scene("agent-partitioned", steps)), goesOn);
+    });
+});
+
+describe("a drill whose framework usually declines offers", () => {
+  for (const [what, wire, now, waits] of [
+    ["no offer has come since the fault", declines, 9, true],
+    ["none has come in the time of the usual filter", declines, 13, false],
+    ["one has only just come", [...declines, offer(11, "2")], 12.5, true],
+    ["it has answered one", [...declines, offer(6, "2"), decline(6, "2")], 9, false],
+    ["it has left one unanswered", [...declines, offer(6, "2")], 9, false],
+    ["it had no such habit after all", subscribe(-30), 9, false],
+  ] as const)
+    it(`${waits ? "waits" : "does not wait"} if ${what}`, () => {
+      const facts = scene("agent-restarts", [running(-1, old)], { wire, after: { at: at(now) } });
+      assert.equal(awaitsAnswer(facts, at(8)), waits);
+    });
+});
+
+describe("the time after a drill", () => {
+  const drilled = [...cutOff, running(9, old)];
+
+  /** The drill's claims hold at second 10, and the test ends at second 60 unless `until` says otherwise. */
+  function failures(
+    later: readonly Step[],
+    { wire = [] as readonly Sent[], until = 60, waive = [] as "strays"[] },
+  ): string {
+    const judged = scene("agent-partitioned", drilled, {
+      wire: wire.filter(({ second }) => second < 10),
+      waive,
+    });
+    const { history, testimony } = scene("agent-partitioned", [...drilled, ...later], { wire });
+    const claims = judgeClaims(judged);
+    assert.ok(claims.every(({ outcome }) => outcome !== "failed"));
+    return withLaterFailures(claims, judged, { history, testimony, until: at(until) })
+      .flatMap(({ id, outcome, message }) => (outcome === "failed" ? `${id}: ${message}` : []))
+      .join("\n");
+  }
+
+  const left = (second: number, ...tasks: ReturnType<typeof task>[]): Step => ({
+    second,
+    frameworks: [framework({}, { connected: false })],
+    tasks,
+  });
+  const killed = (second: number, ...tasks: ReturnType<typeof task>[]): Step => ({
+    ...running(second, ...tasks),
+    completed: [task("a.1", "KILLED")],
+  });
+  const lost = (second: number, reason: string, executor: boolean): Step[] => {
+    const own = executor ? { executor_id: { value: "mine" } } : {};
+    const info = { executor_id: { value: "mine" }, framework_id: { value: "f1" } };
+    const statuses = [{ reason, source: "SOURCE_AGENT" }] as never;
+    return [
+      { ...running(11, task("a.1", "RUNNING", 1, own)), executors: [{ executor_info: info }] as never },
+      { ...running(second), completed: [task("a.1", "FAILED", 1, { ...own, statuses })] },
+    ];
+  };
+  const twice =
+    /^strays: after the drill, task a\.1 still runs on agent-1 after TASK_UNREACHABLE, next to the later task a\.2 /;
+  const open = update(20, "a.1", "RUNNING");
+
+  for (const [what, steps, options, expected] of [
+    ["nothing happens", [], {}, /^$/],
+    ["the scheduler exits, and leaves its task", [left(11, old)], {}, /^$/],
+    ["the framework is torn down", [{ second: 11, removed: [web] }], {}, /^$/],
+    ["the returned task is replaced late", [running(58, old, replacement)], {}, twice],
+    ["that shows only as the scheduler exits", [left(20, old, replacement)], {}, twice],
+    ["the two run together until the clean-up", [running(20, old, replacement), killed(50)], {}, twice],
+    ["strays is waived", [running(20, old, replacement)], { waive: ["strays" as const] }, /^$/],
+    ["the old task is killed at once", [running(20, old, replacement), killed(22, replacement)], {}, /^$/],
+    [
+      "its KILL is on the way",
+      [running(58, old, replacement)],
+      { wire: [call(59, "KILL", { task_id: { value: "a.1" } })] },
+      /^$/,
+    ],
+    ["the test launches other work", [running(20, old, task("b.1"))], {}, /^$/],
+    [
+      "the replacement follows a fault of the test's own",
+      [running(30, old, replacement)],
+      { until: 25 },
+      /^$/,
+    ],
+    ["an update stays open", [], { wire: [open] }, /^updates: after the drill, Mesos still waits for web/],
+    [
+      "it is acknowledged late",
+      [],
+      { wire: [open, acknowledge(35, "a.1", "RUNNING")] },
+      /^updates: .* for 15 s/,
+    ],
+    ["it is acknowledged in time", [], { wire: [open, acknowledge(25, "a.1", "RUNNING")] }, /^$/],
+    ["the scheduler exits with it open", [left(25, old)], { wire: [open] }, /^$/],
+    ["the scheduler exits long after it", [left(45, old)], { wire: [open] }, /^updates: /],
+    [
+      "its driver is aborted with it open",
+      [{ second: 25, frameworks: [{ ...web, active: false }], tasks: [old] }],
+      { wire: [open] },
+      /^$/,
+    ],
+    [
+      "the first offer comes late, and gets no answer",
+      [],
+      { wire: [...declines, offer(30, "2")] },
+      /^subscription: .* answered nothing/,
+    ],
+    [
+      "the framework's executor dies",
+      lost(30, "REASON_EXECUTOR_TERMINATED", true),
+      {},
+      /^tasks: .* did not survive/,
+    ],
+    ["it does so in the clean-up", lost(55, "REASON_EXECUTOR_TERMINATED", true), {}, /^$/],
+    ["the test takes an agent away", lost(30, "REASON_SLAVE_REMOVED", false), {}, /^$/],
+  ] as const)
+    it(`${expected.test("") ? "changes nothing" : "fails a claim"} if ${what}`, () => {
+      assert.match(failures(steps, options as Parameters<typeof failures>[1]), expected);
+    });
+});
