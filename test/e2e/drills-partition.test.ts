@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { CellResult } from "../../automation/report/run-report";
 import { cli, patient, reportOf, Scratch } from "../helpers/harness";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 import { withImages } from "../helpers/with-images";
 
 /** Runs the sample framework, and cuts off the agent of its task. */
@@ -10,7 +10,7 @@ async function partition(
   ...flags: string[]
 ): Promise<{ code: number | null; cell: CellResult }> {
   using scratch = new Scratch();
-  const matrix = matrixFile({
+  const matrix = verifiedMatrixFile({
     cluster: {
       masters: { flags: { ...patient, agent_ping_timeout: "2secs" } },
       agents: [
