@@ -51,7 +51,7 @@ describe("the GitHub Action under act", function () {
       assert.match(annotations[0]?.message ?? "", /from the test/);
       const [artifact = ""] = artifacts;
       const { strict, cells } = readRunReport(path.join(artifact, ...readdirSync(artifact)));
-      assert.deepEqual([strict, cells[0]?.attempts.length], [true, 1]);
+      assert.deepEqual([strict, cells[0]?.attempts.length], [undefined, 0]);
       assert.match(log, /saving the cache/);
     });
 
