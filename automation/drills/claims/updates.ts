@@ -114,7 +114,8 @@ function owedUpdates(facts: Facts): OwedUpdate[] {
 
 /** Returns the time from which neither the fault nor a disconnection could block an update or its answer. */
 function reachableSince({ name, started, ended }: PerformedDrill, subscribed: number): number {
-  const [from, to] = [Date.parse(started), Date.parse(ended)];
+  const from = Date.parse(started);
+  const to = Date.parse(ended);
   if (name.startsWith("agent-")) return Math.max(subscribed, from);
   // TCP doubles its pauses between retransmissions, so a connection that outlives a cut may stay silent for as long again.
   if (name === "connection-cut" && subscribed <= from) return to + (to - from);

@@ -186,5 +186,5 @@ async function runDrill(
       });
     },
   ).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
-  return hasAwaitedTest ? outcome : awaitTest(outcome);
+  return hasAwaitedTest ? outcome : await awaitTest(outcome);
 }
