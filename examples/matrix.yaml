@@ -37,8 +37,8 @@ axes:
 # exclude: [{ mesos: "1.4.3" }]
 # include: [{ mesos: "1.6.2" }]
 
-# The command that runs against each cluster once it is ready, as a list of arguments (there is no shell). Exit code 0
-# means that the test passed. The variable MESOS_MATRIX_MASTER holds the host:port of the leading master.
+# The command that runs against each cluster once it is ready, as a list of arguments (there is no shell). It must
+# reach Mesos and exit with 0. The variable MESOS_MATRIX_MASTER holds the host:port of the leading master.
 test:
   command: [npm, test]
   timeout: 10m

@@ -25,7 +25,7 @@ cluster:
 axes:
   mesos: ["1.4.3", "1.8.1", "1.11.0-rc1"]
 
-# The test to run against each cluster once it is ready. Exit code 0 means the cell passed. The command is a list of
+# The test to run against each cluster once it is ready. It must reach Mesos and exit with 0. The command is a list of
 # arguments, without a shell; it finds its cluster in environment variables such as MESOS_MATRIX_MASTER (host:port of
 # the leading master) and MESOS_MATRIX_ZK (zk://.../mesos).
 test:

@@ -7,7 +7,7 @@ import { workerOf } from "../../core/system/leftover-processes";
 import { docker } from "../../core/engine/docker";
 import { waitFor } from "../../core/base/wait";
 import { cli, labelled, patient, root, Scratch, start } from "../helpers/harness";
-import { matrixFile } from "../helpers/matrix-file";
+import { verifiedMatrixFile } from "../helpers/matrix-file";
 import {
   assertDiedAfterAccept,
   failuresIn,
@@ -76,7 +76,7 @@ describe("a drill at a message", function () {
     const drill = { name: "message-lost", when: { call: "ACCEPT" }, waive: ["outcome"] };
     const test = { drill, timeout: "3m" };
     const report = await folder.run(
-      matrixFile({ command: framework, cluster: { ...cluster, tls: true }, test }),
+      verifiedMatrixFile({ command: framework, cluster: { ...cluster, tls: true }, test }),
     );
     assert.deepEqual([report.exitCode, failuresIn(report)], [0, []]);
     const messages = messagesOf(report, report.cells[0]!);
@@ -91,7 +91,11 @@ describe("a drill at a message", function () {
     async () => {
       await using folder = new RunFolder(false);
       const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];
-      const file = matrixFile({ command, cluster, test: { drill: { name: "message-lost", when: "every" } } });
+      const file = verifiedMatrixFile({
+        command,
+        cluster,
+        test: { drill: { name: "message-lost", when: "every" } },
+      });
       const { exitCode, out, run, cells } = await folder.run(file, "--shard", "2/2", "--keep", "on-failure");
       const [{ name, reason, kept, evidence, cluster: own = "" }] = cells as [CellResult];
       try {
@@ -113,7 +117,9 @@ describe("a drill at a message", function () {
     await using folder = new RunFolder();
     const loop = `until sh -c 'echo $$ > "$MESOS_MATRIX_OUT/scheduler.pid"; exec ${framework.join(" ")}'; do echo "again after $?"; done`;
     const drill = { name: "scheduler-dies", when: { call: "ACCEPT" }, recovery: "15s", waive: ["outcome"] };
-    const { cells } = await folder.run(matrixFile({ command: ["sh", "-c", loop], cluster, test: { drill } }));
+    const { cells } = await folder.run(
+      verifiedMatrixFile({ command: ["sh", "-c", loop], cluster, test: { drill } }),
+    );
     // The sample framework saves nothing.
     assert.match(cells[0]!.reason, /subscribed with a new id/);
     assert.equal(cells[0]!.testTail.filter((line) => line.startsWith("again")).join(), "again after 137");
@@ -123,7 +129,7 @@ describe("a drill at a message", function () {
     await using folder = new RunFolder();
     const drill = { name: "message-lost", when: { call: "ACCEPT", delivery: "before" }, waive: ["outcome"] };
     const report = await folder.run(
-      matrixFile({ command: framework, cluster, test: { drill, timeout: "2m" } }),
+      verifiedMatrixFile({ command: framework, cluster, test: { drill, timeout: "2m" } }),
     );
     assert.equal(report.cells[0]?.verdict, "passed", failuresIn(report).join("\n"));
   });
@@ -132,7 +138,7 @@ describe("a drill at a message", function () {
     await using folder = new RunFolder();
     const list = `${path.join(root, "bin/mesos-matrix")} ls --json > listed.json; exec ${framework.join(" ")}`;
     const drill = { name: "message-lost", when: { call: "ACCEPT" } };
-    const file = matrixFile({ command: ["sh", "-c", list], cluster, test: { drill } });
+    const file = verifiedMatrixFile({ command: ["sh", "-c", list], cluster, test: { drill } });
     const report = await folder.run(file, "--concurrency", "1");
     assert.deepEqual(failuresIn(report), []);
     const own = allWarm().filter((warm) => warm.folder === realpathSync(folder.scratch.path));
@@ -150,7 +156,7 @@ describe("a drill at a message", function () {
   it("fails if its message never comes, and lists those that did @soak", async () => {
     await using folder = new RunFolder();
     const drill = { name: "message-lost", when: { call: "SUPPRESS" }, recovery: "15s" };
-    const { cells } = await folder.run(matrixFile({ command: framework, cluster, test: { drill } }));
+    const { cells } = await folder.run(verifiedMatrixFile({ command: framework, cluster, test: { drill } }));
     assert.equal(cells[0]?.verdict, "failed");
     assert.match(
       cells[0].reason,
@@ -168,7 +174,7 @@ describe("a drill at a message", function () {
       const tell = `echo "$MESOS_MATRIX_CLUSTER $MESOS_MATRIX_MASTER" > where.tmp; mv where.tmp where; exec ${framework.join(" ")}`;
       const file = scratch.file(
         "matrix.yaml",
-        matrixFile({ command: ["sh", "-c", tell], cluster, test: { drill } }),
+        verifiedMatrixFile({ command: ["sh", "-c", tell], cluster, test: { drill } }),
       );
       const running = start(["bin/mesos-matrix", "run", file, "--out", "runs"], { cwd: scratch.path });
       const until = async (holds: () => Promise<boolean> | boolean): Promise<void> => {

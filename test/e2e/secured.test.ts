@@ -106,7 +106,7 @@ describe("a cluster with TLS and authentication", function () {
     });
 
     it("does not take its own encrypted requests for the test's", async () => {
-      assert.match(await summaryOf('mesos-matrix status "$MESOS_MATRIX_CLUSTER"'), /untested/);
+      assert.match(await summaryOf('mesos-matrix status "$MESOS_MATRIX_CLUSTER"'), /reached no node/);
     });
   });
 });

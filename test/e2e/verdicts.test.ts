@@ -134,7 +134,7 @@ needsClusters(2).describe("a matrix run with passing, failing, flaky and incompa
     await assertValidJunit(readOutput("junit.xml"));
     assert.match(
       readOutput("junit.xml"),
-      /<testsuite name="nightly" tests="5" failures="2" errors="0" skipped="1"/,
+      /<testsuite name="nightly" tests="5" failures="2" errors="1" skipped="0"/,
     );
     assert.match(readOutput("junit.xml"), /<flakyFailure type="failed"/);
     assert.match(readOutput("report.md"), /1 of 5 cells passed/);

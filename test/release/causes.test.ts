@@ -290,7 +290,7 @@ describe("likelyCause with faults injected into real containers", function () {
     });
     const started = new Date().toISOString();
     await declineOffers(`${address}:5050`, "*", { offers: 2, seconds: 5 });
-    const outcome = { code: 1, signal: undefined, timedOut: false };
+    const outcome = { code: undefined, signal: undefined, timedOut: true };
     const test = { started, ended: new Date().toISOString(), outcome, lines: [] };
     const second = likelyCause({ ...(await look({ kind: "ready" }, test)), engine: [] });
     assert.equal(second.id, "no-offer", second.text);

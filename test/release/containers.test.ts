@@ -204,7 +204,7 @@ describe("the user's containers @soak", function () {
     const command = ["sh", "-c", "docker stop $MESOS_MATRIX_CLUSTER-cache"];
     const { code, report } = await runMatrix(scratch, { command, cluster: { containers } });
     const [cell] = report.cells;
-    assert.deepEqual([code, cell?.contact, cell?.untested], [5, "framework", true]);
+    assert.deepEqual([code, cell?.contact, cell?.reached], [5, "framework", false]);
     assert.match(
       cell?.reason ?? "",
       /^your container cache exited with code 7.*\n\| giving up\nthe test reached no node/,

@@ -40,7 +40,7 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
           agents: [{ count: 1, resources: "cpus:1;mem:512" }],
         },
         axes: { mesos: ["1.7.3", "1.11.0"] },
-        test: { command: ["sh", "-c", script], timeout: "5m" },
+        test: { command: ["sh", "-c", script], timeout: "5m", framework: false },
       }),
     );
     const flags = ["--out", scratch.path, "--json", "--concurrency", "1"];

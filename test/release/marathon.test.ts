@@ -273,7 +273,8 @@ describe("a matrix with a Marathon axis @soak", function () {
         test: { command: ["node", "-e", script], timeout: "1m" },
       }),
     );
-    const stdout = await succeeds(cli(["run", file, "--out", scratch.path, "--json"]));
+    const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
+    assert.equal(code, 2, stderr);
     const report = reportOf(stdout);
     assert.deepEqual(
       report.cells.map(({ displayName, verdict }) => [displayName, verdict]),

@@ -171,7 +171,7 @@ describe("a service as the test", () => {
         test: { service, junit: "/tmp/results.xml" },
       });
       assert.deepEqual(
-        ran.report.cells.map(({ reason }) => reason.split(",")[0]),
+        ran.report.cells.map(({ reason }) => reason.split(/[,\n]/)[0]),
         ["", "the test reached no node of its cluster", "your container sut ran another Mesos master"],
       );
       assert.deepEqual(casesOf(ran), [["far"], ["far"], ["far"]]);

@@ -88,7 +88,12 @@ describe("a run whose test command only replays an old result @soak", function (
     const [cell] = reportOf(stdout).cells;
     assert.deepEqual(
       [cell?.verdict, cell?.untested, cell?.kept, cell?.attempts.map(({ reason }) => reason)],
-      ["failed", true, true, ["the test reached no node of its cluster"]],
+      [
+        "failed",
+        true,
+        true,
+        ["the test reached no node of its cluster\nto accept that, write untested: warn under test"],
+      ],
     );
     assert.equal(cell?.tests?.total, 1, "the first attempt's JUnit file is not counted again");
     for (const kept of ["story.txt", "attempt-1/story.txt"])

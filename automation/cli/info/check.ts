@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { readSource } from "../../../core/config/yaml/source";
-import { untestedValues } from "../../../core/config/axes/untested-values";
+import { untestedText } from "../../../core/config/axes/untested-values";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import {
   loadAnyFile,
@@ -73,8 +73,7 @@ export function checkCommand(
     // Wrapping would break these lines.
     process.stdout.write(`${yamlLines(containers, "    ").join("\n")}\n`);
   }
-  const cells = found.kind === "Matrix" ? found.matrix.cells : [];
-  const untested = untestedValues(cells, cells);
+  const untested = found.kind === "Matrix" ? untestedText(found.matrix.cells, found.matrix) : undefined;
   if (untested === undefined) return 0;
   warn(untested);
   return 2;

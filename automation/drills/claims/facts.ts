@@ -33,6 +33,8 @@ export interface Facts {
   /** The cluster's history up to the start of the fault. */
   readonly before: History;
   readonly history: History;
+  /** The value of `after.unacknowledged` before the fault. Only a drill without a record needs it. */
+  readonly unacknowledgedBefore?: number | undefined;
   /** The ids of frameworks that use the scheduler driver, not the HTTP API. */
   readonly drivers: ReadonlySet<string>;
   /** The ids of the frameworks whose driver is stuck in a callback. */

@@ -44,7 +44,7 @@ export interface FrameworkHistory {
   readonly partitionAware: boolean;
   readonly failoverSeconds: number;
   readonly changes: readonly FrameworkChange[];
-  /** Set while it is connected, but Mesos has deactivated it. */
+  /** Set if Mesos deactivated it while it was connected, until it is active again. */
   readonly inactiveSince?: number;
 }
 
@@ -158,7 +158,12 @@ function frameworksAfter(
     const changes = next.get(framework.id)?.changes ?? [];
     const last = changes.at(-1);
     const repeated = last?.state === change.state && last.subscription === change.subscription;
-    next.set(framework.id, { ...framework, changes: repeated ? changes : [...changes, change] });
+    const { inactiveSince } = change.state === "subscribed" ? framework : (next.get(framework.id) ?? {});
+    next.set(framework.id, {
+      ...framework,
+      ...(inactiveSince !== undefined && { inactiveSince }),
+      changes: repeated ? changes : [...changes, change],
+    });
   };
   for (const framework of known.values())
     if (newTerm !== undefined && framework.changes.at(-1)?.state === "subscribed")

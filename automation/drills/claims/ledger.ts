@@ -29,6 +29,13 @@ export interface LateUpdate extends OpenUpdate {
  */
 export const acknowledgeMilliseconds = 10_000;
 
+/** A call that may end a task: a KILL, or a SHUTDOWN or a MESSAGE for an executor. */
+export interface Order {
+  readonly at: number;
+  /** The id of the task in a KILL. Empty for the other calls. */
+  readonly task: string;
+}
+
 /** The frameworks' duties, as far as the record of the exchange shows them. */
 export interface Duties {
   readonly open: readonly OpenUpdate[];
@@ -40,6 +47,8 @@ export interface Duties {
   readonly tornDown: ReadonlySet<string>;
   /** The ids of the tasks that a framework has asked Mesos to kill, and whose end it has not been told. */
   readonly dying: ReadonlySet<string>;
+  /** In the order in which they were sent. */
+  readonly orders: readonly Order[];
 }
 
 /** The remedy for an update that is `misdirected`. */
@@ -58,6 +67,7 @@ interface Answered {
 export class Ledger {
   readonly #open = new Map<string, OpenUpdate>();
   readonly #late: LateUpdate[] = [];
+  readonly #orders: Order[] = [];
   /** By the update's uuid. */
   readonly #answered = new Map<string, Answered>();
   /** The uuid in each ACKNOWLEDGE call that has no response yet, by the call's id. */
@@ -72,6 +82,11 @@ export class Ledger {
     if (!hasArrived(message) && type !== "ACKNOWLEDGE") return;
     const status = statusIn(message);
     this.#count(message, 1);
+    if (kind === "call" && ["KILL", "SHUTDOWN", "MESSAGE"].includes(type))
+      this.#orders.push({
+        at: Date.parse(message.at),
+        task: textAt(message.body, "kill", "task_id", "value"),
+      });
     if (status !== undefined) this.#sent(status, message);
     else if (kind === "event" && type === "SUBSCRIBED") this.#subscribed(message.framework);
     else if (kind === "call" && type === "ACKNOWLEDGE") this.#acknowledged(message);
@@ -101,6 +116,7 @@ export class Ledger {
       acknowledged,
       tornDown: counted(this.#tornDown),
       dying: counted(this.#dying),
+      orders: [...this.#orders],
     };
   }
 

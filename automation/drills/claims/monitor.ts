@@ -16,7 +16,14 @@ import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
 import { acknowledgeMilliseconds } from "./ledger";
-import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
+import {
+  countUnacknowledged,
+  driverFrameworks,
+  observeAftermath,
+  reachMaster,
+  stateOf,
+  termOf,
+} from "./queries";
 import { drillResult } from "./result";
 import { awaitsKill, lacksReplacement } from "./strays";
 import { hasReacted, hasResubscribed } from "./subscription";
@@ -82,6 +89,7 @@ export async function monitorCluster(
   { earlier, waive, witness, unsaved = [], subnet }: MonitorOptions,
   signal: AbortSignal,
 ): Promise<Monitor> {
+  const unacknowledgedBefore = witness.hasRecord ? undefined : await countUnacknowledged(plan, links);
   const stop = new AbortController();
   const stopped = AbortSignal.any([signal, stop.signal]);
   let history = noHistory;
@@ -174,6 +182,7 @@ export async function monitorCluster(
           nodes: plan.nodes,
           before,
           history: known,
+          unacknowledgedBefore,
           testimony,
           drivers: drivers ?? new Set(),
           after,

@@ -3,7 +3,7 @@ import type { HostLinks } from "../../../core/connection/host-links";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/model/plan";
 import { askNode, parseResponse, type NodeRequest, queryTarget, send } from "../../../core/observation/ask";
 import { judge } from "../../../core/readiness/judge";
-import type { NodeObservation } from "../../../core/observation/observation";
+import { leaderAmong, type NodeObservation } from "../../../core/observation/observation";
 import { observe, observeContainers } from "../../../core/observation/observe";
 import { isActive, type OperatorState, type OperatorTask } from "../../../core/observation/operator-state";
 import type { Aftermath } from "./facts";
@@ -62,6 +62,15 @@ export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): P
     agentTasks: new Map(lists.flat()),
     unacknowledged: unacknowledgedAt(seen.find(({ node }) => node === leader)?.metrics),
   };
+}
+
+/** Returns how many updates the leader has forwarded without an acknowledgement, or 0 if it does not answer. */
+export async function countUnacknowledged(plan: ReadinessPlan, links: HostLinks): Promise<number> {
+  const masters = await observe(
+    { ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") },
+    links,
+  );
+  return unacknowledgedAt(leaderAmong(masters)?.metrics) ?? 0;
 }
 
 /**

@@ -13,7 +13,11 @@ export function drillResult(facts: Facts): DrillResult {
   const { drill, history, after } = facts;
   const leaders = history.leaders.map(({ at, master }) => ({ at, state: master ?? "none" }));
   const frameworks = ownFrameworks(facts).map(({ name, changes, inactiveSince: at }) =>
-    lane("framework", shownId(name), at === undefined ? changes : [...changes, { at, state: "inactive" }]),
+    lane(
+      "framework",
+      shownId(name),
+      at === undefined ? changes : [...changes, { at, state: "inactive" }].sort((a, b) => a.at - b.at),
+    ),
   );
   const tasks = [...history.tasks.values()]
     .filter((task) => isOwnTask(task, facts.earlier) && task.changes.some(({ state }) => isActive(state)))

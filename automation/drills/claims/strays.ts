@@ -16,6 +16,7 @@ import {
   worstOf,
 } from "./facts";
 import { type History, type TaskChange, type TaskHistory, taskKey } from "./history";
+import type { Order } from "./ledger";
 
 /** Checks the claim that every task running on an agent is still owned by a framework. */
 export function straysClaim(facts: Facts): ClaimResult {
@@ -89,23 +90,27 @@ function doubtAbout(running: OperatorTask, agent: string, facts: Facts): ClaimRe
 
 /**
  * Finds a task that the fault had lost, that came back, and that the framework replaced only after the drill. The two
- * count if they ran together for `grace` milliseconds, or still did at the end without a KILL on its way.
+ * count if they ran together for `grace` milliseconds, or still did at the end, unless a KILL was on its way.
  */
 export function laterDuplicate(
   judged: Facts,
-  { history, testimony, until }: Pick<Facts, "history" | "testimony"> & { readonly until: number },
+  {
+    history,
+    orders,
+    until,
+  }: Pick<Facts, "history"> & { readonly orders: readonly Order[]; readonly until: number },
   grace: number,
 ): ClaimResult | undefined {
   for (const [key, task] of history.tasks) {
     const loss = lossSinceFault(key, judged);
     if (loss === undefined || !isOwnFramework(task.framework, judged.earlier)) continue;
     const twins = twinsOf(task, history);
-    const isDying = "dying" in testimony && twins.some(({ id }) => testimony.dying.has(id));
+    const killed = orders.find((order) => twins.some(({ id }) => id === order.task))?.at ?? Infinity;
     const overdue = twins
       .map((twin) => startOf(twin) + grace)
       .filter((time) => time > judged.after.at + grace && time < until);
     // The poll that shows the framework's departure may be the first to show its last launch.
-    for (const time of isDying ? overdue : [...overdue, until + 1]) {
+    for (const time of [...overdue, until + 1].filter((one) => one <= killed)) {
       const replacement = stateBefore(task, time) === "TASK_RUNNING" && surplusAmong(twins, loss.at, time);
       if (replacement) return duplicated(task, agentOf(task, judged) ?? "its agent", loss, replacement);
     }

@@ -55,12 +55,17 @@ export function updatesClaim(facts: Facts): ClaimResult {
  * Without a complete record, the leader's counters can still show that the claim holds. They cannot show
  * that it fails, because the missing acknowledgement may be of another framework, or of an update lost in the fault.
  */
-function byCounters({ after: { leader, unacknowledged } }: Facts, missing: string): ClaimResult {
+function byCounters(
+  { before, history, after, unacknowledgedBefore = 0 }: Facts,
+  missing: string,
+): ClaimResult {
+  const { leader, unacknowledged } = after;
   if (leader === undefined || unacknowledged === undefined) return notChecked(missing);
-  return unacknowledged > 0
-    ? notChecked(
-        `${leader} counts ${count(unacknowledged, "update")} without an acknowledgement, and ${missing}`,
-      )
+  // The counters cover the leader's whole life, including earlier frameworks and drills.
+  const isSameTerm = before.leaders.at(-1)?.term === history.leaders.at(-1)?.term;
+  const open = unacknowledged - (isSameTerm ? unacknowledgedBefore : 0);
+  return open > 0
+    ? notChecked(`${leader} counts ${count(open, "update")} without an acknowledgement, and ${missing}`)
     : passed(`${leader} counts as many acknowledgements as updates`);
 }
 

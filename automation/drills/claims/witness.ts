@@ -10,6 +10,7 @@ export type Testimony =
 
 /** Follows a recording for a drill's claims. */
 export interface Witness extends Disposable {
+  readonly hasRecord: boolean;
   /** Waits until everything that was sent before this call is known. */
   readonly testify: () => Promise<Testimony>;
   /** Reports the messages that a fault has lost. The capture has the calls among them all the same. */
@@ -35,6 +36,7 @@ export function witnessOf(
     conduct.add(line);
   });
   return {
+    hasRecord: recording !== undefined,
     lose: (messages) => messages.forEach((one) => ledger.lose(one)),
     testify: async () => {
       if (recording === undefined) return { missing: whyOff };

@@ -7,13 +7,14 @@ import type { ClusterPlan } from "../../../core/model/plan";
 import { isAgentOrTask } from "../../../core/model/subnet";
 import { testNodeIn } from "../../../core/model/user-dependencies";
 import { observe } from "../../../core/observation/observe";
-import { sum } from "../../../core/base/collections";
 
 /** Mesos logs a request for its state or its APIs, but none for /health or /version. Source: apache/mesos src/common/http.cpp. */
-const request = /\] HTTP \w+ for (\S+) from ([\d.]+):\d+(?:$| with )/;
+const request = /\] HTTP \w+ for \S+ from ([\d.]+):\d+(?:$| with )/;
 const fromUsOrNode = new RegExp(`User-Agent='(?:${ownUserAgent}'|libprocess/|mesos-dns)`, "i");
-/** Schedulers and executors call these whatever the test does. */
-const frameworkApi = /\/api\/v1\/(?:scheduler|executor)$/;
+/** The libmesos driver does not subscribe over HTTP. Source: apache/mesos src/master/master.cpp. */
+const driverSubscription = /\] Received SUBSCRIBE call for framework .* at \S+@([\d.]+):\d+$/;
+/** What Marathon, its apps and executors send whatever the test does. */
+const frameworkTraffic = /\/api\/v1\/(?:scheduler|executor) |Received SUBSCRIBE/;
 
 const mostLines = 100_000;
 
@@ -42,36 +43,31 @@ export function hasLoggedRequest(plan: ClusterPlan, seconds: number, signal: Abo
 
 /** Whether a line in a node's log shows a request that only the test can have sent. */
 export function isRequestOfTest(line: string, { containers, network, readiness }: ClusterPlan): boolean {
-  const [, path, client] = request.exec(line) ?? [];
-  if (path === undefined || client === undefined || frameworkApi.test(path) || fromUsOrNode.test(line))
-    return false;
+  const [, client] = request.exec(line) ?? driverSubscription.exec(line) ?? [];
+  if (client === undefined || fromUsOrNode.test(line)) return false;
   const service = testNodeIn(readiness.nodes)?.key;
   const others = containers.filter(({ key }) => key !== service);
   const hasUserContainers = others.some(({ role }) => role === "user");
   // On ssh hosts, the test's tunnels and the containers send from the same addresses.
-  if (network === undefined) return !hasUserContainers;
+  if (network === undefined) return !hasUserContainers && !frameworkTraffic.test(line);
   const sender = others.find(({ address }) => address === client);
   if (sender === undefined) return client !== "127.0.0.1" && !isAgentOrTask(network.gateway, client);
-  return sender.role === "leader-proxy" && !hasUserContainers;
+  return sender.role === "leader-proxy" && !hasUserContainers && !frameworkTraffic.test(line);
 }
 
 /**
- * Counts the launches and kills that the masters have been asked for. A test causes them through a scheduler that was
- * running before it, such as Marathon. Undefined if a master does not answer.
+ * Counts the launches and kills that each master has been asked for. A test causes them through a scheduler that was
+ * running before it, such as Marathon. The count is NaN for a master that does not answer.
  */
-export async function countTaskCalls(
-  { readiness }: ClusterPlan,
-  signal: AbortSignal,
-): Promise<number | undefined> {
+export async function countTaskCalls({ readiness }: ClusterPlan, signal: AbortSignal): Promise<number[]> {
   const nodes = readiness.nodes.filter(({ role }) => role === "master");
   const masters = await withHosts(
     readiness.hosts,
     (links) => observe({ ...readiness, nodes }, links),
     signal,
   );
-  const counts = masters.flatMap(({ metrics }) => [
-    metrics["master/messages_launch_tasks"],
-    metrics["master/messages_kill_task"],
-  ]);
-  return counts.every((count) => count !== undefined) ? sum(counts) : undefined;
+  return masters.map(
+    ({ metrics }) =>
+      (metrics["master/messages_launch_tasks"] ?? NaN) + (metrics["master/messages_kill_task"] ?? NaN),
+  );
 }

@@ -1,5 +1,5 @@
 // Pure.
-import { untestedValues } from "../../../core/config/axes/untested-values";
+import { untestedText } from "../../../core/config/axes/untested-values";
 import type { CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";
@@ -10,8 +10,8 @@ import { isPass, type Judged } from "../../report/judged-cell";
  * Returns the verdict for a cell that a compatibility rule refused. That is a config error if it leaves a value on an
  * axis untested, or with `--strict`.
  */
-export function judgeRefused(cell: CellSpec, { cells }: Pick<MatrixSpec, "cells">, strict: boolean): Judged {
-  const untested = untestedValues([cell], cells);
+export function judgeRefused(cell: CellSpec, matrix: Pick<MatrixSpec, "untested">, strict: boolean): Judged {
+  const untested = untestedText([cell], matrix);
   const reason = [...cell.refused.map(noteLine), untested ?? []].flat().join("\n");
   return { verdict: "refused", reason, exitCode: strict || untested !== undefined ? 2 : 0 };
 }
@@ -127,7 +127,7 @@ const untestedReason = [
 /**
  * Returns the exit code of a run or shard. The cells' exit codes take precedence in the order 130, 1, 5, 4, 3, 2.
  * A run in which no cell passed never exits with 0. If the compatibility rules refused every cell, the run ends
- * with a config error. A shard without any cells succeeds.
+ * with a config error. A shard succeeds if it has no cells, or only refused ones whose values other cells test.
  * @param total the number of cells across all shards
  */
 export function runExitCode(
@@ -138,5 +138,6 @@ export function runExitCode(
   const first = [130, 1, 5, 4, 3, 2].find((code) => cells.some((cell) => cell.exitCode === code));
   if (first !== undefined) return first;
   if (cells.some(isPass)) return 0;
-  return cells.length > 0 && cells.every((cell) => cell.verdict === "refused") ? 2 : 1;
+  if (cells.length === 0 || cells.some(({ verdict }) => verdict !== "refused")) return 1;
+  return cells.length < total ? 0 : 2;
 }

@@ -1,18 +1,22 @@
 import { list } from "../../base/text";
-import type { CellSpec } from "../../model/spec/spec";
+import type { CellSpec, MatrixSpec } from "../../model/spec/spec";
 
 type Cell = Pick<CellSpec, "coordinates" | "refused">;
 
-/**
- * Explains why the refusal of some cells fails a run: a value on an axis is then never tested. Returns undefined if
- * each of their values is also in a cell that can start.
- * @param all the cells of the whole matrix, so that every shard and selection judges a refusal alike
- */
-export function untestedValues(cells: readonly Cell[], all: readonly Cell[]): string | undefined {
-  const tested = new Set(all.filter(({ refused }) => refused.length === 0).flatMap(valuesOf));
-  const untested = new Set(cells.flatMap(valuesOf)).difference(tested);
-  if (untested.size === 0) return undefined;
-  return `no cell can test ${list([...untested], 10)}, so the run fails\n  correct what is refused, or remove those cells with exclude`;
+/** Lists the values, such as `mesos=1.8.0-rc1`, that only refused cells have. They keep a run from being green. */
+export function untestedValues(cells: readonly Cell[]): string[] {
+  const tested = new Set(cells.filter(({ refused }) => refused.length === 0).flatMap(valuesOf));
+  return [...new Set(cells.flatMap(valuesOf)).difference(tested)];
+}
+
+/** Explains why the refusal of these cells fails the run. Returns undefined if it does not. */
+export function untestedText(
+  cells: readonly Cell[],
+  { untested = [] }: Pick<MatrixSpec, "untested">,
+): string | undefined {
+  const own = new Set(cells.flatMap(valuesOf)).intersection(new Set(untested));
+  if (own.size === 0) return undefined;
+  return `no cell can test ${list([...own], 10)}, so the run fails\n  correct what is refused, or take that off its axis`;
 }
 
 function valuesOf({ coordinates }: Cell): string[] {

@@ -7,6 +7,7 @@ import { advise } from "../../base/advice";
 import { mergeSimilar } from "../../validation/repeated-faults";
 import { type Axis, cellView, readAxes } from "../axes/axes";
 import { type Coordinates, describe, readCells } from "../axes/cells";
+import { untestedValues } from "../axes/untested-values";
 import { buildCluster, checkCluster } from "../cluster/cluster";
 import { stemOf } from "../cluster/cluster-file";
 import { cellDrill, drillFaults, drillNotes } from "./cell-drills";
@@ -139,8 +140,10 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const settings = testSpec(frame.output.test);
   const { command, build = [] } = settings;
   const runOn = buildRunOn(frame.output.runOn ?? "local");
+  const untested = untestedValues(specs);
   return {
     name,
+    ...(untested.length > 0 && { untested }),
     ...(runOn.kind !== "local" && { runOn }),
     cells: specs.map((spec) => withTestService(spec, settings)),
     test: settings,

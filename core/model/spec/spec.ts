@@ -503,6 +503,8 @@ export interface MatrixSpec {
   /** The machines on which the cells run. Absent for this machine. */
   readonly runOn?: RunOnSpec;
   readonly cells: readonly CellSpec[];
+  /** The values that only refused cells have. They are those of the whole file, so that any selection judges a refusal alike. */
+  readonly untested?: readonly string[];
   readonly test: TestSpec;
   /** Notes about versions that were skipped because they have no image. There is one note per version range. */
   readonly notes?: readonly string[];

@@ -31,7 +31,7 @@ const mesosMatrix = (args, env) =>
   });
 
 /**
- * Only a suite may have `test.junit`, because a cell in which it matches no file passes as unverified.
+ * Only a suite may have `test.junit`, because a cell in which it matches no file fails as unverified.
  * @param {Scenario} scenario
  */
 function matrixFor({ cases }) {

@@ -101,6 +101,12 @@ describe("the time after a drill", () => {
   };
   const twice =
     /^strays: after the drill, task a\.1 still runs on agent-1 after TASK_UNREACHABLE, next to the later task a\.2 /;
+  const again = framework({}, { reregistered_time: { nanoseconds: 2 } });
+  const aborted = (second: number): Step => ({
+    ...running(second, old),
+    frameworks: [{ ...web, active: false }],
+  });
+  const kill = (second: number): Sent => call(second, "KILL", { task_id: { value: "a.1" } });
   const open = update(20, "a.1", "RUNNING");
 
   for (const [what, steps, options, expected] of [
@@ -112,10 +118,42 @@ describe("the time after a drill", () => {
     ["the two run together until the clean-up", [running(20, old, replacement), killed(50)], {}, twice],
     ["strays is waived", [running(20, old, replacement)], { waive: ["strays" as const] }, /^$/],
     ["the old task is killed at once", [running(20, old, replacement), killed(22, replacement)], {}, /^$/],
+    ["its KILL is on the way", [running(58, old, replacement)], { wire: [kill(59)] }, /^$/],
     [
-      "its KILL is on the way",
-      [running(58, old, replacement)],
-      { wire: [call(59, "KILL", { task_id: { value: "a.1" } })] },
+      "the old task takes its time to end after a KILL",
+      [running(20, old, replacement), killed(40, replacement)],
+      { wire: [kill(21)] },
+      /^$/,
+    ],
+    [
+      "the KILL comes only with the clean-up",
+      [running(20, old, replacement), killed(50)],
+      { wire: [kill(49)] },
+      twice,
+    ],
+    [
+      "the scheduler restarts, and then replaces the task",
+      [left(12, old), { ...running(30, old, replacement), frameworks: [again] }],
+      {},
+      twice,
+    ],
+    [
+      "it restarts just before the end",
+      [left(45, old), { ...running(55, old), frameworks: [again] }],
+      {},
+      /^$/,
+    ],
+    [
+      "its driver aborts long before the end",
+      [aborted(15), left(59, old)],
+      {},
+      /^subscription: .* driver has aborted/,
+    ],
+    ["it does so in the clean-up", [aborted(55), left(59, old)], {}, /^$/],
+    [
+      "the executor exits for a KILL",
+      lost(30, "REASON_EXECUTOR_TERMINATED", true),
+      { wire: [kill(29)] },
       /^$/,
     ],
     ["the test launches other work", [running(20, old, task("b.1"))], {}, /^$/],
@@ -135,12 +173,7 @@ describe("the time after a drill", () => {
     ["it is acknowledged in time", [], { wire: [open, acknowledge(25, "a.1", "RUNNING")] }, /^$/],
     ["the scheduler exits with it open", [left(25, old)], { wire: [open] }, /^$/],
     ["the scheduler exits long after it", [left(45, old)], { wire: [open] }, /^updates: /],
-    [
-      "its driver is aborted with it open",
-      [{ second: 25, frameworks: [{ ...web, active: false }], tasks: [old] }],
-      { wire: [open] },
-      /^$/,
-    ],
+    ["its driver is aborted with it open", [aborted(25)], { wire: [open], until: 34 }, /^$/],
     [
       "the first offer comes late, and gets no answer",
       [],
@@ -153,7 +186,7 @@ describe("the time after a drill", () => {
       {},
       /^tasks: .* did not survive/,
     ],
-    ["it does so in the clean-up", lost(55, "REASON_EXECUTOR_TERMINATED", true), {}, /^$/],
+    ["it dies in the clean-up", lost(55, "REASON_EXECUTOR_TERMINATED", true), {}, /^$/],
     ["the test takes an agent away", lost(30, "REASON_SLAVE_REMOVED", false), {}, /^$/],
   ] as const)
     it(`${expected.test("") ? "changes nothing" : "fails a claim"} if ${what}`, () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { awaitedClaim } from "../../../automation/drills/claims/judge";
-import { awaitsAcknowledgement } from "../../../automation/drills/claims/updates";
+import { awaitsAcknowledgement, updatesClaim } from "../../../automation/drills/claims/updates";
 import { witnessOf } from "../../../automation/drills/claims/witness";
 import type { Gap } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
@@ -106,6 +106,17 @@ describe("the claim that every status update is acknowledged", () => {
   it("is not checked without a complete record", () => {
     for (const wire of [[], [running]])
       assert.equal(updates(wire, { missing }), `skipped: could not be checked: ${missing}`);
+  });
+
+  it("leaves out what the same leader had counted before the fault", () => {
+    const outcomeAfter = (master: string): string => {
+      const facts = scene("leader-dies", [baseline, { ...baseline, second: 9, master }], {
+        missing,
+        after: { unacknowledged: 2 },
+      });
+      return updatesClaim({ ...facts, unacknowledgedBefore: 2 }).outcome;
+    };
+    assert.deepEqual(["master-1", "master-2"].map(outcomeAfter), ["passed", "skipped"]);
   });
 
   it("holds without a complete record only if the leader's counters agree", () => {

@@ -155,9 +155,14 @@ const failsOtherwise = (wire: Sent[], complaint = badOption, metrics = {}) =>
   scene(wire, undefined, metrics, complaint);
 
 const lookalikes: readonly (readonly [what: string, Evidence])[] = [
+  [
+    "a filter, if the failure names a folder",
+    failsOtherwise([...subscribe(), offer(), decline(3600)], "no src/test/resources/a.json"),
+  ],
+  ["a build that says how long it took", failsOtherwise(subscribe(), "BUILD FAILED in 12s")],
   ["an idle framework's filter", failsOtherwise([...subscribe(), offer(), decline(3600)])],
   [
-    "the same in a test that timed out",
+    "an idle framework's filter in a test that timed out",
     failsOtherwise([...subscribe(), offer(), decline(3600)], "timed out"),
   ],
   [
@@ -235,9 +240,12 @@ describe("the cause for a framework without offers", () => {
 
   it("needs no record if the master's state shows that no agent was open", () => {
     const state = { slaves: [withGpus], completed_frameworks: [{ name: "web", capabilities: [] }] };
+    const unrecorded = (complaint: string) =>
+      likelyCause({ ...scene([], state, {}, complaint), exchange: undefined });
     assert.match(
-      likelyCause(evidence({ nodes: { "master-1": { state } } })).text,
+      unrecorded("timed out").text,
       /^the framework web can get no offer for a task\n.*GPU_RESOURCES/,
     );
+    assert.equal(unrecorded(badOption).id, "unknown");
   });
 });

@@ -24,6 +24,10 @@ const onHosts = (plan: ClusterPlan): ClusterPlan => ({ ...plan, network: undefin
 const logged = (from: string, userAgent?: string, path = "/master/state"): string =>
   `I0108 16:00:00.000000 9 http.cpp:1436] HTTP GET for ${path} from ${from}:40112${userAgent ? ` with User-Agent='${userAgent}'` : ""}`;
 
+const api = "/master/api/v1/scheduler";
+const subscribed = (from: string): string =>
+  `I0108 16:00:00.000000 9 master.cpp:2957] Received SUBSCRIBE call for framework 'web' at scheduler-1@${from}:40112`;
+
 describe("a line in a node's log", () => {
   for (const [what, line, plan, expected] of [
     ["a request from outside", logged(outside, "curl/8"), local, true],
@@ -32,7 +36,16 @@ describe("a line in a node's log", () => {
     ["the response to a request", `${logged(outside)}: '200 OK' after 1ms`, local, false],
     ["a task's request", logged(agent.address, "curl/8"), local, false],
     ["a health check inside the node", logged("127.0.0.1", "curl/8"), local, false],
-    ["a scheduler's call", logged(outside, "go", "/master/api/v1/scheduler"), local, false],
+    ["its own scheduler's call", logged(outside, "go", api), withContainer, true],
+    ["its own driver's subscription", subscribed(outside), withContainer, true],
+    ["a container's subscription", subscribed(scheduler), withContainer, false],
+    ["a call that an app may have sent through the proxy", logged(proxy, "go", api), proxied, false],
+    [
+      "a subscription that may be Marathon's, on an ssh host",
+      subscribed(agent.address),
+      onHosts(local),
+      false,
+    ],
     ["a request through the leader's proxy", logged(proxy), proxied, true],
     ["the same if a container may have sent it", logged(proxy), withContainer, false],
     ["a container's request", logged(scheduler), withContainer, false],

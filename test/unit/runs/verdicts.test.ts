@@ -12,6 +12,7 @@ import {
   mayRunAgain,
   runExitCode,
 } from "../../../automation/runs/results/verdicts";
+import { untestedValues } from "../../../core/config/axes/untested-values";
 import type { CellSpec, RuleNote } from "../../../core/model/spec/spec";
 import { cellResult, runReport } from "../report/fixtures";
 import { isPass } from "../../../automation/report/judged-cell";
@@ -74,7 +75,9 @@ describe("a refused cell", () => {
   ] as const)
     it(`${untested === undefined ? "fails only a strict run" : `fails the run for ${untested}`} among ${texts.join(", ")}`, () => {
       const cells = texts.map(spec);
-      const [plain, strict] = [false, true].map((flag) => judgeRefused(cells[0]!, { cells }, flag));
+      const [plain, strict] = [false, true].map((flag) =>
+        judgeRefused(cells[0]!, { untested: untestedValues(cells) }, flag),
+      );
       assert.deepEqual([plain!.verdict, plain!.exitCode, strict!.exitCode], ["refused", untested ? 2 : 0, 2]);
       assert.match(plain!.reason, /breaks a.*explain a\n.*breaks b/s);
       assert.equal(/no cell can test (.*), so/.exec(plain!.reason)?.[1], untested);
@@ -87,6 +90,8 @@ describe("the exit code of a run", () => {
     [[], 3, 0],
     [["passed 0", "refused 0"], 2, 0],
     [["refused 0", "refused 0"], 2, 2],
+    [["refused 0"], 2, 0],
+    [["refused 2"], 2, 2],
     [["refused 0", "skipped 0"], 2, 1],
     [["passed 0", "refused 2"], 2, 2],
     [["refused 2", "error 3"], 2, 3],

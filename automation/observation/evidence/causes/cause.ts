@@ -56,7 +56,7 @@ export function failureMessageOf(test: Evidence["test"]): string | undefined {
 
 /** Whether the test timed out, or says that it gave up waiting. */
 export function gaveUpWaiting({ test }: Evidence): boolean {
-  const signs = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b/i;
+  const signs = /timed?[ -]?out|deadline|\bwait(?:ed|ing)\b|(?<!FAILED )\bin \d+ ?m?s\b/i;
   return test?.outcome?.timedOut === true || signs.test(complaintOf(test));
 }
 
@@ -65,11 +65,12 @@ export function gaveUpWaiting({ test }: Evidence): boolean {
  * offer: an idle one has none either, and declines, filters or suppresses its offers.
  */
 export function wantedOffers({ test }: Evidence): boolean {
-  return /\boffer(?:s|ed)?\b|\bresources\b/i.test(complaintOf(test));
+  return /(?<![\w/.-])(?:offer(?:s|ed)?|resources)(?![\w/-])/i.test(complaintOf(test));
 }
 
 /** The rest of a test's output does not count, because a healthy framework logs offers and timeouts too. */
 function complaintOf(test: Evidence["test"]): string {
+  if (test?.outcome?.code === 0 && !test.outcome.timedOut) return "";
   return failureMessageOf(test) ?? test?.lines.at(-1)?.text ?? "";
 }
 

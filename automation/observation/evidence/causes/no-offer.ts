@@ -27,11 +27,11 @@ export const noOffer: Cause = {
     // A test that succeeded lacked nothing, although its cell may have failed a drill.
     if (evidence.test.outcome?.code === 0 && !evidence.test.outcome.timedOut) return undefined;
     const messages = everythingSent(evidence);
-    if (messages === undefined) return fromStateAlone(evidence);
+    const isWaiting = gaveUpWaiting(evidence) || wantedOffers(evidence);
+    if (messages === undefined) return isWaiting ? fromStateAlone(evidence) : undefined;
     const histories = offerHistories(messages);
     const testEnd = Date.parse(evidence.exchange?.ended ?? evidence.test.ended);
     // A test of several cases leaves frameworks behind that were not meant to get anything.
-    const isWaiting = gaveUpWaiting(evidence) || wantedOffers(evidence);
     const suspects = isWaiting ? histories.toReversed() : histories.slice(-1);
     return suspects
       .flatMap((history) => {

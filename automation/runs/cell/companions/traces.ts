@@ -1,28 +1,34 @@
 import { located } from "../../../../core/records/host-addresses";
 import { countTaskCalls, hasLoggedRequest } from "../../../observation/evidence/traces";
+import { hasUserContainers } from "../../test/user-containers";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";
 
 /** Looks for the test's traces in Mesos' own counters and logs, if no capture could show whether it reached Mesos. */
 export function tracesInMesos({ plan: unlocated, signal }: Cell): Companion {
   const plan = located(unlocated);
-  const hasSchedulers = plan.containers.some(({ role }) => role === "user" || role === "marathon");
+  const hasContainers = hasUserContainers(plan);
+  const hasSchedulers = hasContainers || plan.containers.some(({ role }) => role === "marathon");
   // If Mesos cannot be queried either, the capture's gap stays the reason.
-  const taskCalls = (): Promise<number | undefined> => countTaskCalls(plan, signal).catch(() => undefined);
-  let callsBefore: number | undefined;
+  const taskCalls = async (): Promise<number[]> =>
+    hasSchedulers ? countTaskCalls(plan, signal).catch(() => []) : [];
+  let before: readonly number[] = [];
   let began = 0;
   return {
     async start() {
-      if (hasSchedulers) callsBefore = await taskCalls();
+      before = await taskCalls();
     },
     onCommand: () => void (began = performance.now()),
     async end({ test }) {
-      if (test?.code !== 0 || test.reach.gap === undefined || test.contact === "framework") return {};
+      if (test?.code !== 0 || test.reach.gap === undefined) return {};
+      if (test.contact === "framework" && !hasContainers) return {};
       const seen =
-        (callsBefore !== undefined && ((await taskCalls()) ?? 0) > callsBefore) ||
+        (await taskCalls()).some((count, master) => count > (before[master] ?? Infinity)) ||
         (await hasLoggedRequest(plan, (performance.now() - began) / 1000, signal).catch(() => false));
+      if (seen) return { test: { ...test, reach: { seen } } };
       const gap = `${test.reach.gap}\nMesos shows no trace of it, but does not log requests such as /health`;
-      return { test: { ...test, reach: seen ? { seen } : { seen, gap } } };
+      // A new framework may be that of a container, which subscribes whatever the command does.
+      return { test: { ...test, reach: { seen, gap }, ...(hasContainers && { contact: "unknown" }) } };
     },
   };
 }
