@@ -76,7 +76,7 @@ export class SecretFilter {
       if (this.declared.includes(secret)) continue;
       const passwords = foundIn(secret).flatMap((one) => (one.isPassword ? valueAt(secret, one) : []));
       for (const value of declaredPartsOf(secret, passwords)) this.#add({ value, state: "declared" });
-      this.#learnParts(secret, false);
+      this.#learnParts(secret, false, foundIn(secret));
     }
     return this;
   }
@@ -135,6 +135,16 @@ export class SecretFilter {
   /** Hides only the known values. */
   known(text: string): string {
     return replaced(text, this.#hits(text, []));
+  }
+
+  /** Hides only the declared secrets. */
+  onlyDeclared(text: string): string {
+    return replaced(text, this.declaredIn(text));
+  }
+
+  /** Finds the declared secrets, in all their forms. */
+  declaredIn(text: string): Hit[] {
+    return this.#find(text).flatMap((one) => (one.item.state === "declared" ? this.#hit(one) : []));
   }
 
   /** Hides the known values, and those that the text's syntax gives away. */
@@ -213,9 +223,10 @@ export class SecretFilter {
     return this.#marks.get(value) ?? this.mark(value);
   }
 
-  #learnParts(value: string, isData: boolean): void {
+  #learnParts(value: string, isData: boolean, found?: readonly Found[]): void {
     if (/^[\w./+-]*$/.test(value)) return;
-    for (const part of [...foundIn(value).map((one) => valueAt(value, one)), ...partsOf(value, isData)])
+    const inside = found ?? foundIn(value).filter(({ isLoneUser }) => isLoneUser !== true);
+    for (const part of [...inside.map((one) => valueAt(value, one)), ...partsOf(value, isData)])
       if (this.#isNew(part)) this.#add({ value: part, state: "hidden" });
   }
 
@@ -265,7 +276,8 @@ export class SecretFilter {
       const value = valueAt(text, one);
       // A log passes the filter several times, and a mark needs no further work.
       if (isMark(value) || this.shows(one.name, value)) continue;
-      const mark = source === "log" ? this.#redactPassing(value, one) : this.hide(value);
+      const remember = (): string => (source === "log" ? this.#redactPassing(value, one) : this.hide(value));
+      const mark = one.isLoneUser === true ? this.mark(value) : remember();
       hits.push({ start: one.start, end: one.end, isDeclared: false, mark });
     }
     for (const one of this.#find(text)) if (one.item.state !== "released") hits.push(this.#hit(one));

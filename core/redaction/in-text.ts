@@ -11,6 +11,8 @@ export interface Found extends Span {
   readonly parameter?: string;
   /** Set if its place says that it is a password or a token, whatever it looks like. */
   readonly isPassword?: true;
+  /** Set for the user of a URL without a password. That may be a token, but also an ordinary name, as in Spark's addresses. */
+  readonly isLoneUser?: true;
 }
 
 /** A password may contain `/` and `@`. Digits after the colon are a port, and `@sha256:` belongs to an image. */
@@ -30,7 +32,8 @@ export function bySyntax(text: string): Found[] {
     for (const match of text.matchAll(login)) {
       // An ssh login is how our own messages name a host, and cannot be a token.
       if (match[2] === undefined && text.endsWith("ssh://", match.index)) continue;
-      for (const span of group(match, 1)) found.push({ ...span, inUrl: true });
+      const lone = match[2] === undefined && { isLoneUser: true as const };
+      for (const span of group(match, 1)) found.push({ ...span, inUrl: true, ...lone });
       for (const span of group(match, 2)) found.push({ ...span, inUrl: true, isPassword: true });
     }
   if (text.includes("?")) {

@@ -3,12 +3,14 @@ import {
   appendFileSync,
   closeSync,
   constants,
+  fchmodSync,
   fstatSync,
   ftruncateSync,
   openSync,
   readSync,
   unlinkSync,
 } from "node:fs";
+import { orUndefined } from "../base/errors";
 
 /** Node keeps a string of a megabyte outside the heap. With such blocks, garbage piled up to twice the file's size. */
 const blockSize = 64 * 1024;
@@ -20,7 +22,7 @@ const safely = constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 /**
  * Passes a file through a function, in blocks of whole lines, and rewrites it if any block changes. It stays the same
- * file, so a process that appends to it can go on doing so.
+ * file, so a process that appends to it can go on doing so. Only one that is read-only, or has another name too, is replaced.
  * @param isWhole whether the function needs the whole file at once
  */
 export function rewriteFile(file: string, change: (block: Buffer) => Buffer, isWhole = false): void {
@@ -51,7 +53,14 @@ export function rewriteFile(file: string, change: (block: Buffer) => Buffer, isW
       appendFileSync(draft, changed);
     }
     if (draft === undefined) return;
-    const target = open(file, constants.O_WRONLY | constants.O_APPEND | safely);
+    const appending = constants.O_WRONLY | constants.O_APPEND | safely;
+    let target = stat.nlink > 1 ? undefined : orUndefined(() => open(file, appending));
+    if (target === undefined) {
+      unlinkSync(file);
+      target = open(file, "ax");
+      fchmodSync(target, stat.mode & 0o777);
+      for (const block of blocksOf(source, blockSize)) appendFileSync(target, block);
+    }
     ftruncateSync(target, unchanged);
     for (const block of blocksOf(draft, blockSize)) appendFileSync(target, block);
   } finally {

@@ -1,15 +1,14 @@
 // Recognises what runs have written, wherever `--out` put it and whichever release wrote it.
-import { closeSync, openSync, readSync } from "node:fs";
 import * as path from "node:path";
 import { defaultOut } from "./paths";
-import { tryReadFolder } from "./try-read";
+import { tryReadFolder, tryReadStart } from "./try-read";
 
 /** Whether a folder is named after a run, and has that run's report. A report that the user copied elsewhere is theirs. */
 export function isRunFolder(folder: string): boolean {
   const id = path.basename(folder);
   if (!/^[0-9a-f]{8}$/.test(id)) return false;
   const start = /^\{\s*"schema": \d+,\s*"run": "(\w+)",\s*"matrix":/;
-  return start.exec(firstBytes(path.join(folder, "report.json")))?.[1] === id;
+  return start.exec(tryReadStart(path.join(folder, "report.json"), 100).toString())?.[1] === id;
 }
 
 /** Whether a file or folder exists only because of runs. The user's own files may share an `--out` folder with them. */
@@ -37,15 +36,4 @@ function entriesOf(folder: string): { readonly file: string; readonly isFolder: 
     file: path.join(folder, entry.name),
     isFolder: entry.isDirectory(),
   }));
-}
-
-function firstBytes(file: string): string {
-  try {
-    const descriptor = openSync(file, "r");
-    using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
-    const buffer = Buffer.alloc(100);
-    return buffer.toString("utf8", 0, readSync(descriptor, buffer));
-  } catch {
-    return "";
-  }
 }

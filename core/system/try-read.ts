@@ -1,5 +1,16 @@
 // For files that another process may remove at any moment, or that another user may own.
-import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, type Stats } from "node:fs";
+import {
+  closeSync,
+  constants,
+  type Dirent,
+  existsSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  type Stats,
+} from "node:fs";
 import * as path from "node:path";
 import { orUndefined } from "../base/errors";
 import { parseJson } from "../base/json";
@@ -12,6 +23,17 @@ export function tryReadText(file: string): string | undefined {
 /** Returns undefined if the file is missing, unreadable or not JSON. */
 export function tryReadJson(file: string): unknown {
   return parseJson(tryReadText(file) ?? "");
+}
+
+/** Reads the beginning of a file. Returns no bytes if it is missing or unreadable. */
+export function tryReadStart(file: string, length: number): Buffer {
+  const buffer = Buffer.alloc(length);
+  const read = orUndefined(() => {
+    const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
+    using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
+    return readSync(descriptor, buffer);
+  });
+  return buffer.subarray(0, read ?? 0);
 }
 
 /** Lists a folder's entries. A folder that is missing or unreadable counts as empty. */

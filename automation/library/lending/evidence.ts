@@ -1,6 +1,5 @@
 import { cpSync, lstatSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { errorMessage } from "../../../core/base/errors";
 import { failureMessage } from "../../../core/connection/failure";
 import { keyedFilter, newRedactionKey } from "../../../core/redaction/redact";
 import { contentsOf } from "../../../core/plan/contents";
@@ -11,6 +10,7 @@ import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import { located } from "../../../core/records/host-addresses";
 import { redactFolder } from "../../runs/results/redact-results";
+import { filterOrWithhold } from "../../runs/results/withhold";
 import { unknownCause } from "../../report/summary";
 import { rewriteFile } from "../../../core/system/rewrite-file";
 import { generatedSecrets, readContents } from "../../../core/system/secrets";
@@ -104,14 +104,11 @@ function copyTestFiles(out: string, folder: string, filter: SecretFilter): strin
     // Our own file is filtered later, value by value.
     if (name === "cluster.json") return [];
     let isBinary = false;
-    try {
-      rewriteFile(path.join(folder, name), (bytes) => {
+    return filterOrWithhold(folder, name, (file) =>
+      rewriteFile(file, (bytes) => {
         isBinary ||= bytes.includes(0);
         return isBinary ? bytes : Buffer.from(filter.known(bytes.toString("latin1")), "latin1");
-      });
-      return [];
-    } catch (error) {
-      return `${name} may contain secrets, because it could not be filtered: ${errorMessage(error)}`;
-    }
+      }),
+    );
   });
 }

@@ -2,10 +2,10 @@
 // when their cell ends, and again when the run does.
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { errorMessage } from "../../../core/base/errors";
 import type { SecretFilter } from "../../../core/redaction/filter";
+import { inBinaryFile, inTextFile, isText } from "../../../core/redaction/in-file";
 import { redactJson } from "../../../core/redaction/in-json";
-import { jsonIn } from "../../../core/redaction/values";
+import { isDistinctive, jsonIn } from "../../../core/redaction/values";
 import { exchangeFile } from "../../observation/exchange/message";
 import { mapTexts } from "../../../core/redaction/free-text";
 import { type CellResult, type DrillResult, runReportSchema } from "../../report/run-report";
@@ -16,7 +16,8 @@ import type { Judgement, Progress, VerdictPolicy } from "../../worker/protocol";
 import { matchingPaths } from "../junit/glob";
 import { judgeAttempt } from "../cell/judge";
 import { redactedJunit } from "../junit/redact-junit";
-import { tryReadFolder } from "../../../core/system/try-read";
+import { tryReadFolder, tryReadStart } from "../../../core/system/try-read";
+import { filterOrWithhold } from "./withhold";
 
 const textFile = /\.log$|^(?:zookeeper\.txt|engine-events\.jsonl)$/;
 const wordedFile = /^(?:story|exit-codes)\.txt$/;
@@ -36,11 +37,7 @@ export function redactRun(
   if (filter.size === 0) return [];
   // A run's only attempt has already been filtered for all that is known.
   const isOnly = !hadBaselines && results.length === 1 && results[0]?.attempts.length === 0;
-  try {
-    redactLog(path.join(out, "build.log"), filter);
-  } catch {
-    // Most runs have no build.
-  }
+  filterOrWithhold(out, "build.log", (file) => redactLog(file, filter));
   return results.flatMap((result) => {
     const folder = path.join(out, result.name);
     const unfiltered = isOnly ? [] : redactFolder(folder, filter, junit);
@@ -54,8 +51,9 @@ export function redactRun(
 }
 
 /**
- * Filters the files in a cell's folder that we wrote, and those of the test that reports quote: its logs and its JUnit
- * files. Returns a warning for each file that could not be filtered.
+ * Filters a cell's folder. Declared secrets are hidden in every file. The other values are hidden in the files that we wrote,
+ * and in those of the test that reports quote: its logs and its JUnit files.
+ * @returns a warning for each file that could not be filtered, and was withheld
  * @param junit the glob of the JUnit files
  */
 export function redactFolder(folder: string, filter: SecretFilter, junit?: string): string[] {
@@ -68,22 +66,26 @@ export function redactFolder(folder: string, filter: SecretFilter, junit?: strin
         : matchingPaths(path.join(folder, attempt), junit).map((file) => path.join(attempt, file)),
     ),
   );
-  return files.flatMap((file) => {
-    const name = file.replace(/^attempt-\d+\//, "");
-    const full = path.join(folder, file);
-    try {
+  const inNames = filter.declared.filter(isDistinctive);
+  return files.flatMap((file) =>
+    filterOrWithhold(folder, file, (full) => {
+      const name = file.replace(/^attempt-\d+\//, "");
+      if (inNames.some((secret) => file.includes(secret))) throw new Error("its name has a secret");
       if (results.has(file)) rewriteFile(full, (bytes) => inJunit(bytes, filter), true);
-      else if (textFile.test(name)) redactLog(full, filter);
-      else if (wordedFile.test(name))
-        rewriteFile(full, (bytes) => Buffer.from(filter.sentence(bytes.toString())));
-      else if (jsonFile.test(name)) rewriteFile(full, (bytes) => inJsonFile(bytes, filter), true);
-      else if (name === exchangeFile && filter.size > 0)
-        rewriteFile(full, (bytes) => inRecord(bytes, filter));
-      return [];
-    } catch (error) {
-      return [`${file} may contain secrets, because it could not be filtered: ${errorMessage(error)}`];
-    }
-  });
+      else if (name === exchangeFile) {
+        if (filter.size > 0) rewriteFile(full, (bytes) => inRecord(bytes, filter));
+      } else {
+        const isBinary = filter.declared.length > 0 && !isText(tryReadStart(full, 4096));
+        if (isBinary) rewriteFile(full, (bytes) => inBinaryFile(bytes, filter), true);
+        if (textFile.test(name)) redactLog(full, filter);
+        else if (wordedFile.test(name))
+          rewriteFile(full, (bytes) => Buffer.from(filter.sentence(bytes.toString())));
+        else if (jsonFile.test(name)) rewriteFile(full, (bytes) => inJsonFile(bytes, filter), true);
+        else if (filter.declared.length > 0 && !isBinary)
+          rewriteFile(full, (bytes) => inTextFile(bytes, filter));
+      }
+    }),
+  );
 }
 
 /** @throws Error if the file cannot be read or written */
@@ -182,7 +184,7 @@ function inJunit(bytes: Buffer, filter: SecretFilter): Buffer {
     return typeof clean === "string" ? Buffer.from(clean) : bytes;
   } catch {
     // The report already says that the encoding is not supported.
-    return inText(bytes, filter);
+    return inBinaryFile(inText(bytes, filter), filter);
   }
 }
 

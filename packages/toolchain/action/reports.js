@@ -67,15 +67,20 @@ function describeFailure(message) {
  * Copies reports for upload-artifact, which would follow a test's links out of the folder. It also refuses the whole
  * artifact if one name has a character that Windows forbids, such as the colon of a time.
  * @param {string} from @param {string} to
+ * @param {(file: string) => boolean} [isWithheld]
  */
-function copyForUpload(from, to) {
+function copyForUpload(from, to, isWithheld = () => false) {
   fs.mkdirSync(to, { recursive: true });
+  const isUnfiltered = unfilteredIn(from);
+  const skips = (/** @type {string} */ file) => isWithheld(file) || isUnfiltered(file);
   for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
     const name = entry.name.replaceAll(/["*:<>?|\r\n]/g, (sign) => `%${Buffer.from(sign).toString("hex")}`);
     const source = path.join(from, entry.name);
     const target = path.join(to, name);
     try {
-      if (entry.isDirectory()) copyForUpload(source, target);
+      if (skips(source))
+        console.error(`not uploaded: ${encodeURIComponent(entry.name)} (not filtered for secrets)`);
+      else if (entry.isDirectory()) copyForUpload(source, target, skips);
       else if (entry.isFile()) fs.copyFileSync(source, target);
     } catch (error) {
       // A container may have left a file that only root can read. That must not fail a job that passed.
@@ -83,6 +88,30 @@ function copyForUpload(from, to) {
       console.error(`not uploaded: ${encodeURIComponent(entry.name)} (${code})`);
     }
   }
+}
+
+/**
+ * Recognises the files that may still have secrets, if the folder is a run's: those that it could neither filter nor
+ * move away, and those of a cell during which it was killed. Only `test.log` is filtered as it is written.
+ * @param {string} folder
+ * @returns {(file: string) => boolean}
+ */
+function unfilteredIn(folder) {
+  /** @type {import("../../../automation/report/run-report").RunReport["cells"]} */
+  let cells = [];
+  try {
+    cells = [...JSON.parse(fs.readFileSync(path.join(folder, "report.json"), "utf8")).cells];
+  } catch {
+    // This is not a run's folder.
+  }
+  return (file) => {
+    const [name, ...inner] = path.relative(folder, file).split(path.sep);
+    const cell = cells.find((one) => one?.name === name);
+    const own = inner.join("/");
+    if (cell === undefined || own === "") return false;
+    if (cell.verdict === "skipped" && cell.started === null) return own !== "test.log";
+    return cell.warnings?.some((text) => text.startsWith(`${own} could not be filtered`));
+  };
 }
 
 module.exports = { describeRun, describeFailure, copyForUpload };

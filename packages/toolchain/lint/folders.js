@@ -15,7 +15,7 @@ const folders = {
   "core/mesos": open,
   "core/validation": open,
   "core/model": open,
-  "core/redaction": "filter free-text in-cluster in-json redact values",
+  "core/redaction": "filter free-text in-cluster in-file in-json redact values",
   "core/drills": `connections drill-schema earlier facts faults linger message-moment needs-baseline
     obstacles packet-rules performed scheduler-apps wording`,
   "core/config": `axes/untested-values
@@ -32,7 +32,7 @@ const folders = {
     stack/program-config stack/project-config stack/stack-keys targets/gcp-rules targets/gcp-schema
     targets/run-on targets/target targets/target-rules targets/target-schema yaml/flow-text yaml/source`,
   "core/placement": `addresses-and-ports crowding firewall fixed-ports gcp host-choice host-networks
-    host-setups needs placed-nodes pools port-claims ports preparation service-ports
+    host-setups needs placed-nodes pools port-claims ports preparation proxy-destinations service-ports
     user-container-addresses`,
   "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/cgroup-view
     containers/preload containers/presets containers/user-containers containers/user-flags
@@ -45,7 +45,7 @@ const folders = {
     losses/text losses/unseen request rows/edits/values rows/harm rows/rows rows/text work-dirs`,
   "core/system": open,
   "core/engine": open,
-  "core/ssh": `closed-ports datagrams forwarding helpers host-error link login own-address script-main
+  "core/ssh": `closed-ports control datagrams forwarding helpers host-error link login own-address script-main
     session settings stored-login tools tunnel-opener tunnels`,
   "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/socks
     relay/tunnels retire routed zookeeper-session`,
@@ -70,7 +70,7 @@ const folders = {
     registry/pull resolve sources/container-image sources/helper-images sources/install-tree/pack
     sources/preload sources/user-image unused-images`,
   "core/gcp": `client-config google-apis google-sdk groups hosts-order leftovers machine-types policies
-    ports project-check refusals stamp stamped-resources zones`,
+    ports project-check refusals ssh-rule stamp stamped-resources zones`,
   "core/lifetime": "confirm-garbage garbage lease ownership planned-expiry",
   "core/hosts": `forgotten-hosts host-load host-remedies hosts-of-stack log-in logins machines/connect
     machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
@@ -90,7 +90,7 @@ const folders = {
   "automation/clusters/removal": `attached deleted-machines forget-host plan-removal remove-cluster
     without-state`,
   "automation/clusters/machines": "machines-stack project",
-  "automation/clusters/update": "in-stages program prove-again up upgrade-steps",
+  "automation/clusters/update": "in-stages program prove-again ssh-access up upgrade-steps",
   "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm reuse shared-clusters
     signature standby-recorders warm-clusters`,
   "automation/observation/exchange": `capture/agent-traffic capture/capture capture/connection
@@ -113,7 +113,7 @@ const folders = {
   "automation/worker": "delegate-removal pool protocol serve spawn",
   "automation/runs": `bisect/bisect bisect/earlier-results bisect/newest-change bisect/series bisect/text
     cell/judge cell/run events machines/cloud-garbage machines/cloud-pools results/confounders
-    results/differences results/merge results/old-runs results/previous-runs results/redact-results
+    results/differences results/merge results/old-runs results/previous-runs results/redact-results results/withhold
     results/renderers results/run-folder results/timeline results/verdicts run run-options scheduling/order
     scheduling/overlap selection/dry-run selection/planned-cells selection/selection selection/shard
     test/test-start test/user-containers watch/change-filter watch/project-files watch/round-folders

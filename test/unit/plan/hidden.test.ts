@@ -27,7 +27,9 @@ const places: Readonly<Record<string, (name: string, value: string) => object>> 
   "a Docker parameter": (key, value) => ({ docker: { parameters: [{ key, value }] } }),
   "a pair in a field that we do not know": (key, value) => ({ novel: [{ key, value }] }),
   "a task's data": (_, value) => ({ data: base64(value) }),
-  "a URL's user": (_, value) => ({ uris: [{ value: `https://${url(value)}@example.com/a` }] }),
+  "the user of a URL with a password": (_, value) => ({
+    uris: [{ value: `https://${url(value)}:x@example.com/a` }],
+  }),
   "a URL's password": (name, value) => ({ fetch: [{ uri: `ftp://${name}:${url(value)}@example.com/a` }] }),
   "a URL's query": (name, value) => ({ uris: [`https://example.com/a?x=1&${name}=${url(value)}`] }),
   "a Marathon app's variable": (name, value) => ({ apps: [{ env: { [name]: value } }] }),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { readFileSync, symlinkSync } from "node:fs";
+import { linkSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { createZipArchiveSync, gzipSync, ZipEntry, zstdCompressSync } from "node:zlib";
 import { setTimeout as pause } from "node:timers/promises";
 import { taskFile } from "../../../automation/observation/evidence/evidence";
 import { redactEvidence } from "../../../automation/observation/evidence/redact-evidence";
@@ -13,7 +14,7 @@ import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../core/redaction/filter";
 import { evidence } from "../evidence/fixtures";
 import { clusterSpec } from "../fixtures";
-import { useScratch } from "../../helpers/scratch";
+import { useEnv, useScratch } from "../../helpers/scratch";
 
 const value = 'hush "é" <hush>';
 
@@ -135,6 +136,99 @@ describe("a value that is learned after it was written", () => {
     assert.equal(shown.length, 0);
     paced.flush();
     assert.deepEqual(shown, ["one", "two"]);
+  });
+});
+
+describe("a declared secret in the test's own files", () => {
+  const scratch = useScratch();
+  const temporary = useScratch();
+  useEnv(() => ({ TMPDIR: temporary.path }));
+  const secret = 'k3y "é" 0f-the-db';
+  const line = Buffer.from(`KEY=${secret}\n`.repeat(20));
+  const zip = (content: Buffer): Buffer =>
+    Buffer.concat([...createZipArchiveSync([ZipEntry.createSync("env", content)])]);
+
+  function filtered(files: Record<string, Buffer | string>, declared = [secret]): string[] {
+    for (const [name, content] of Object.entries(files))
+      writeFileSync(scratch.file(`cell/${name}`, ""), content);
+    return redactFolder(scratch.at("cell"), new SecretFilter().declare(declared));
+  }
+  const read = (file: string): Buffer => readFileSync(scratch.at(`cell/${file}`));
+
+  it("is hidden in text of any name, which stays valid", () => {
+    const files = { "env.txt": `KEY=${secret}`, "attempt-1/a/.conf.json": JSON.stringify({ secret }) };
+    assert.deepEqual(filtered(files), []);
+    assert.deepEqual(Object.keys(files).map(read).map(String), ["KEY=[secret]", '{"secret":"[secret]"}']);
+  });
+
+  it("is overwritten in binary files and in UTF-16, which keep their length", () => {
+    const wide = (text: string): Buffer => Buffer.from(`\ufeff${text}\n`, "utf16le");
+    const files = { dump: `\0${secret}\0`, "le.log": wide(secret), be: wide(secret).swap16() };
+    assert.deepEqual(filtered(files), []);
+    const stars = "*".repeat(secret.length);
+    assert.deepEqual(Object.keys(files).map(read), [
+      Buffer.from(`\0*${stars}\0`),
+      wide(stars),
+      wide(stars).swap16(),
+    ]);
+  });
+
+  it("stays in the original of a hard link", () => {
+    scratch.file("cell/a", "");
+    const original = scratch.file("project/.env", `${"a\n".repeat(50_000)}${secret}`);
+    linkSync(original, scratch.at("cell/env"));
+    filtered({});
+    assert.equal(String(read("env")), `${"a\n".repeat(50_000)}[secret]`);
+    assert.ok(readFileSync(original, "utf8").endsWith(secret));
+  });
+
+  const unfilterable = {
+    "a.gz": [gzipSync(line), "its gzip data has a secret"],
+    "cut.gz": [gzipSync(line).subarray(0, -9), "its gzip data has a secret"],
+    "a.zst": [zstdCompressSync(line), "its zstd data has a secret"],
+    "a.zip": [zip(line), "its zip data has a secret"],
+    "nested.tar": [Buffer.concat([Buffer.alloc(512), gzipSync(zip(line))]), "its zip data has a secret"],
+    "a.xz": [Buffer.from("fd377a585a000004", "hex"), "its xz data cannot be searched"],
+    [`${secret}.txt`]: [Buffer.from("a"), "its name has a secret"],
+  } as const;
+  for (const [name, [content, why]] of Object.entries(unfilterable))
+    it(`moves ${name} to a private folder, because ${why}`, () => {
+      const [warning = "", ...others] = filtered({ [name]: content, other: "" });
+      const [first, folder = ""] = warning.split("\nit was moved to ");
+      assert.deepEqual([first, others], [`${name} could not be filtered for secrets: ${why}`, []]);
+      assert.deepEqual(readdirSync(scratch.at("cell")), ["other"]);
+      assert.deepEqual(readFileSync(`${folder}/${name}`), content);
+      assert.equal(statSync(folder).mode & 0o777, 0o700);
+    });
+
+  it("leaves an archive without the secret alone, and any archive if no secret is declared", () => {
+    const files = {
+      "a.zip": zip(Buffer.alloc(999)),
+      "a.gz": gzipSync("a"),
+      chance: "\0\x1f\x8b\x08PK\x03\x04",
+    };
+    assert.deepEqual(filtered(files), []);
+    assert.deepEqual(read("a.zip"), files["a.zip"]);
+    assert.deepEqual(filtered({ "a.xz": unfilterable["a.xz"][0] }, []), []);
+  });
+});
+
+describe("the user of a URL", () => {
+  const name = "CoarseGrainedScheduler";
+  const line = `Mesos${name}Backend`;
+
+  for (const kind of ["text", "field", "command", "hide"] as const)
+    it(`is hidden only there if it has no password, also after ${kind}()`, () => {
+      const filter = new SecretFilter();
+      assert.doesNotMatch(filter[kind](`--driver-url spark://${name}@10.0.0.1:40793`), /Coarse/);
+      assert.equal(filter.text(line), line);
+    });
+
+  it("is hidden everywhere if it has a password, or if the URL is a declared secret", () => {
+    const filter = new SecretFilter();
+    filter.text(`https://${name}:x-oauth-basic@example.org`);
+    for (const one of [filter, new SecretFilter().declare([`https://${name}@example.org`])])
+      assert.equal(one.text(line), "Mesos[secret]Backend");
   });
 });
 

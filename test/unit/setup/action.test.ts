@@ -116,6 +116,22 @@ describe("the GitHub Action", () => {
     assert.deepEqual(readdirSync(machine.make("upload/cell")), ["12%3a30.log"]);
   });
 
+  it("uploads no file that was not filtered for secrets", () => {
+    using machine = new Machine();
+    const cells = [
+      { name: "killed", verdict: "skipped", started: null, warnings: [] },
+      { name: "ended", verdict: "failed", warnings: ["root/env could not be filtered for secrets: EACCES"] },
+    ];
+    machine.write("run/report.json", JSON.stringify({ cells }));
+    for (const { name } of cells)
+      for (const file of ["test.log", "env", "root/env"]) machine.write(`run/${name}/${file}`, "");
+    copyForUpload(machine.make("run"), machine.make("upload"));
+    assert.deepEqual(readdirSync(machine.make("upload"), { recursive: true }).sort(), [
+      ...["ended", "ended/env", "ended/root", "ended/test.log"],
+      ...["killed", "killed/test.log", "report.json"],
+    ]);
+  });
+
   it("uploads the other files if one cannot be copied", () => {
     using machine = new Machine();
     // Escaping makes this name too long.
