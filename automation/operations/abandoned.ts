@@ -22,6 +22,9 @@ export async function deployedUnlessAbandoned(
   isToStay: boolean,
   caller: Caller,
 ): Promise<Deployed | undefined> {
+  // Reading what is deployed logs in to the machines.
+  if (target.kind === "gcp")
+    await (await import("../clusters/update/ssh-access.js")).applySshFrom(name, target, caller);
   const deployed = await readDeployed(name, "cli", { needsEveryBackend: target.kind === "gcp" });
   const owner = (deployed?.ownership ?? readRecord(name)?.ownership)?.owner;
   if (owner === undefined || process.env.MESOS_MATRIX_CLUSTER === name) return deployed;

@@ -68,7 +68,12 @@ export async function planInProgram(
   noteCluster(spec.name);
   const owner = component === undefined ? configured : await ownerInStack(spec, configured);
   const { change, update } = await inTurn(async () => {
-    if (spec.target.kind === "gcp") await refuseDeadAgent();
+    if (spec.target.kind === "gcp") {
+      await refuseDeadAgent();
+      await (
+        await import("./ssh-access.js")
+      ).applySshFromInProgram(spec.name, spec.target, component?.cluster, info);
+    }
     const deployed = await readDeployed(spec.name, "program");
     const change = await planFromStack(spec, owner, deployed);
     await reportChange(change, owner, component?.name);

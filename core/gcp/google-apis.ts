@@ -1,4 +1,6 @@
-import { download } from "../images/proxy/download";
+import { setTimeout as pause } from "node:timers/promises";
+import { parseJson } from "../base/json";
+import { type Download, download } from "../images/proxy/download";
 
 /**
  * Calls a Google API method under the project's path. By default it uses POST if there is a body, and GET otherwise.
@@ -24,6 +26,9 @@ export interface GoogleApis {
 }
 
 const seconds = 15;
+/** The pauses before each further try, and the longest that we take from `Retry-After`. */
+const pauseSeconds = [1, 2, 4, 8];
+const longestPause = 30;
 
 /**
  * Creates clients for the Google APIs that Pulumi's provider does not expose as data sources. The clients
@@ -35,16 +40,16 @@ export function googleApis(project: string, accessToken: string): GoogleApis {
     async <Answer>(path: string, body?: object, method?: string) => {
       const { [`GOOGLE_${variable}_CUSTOM_ENDPOINT`]: custom = "" } = process.env;
       const address = `${custom === "" ? usual : custom}projects/${project}${path}`;
-      const answer = await download(
-        address,
-        `Bearer ${accessToken}`,
-        AbortSignal.timeout(seconds * 1000),
-        body,
-        method,
+      const answer = await patiently(() =>
+        download(address, `Bearer ${accessToken}`, AbortSignal.timeout(seconds * 1000), body, method),
       );
-      const parsed = JSON.parse(answer.body) as { error?: { message?: string } };
-      if (answer.status !== 200)
-        throw new GoogleError(parsed.error?.message ?? `HTTP ${answer.status}`, answer.status);
+      // A load balancer or a proxy in between answers in HTML.
+      const parsed = parseJson(answer.body) as { error?: { message?: string } } | undefined;
+      if (answer.status !== 200 || parsed === undefined)
+        throw new GoogleError(
+          parsed?.error?.message ?? `unexpected answer from Google (HTTP ${answer.status})`,
+          answer.status,
+        );
       return parsed as Answer;
     };
   return {
@@ -53,4 +58,18 @@ export function googleApis(project: string, accessToken: string): GoogleApis {
     iam: api("IAM_BETA", "https://iam.googleapis.com/v1/"),
     resourceManager: api("RESOURCE_MANAGER", "https://cloudresourcemanager.googleapis.com/v1/"),
   };
+}
+
+/** Repeats a request that Google was too busy for. All of ours may be sent twice. */
+async function patiently(send: () => Promise<Download>): Promise<Download> {
+  for (const usual of pauseSeconds) {
+    const answer = await send();
+    const { status, headers, body } = answer;
+    // Compute Engine reports its rate limits with 403: https://cloud.google.com/compute/api-quota
+    const isLimited = status === 429 || (status === 403 && /ratelimitexceeded/i.test(body));
+    if (!isLimited && status < 500) return answer;
+    const asked = Number(headers["retry-after"]);
+    await pause(1000 * (asked >= 0 ? Math.min(asked, longestPause) : usual * (1 + Math.random() / 2)));
+  }
+  return send();
 }

@@ -18,7 +18,7 @@ interface Page {
   readonly accounts?: readonly { readonly email: string; readonly description?: string }[];
 }
 
-interface Operation {
+export interface GoogleOperation {
   readonly selfLink: string;
   readonly status: string;
   readonly httpErrorStatusCode?: number;
@@ -82,7 +82,7 @@ export async function deleteGroup(google: GoogleApis, group: CloudGroup, signal:
 export async function stampAsKept(google: GoogleApis, { stamp }: CloudGroup): Promise<void> {
   const description = stampText({ ...stamp, kept: true });
   const path = `/global/firewalls/${stamp.network}-inside`;
-  await finish(google, await google.compute<Operation>(path, { description }, "PATCH"));
+  await finish(google, await google.compute<GoogleOperation>(path, { description }, "PATCH"));
 }
 
 async function deleteResource(
@@ -92,16 +92,21 @@ async function deleteResource(
 ): Promise<void> {
   try {
     if (kind === "service account") await google.iam(path, undefined, "DELETE");
-    else await finish(google, await google.compute<Operation>(path, undefined, "DELETE"), signal);
+    else await finish(google, await google.compute<GoogleOperation>(path, undefined, "DELETE"), signal);
   } catch (error) {
     if (!(error instanceof GoogleError && error.status === 404)) throw error;
   }
 }
 
-async function finish({ compute }: GoogleApis, started: Operation, signal?: AbortSignal): Promise<void> {
+/** Waits for an operation. @throws GoogleError if it fails */
+export async function finish(
+  { compute }: GoogleApis,
+  started: GoogleOperation,
+  signal?: AbortSignal,
+): Promise<void> {
   const { ended, value } = await waitUntil(
     // A failed poll says nothing about the operation.
-    () => compute<Operation>(belowProject(started.selfLink)).catch(() => started),
+    () => compute<GoogleOperation>(belowProject(started.selfLink)).catch(() => started),
     ({ status }) => status === "DONE",
     { timeoutSeconds: operationSeconds, pauseMilliseconds: 2000, signal },
   );

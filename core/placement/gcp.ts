@@ -142,7 +142,7 @@ export function planGcp(
 }
 
 /** The prefix for Google Cloud resource names. It ensures that they start with a letter, as Google requires. */
-const namePrefix = "mesos-";
+export const namePrefix = "mesos-";
 
 /**
  * Derives a service account id by hashing the network's name. The name itself may be too long, because Google limits

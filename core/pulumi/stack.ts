@@ -2,6 +2,7 @@
 // therefore load this module lazily, with `import()`.
 import * as path from "node:path";
 import { pathToFileURL } from "node:url";
+import { runtime } from "@pulumi/pulumi";
 import {
   type EngineEvent,
   LocalWorkspace,
@@ -174,6 +175,12 @@ export async function openProjectStack({ name, url }: Located, workDir: string):
 /** Calls a function that needs Pulumi's providers, in the preview of an empty stack that is then thrown away. */
 export async function inScratchProgram<Result>(work: () => Promise<Result>): Promise<Result> {
   using folder = guardedFolder("stack");
+  // This may be a user's process, which lacks `no_grpc_proxy`. The SDK's type declarations omit its options for gRPC.
+  const { grpcChannelOptions, grpcClientOptions } = runtime as Partial<
+    Record<`grpc${string}Options`, object>
+  >;
+  for (const options of [grpcChannelOptions, grpcClientOptions])
+    Object.assign(options ?? {}, { "grpc.enable_http_proxy": 0 });
   let result: Promise<Result> | undefined;
   const program = async (): Promise<void> => {
     result = work();

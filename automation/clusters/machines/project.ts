@@ -45,9 +45,18 @@ export async function keepInProject(name: string): Promise<string | undefined> {
   }
 }
 
-/** Lists the keys of a pool's machines that Google has deleted. It is empty if Google cannot be asked. */
-export async function deletedMachines(pool: string, target: GcpTargetSpec): Promise<string[]> {
-  const { group } = (await findPool(pool).catch(() => undefined)) ?? {};
+/** Lists the keys of a pool's machines that Google has deleted. If Google cannot be asked, that is reported, and it is empty. */
+export async function deletedMachines(
+  pool: string,
+  target: GcpTargetSpec,
+  onProgress: (line: string) => void,
+): Promise<string[]> {
+  const { group } =
+    (await findPool(pool).catch((error: unknown) =>
+      onProgress(
+        `the machines of ${pool} could not be listed: ${googleFailure(error, target.project ?? "PROJECT")}`,
+      ),
+    )) ?? {};
   return gcpHosts(target)
     .map(({ name }) => name)
     .filter((key) => group?.resources.every(({ name }) => name !== `${group.stamp.network}-${key}`));

@@ -1,29 +1,34 @@
-import type { Stack } from "@pulumi/pulumi/automation";
 import { advisedCluster } from "../../../core/inventory/advised-cluster";
 import { advise } from "../../../core/base/advice";
-import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
+import { PreconditionError } from "../../../core/base/errors";
+import type { WorkOptions } from "../../../core/engine/docker";
+import { sshRanges } from "../../../core/gcp/ports";
+import { admitSsh, sshRuleIn } from "../../../core/gcp/ssh-rule";
+import { useStackOf } from "../../../core/inventory/find-stack";
 import type { GcpTargetSpec } from "../../../core/model/spec/spec";
-import { catchRefusal } from "../../../core/pulumi/program-refusal";
+import { installPlugins } from "../../../core/pulumi/plugins";
+import { requireKnown } from "../../../core/pulumi/stack-state";
+import { googleFailure, openProject } from "../machines/project";
 
 /**
- * The `--target` pattern for the SSH firewall rule (components/hosts/gcp-network.ts). It matches the rule
- * with or without a name prefix.
+ * Lets this machine reach an existing cluster on Google Cloud, although its address or `sshFrom` may have changed.
+ * @throws PreconditionError if Google refuses that
  */
-export const sshRule = "**:Firewall::*firewall-ssh";
-
-/**
- * Updates the SSH firewall rule to allow this machine's current address, which may have changed since the cloud
- * machines were created. If the rule is out of date, Pulumi cannot even refresh the machines. No other resource
- * is changed.
- * @param machines a function that declares the machines in the same way as the stack's own program
- */
-export async function updateSshRule(
-  stack: Pick<Stack, "up">,
-  machines: () => Promise<GcpHosts | undefined>,
-  signal: AbortSignal,
-): Promise<void> {
-  const program = catchRefusal(async (): Promise<object> => ({ hosts: (await machines())?.pool }));
-  await stack.up({ program, target: [sshRule], signal, suppressOutputs: true, showSecrets: false });
+export async function applySshFrom(cluster: string, target: GcpTargetSpec, work: WorkOptions): Promise<void> {
+  const { state } = requireKnown(await useStackOf(cluster, { toCreate: true }));
+  const rule = sshRuleIn(state?.resources ?? [], cluster);
+  if (rule === undefined) return;
+  const wanted = await sshRanges(target);
+  await installPlugins(["gcp"], work);
+  try {
+    await admitSsh(await openProject(rule.project), rule, wanted, work.onProgress);
+  } catch (error) {
+    const why = googleFailure(error, rule.project);
+    throw new PreconditionError(
+      `the firewall rule ${rule.name} could not be checked against sshFrom: ${why}`,
+      { cause: error },
+    );
+  }
 }
 
 /** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */

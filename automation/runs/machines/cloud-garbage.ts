@@ -44,8 +44,13 @@ export async function collectProject(project: string, options: CollectOptions): 
 /** Removes what earlier runs have left in a project, and names what it cannot remove. A failure does not stop the run. */
 export async function tidyProject(project: string, options: Omit<CollectOptions, "includes">): Promise<void> {
   const includes = ({ stamp }: CloudGroup): boolean => stamp.owner !== undefined;
-  // The creation of the machines reports a project that cannot be reached.
-  const outcomes = await collectProject(project, { ...options, includes }).catch(() => []);
+  const outcomes = await collectProject(project, { ...options, includes }).catch((error: unknown) => {
+    if (!options.signal.aborted)
+      options.onProgress(
+        `the project ${project} could not be listed, so machines of earlier runs may still bill: ${googleFailure(error, project)}`,
+      );
+    return [];
+  });
   for (const { name, outcome, why, mayBeAbandoned } of outcomes)
     if (outcome !== "stays" || mayBeAbandoned)
       options.onProgress(`${name}, of another run: ${outcome}: ${why}`);

@@ -192,7 +192,7 @@ async function replaceMachine(pool: Pool, host: string, options: PoolOptions): P
 
 /** Replaces the machines that Google has deleted since the pool was last used. Returns whether it is complete. */
 async function restorePool(pool: Pool, options: PoolOptions): Promise<boolean> {
-  for (const host of await deletedMachines(pool.name, pool.target))
+  for (const host of await deletedMachines(pool.name, pool.target, options.onProgress))
     if ((await replaceMachine(pool, host, options)) !== undefined) return false;
   return true;
 }

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync, statSync } from "node:fs";
 import * as os from "node:os";
 import type * as pulumi from "@pulumi/pulumi";
-import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram, type StackOutputs } from "../../../automation/clusters/update/program";
-import { updateSshRule, sshRule } from "../../../automation/clusters/update/ssh-access";
+import { sshRuleIn } from "../../../core/gcp/ssh-rule";
 import { recordedHosts } from "../../../core/records/host-record";
 import { packageRoot } from "../../../core/system/paths";
 import { located } from "../../../core/records/host-addresses";
@@ -143,33 +142,10 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     );
   });
 
-  it("updates only the SSH firewall rule when the user's IP address changes", async () => {
-    const moved = { ...spec, target: gcpTarget({ count: 3, sshFrom: ["198.51.100.77/32"] }) };
-    const targets: string[] = [];
-    const declared = await graphOf(() =>
-      updateSshRule(
-        {
-          up: async ({ program, target = [] } = {}) => {
-            targets.push(...target);
-            await program?.();
-            return Promise.reject(new Error("the fake stack returns no result"));
-          },
-        },
-        () => machinesFor({ spec: moved, ownership: planInputs().ownership, plan }),
-        new AbortController().signal,
-      ).catch(() => undefined),
-    );
-    assert.deepEqual(targets, [sshRule]);
-    const pattern = new RegExp(
-      `^${sshRule.replace(/\*\*?/g, (stars) => (stars === "**" ? ".*" : "[^:]*"))}$`,
-    );
-    const [rule, ...others] = declared.filter(({ urn }) => pattern.test(urn));
-    assert.deepEqual([rule?.inputs.sourceRanges, others], [["198.51.100.77/32"], []]);
-    // Check that the firewall rule keeps its URN and that the update declares no Docker resources.
-    assert.ok(graph.some(({ urn }) => urn === rule?.urn));
-    assert.deepEqual(
-      declared.filter(({ type }) => type.includes("docker")),
-      [],
-    );
+  it("declares the rule for ssh under the name by which an update finds it", () => {
+    const outputs = { project: "p", sourceRanges: ["203.0.113.7/32"] };
+    const resources = graph.map(({ type, urn, name }) => ({ type, urn, outputs: { ...outputs, name } }));
+    assert.deepEqual(sshRuleIn(resources, "cloud"), { ...outputs, name: "firewall-ssh" });
+    assert.equal(sshRuleIn(resources, "another"), undefined);
   });
 });
