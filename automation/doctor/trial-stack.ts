@@ -1,7 +1,7 @@
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import { labelList } from "../../components/hosts/docker-host";
-import { engineAddress } from "../../core/engine/docker-address";
+import { clientEngine, providerSettings } from "../../core/engine/provider-settings";
 import { PreconditionError } from "../../core/base/errors";
 import { networkName } from "../../core/model/logical-names";
 import { Addresses } from "../../core/model/subnet";
@@ -27,10 +27,10 @@ export async function startTrial(
   { name, labels, subnet, image, port }: TrialPlan,
   signal: AbortSignal,
 ): Promise<void> {
-  const host = await engineAddress();
+  const settings = providerSettings(await clientEngine());
   const addresses = new Addresses(subnet);
   const program = (): Promise<void> => {
-    const provider = new docker.Provider("docker", host === undefined ? {} : { host });
+    const provider = new docker.Provider("docker", settings);
     const ipamConfigs = [{ subnet, gateway: addresses.gateway() }];
     const common = { labels: labelList(labels) };
     const network = new docker.Network(

@@ -14,6 +14,8 @@ export type OnMachine = Pick<pulumi.CustomResourceOptions, "deletedWith" | "repl
 export interface HostConnection extends EngineTraits {
   /** The engine's address, or undefined to use the provider's default. */
   readonly engine: pulumi.Input<string> | undefined;
+  /** Set if the engine needs TLS certificates. */
+  readonly tls?: { readonly certPath: string | undefined } | undefined;
   /** An existing provider for this engine, used instead of creating a new one. */
   readonly provider?: docker.Provider;
   /** Extra arguments for every `ssh` process that the Docker provider starts. */

@@ -1,5 +1,6 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import { providerSettings } from "../../core/engine/provider-settings";
 import { hostSuffix } from "../../core/model/logical-names";
 import type { HostPlan } from "../../core/model/plan";
 import type { ChildNames } from "../child-names";
@@ -31,10 +32,10 @@ export class DockerHost {
     readonly names: ChildNames,
     readonly parent: pulumi.Resource,
   ) {
-    const { engine, sshOptions, dependsOn = [], onMachine } = connection;
+    const { sshOptions, dependsOn = [], onMachine } = connection;
     this.#suffix = hostSuffix(plan);
     const settings = {
-      ...(engine === undefined ? {} : { host: engine }),
+      ...providerSettings(connection),
       ...(sshOptions === undefined ? {} : { sshOpts: sshOptions }),
     };
     const after = dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] };

@@ -3,7 +3,7 @@ import { collectOutput, type ProgramEnd, runProgram, startProgram } from "../sys
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import type { MountSpec } from "../model/spec/spec";
-import { type EngineChoice, engineChoice } from "./engine-choice";
+import { type EngineChoice, engineChoice, isTcp } from "./engine-choice";
 import { perEngine, selectedMachine } from "../system/machine-selection";
 
 /** Thrown if a docker command fails. The message includes the client's error output. */
@@ -108,13 +108,16 @@ export async function docker(args: readonly string[], options: DockerOptions = {
 
 /**
  * Returns the DOCKER_API_VERSION variable for an engine, if an earlier command showed that the engine needs it. Also
- * clears the user's DOCKER_DEFAULT_PLATFORM, with which the client refuses to run our images of any other platform.
+ * clears the user's DOCKER_DEFAULT_PLATFORM, with which the client refuses to run our images of any other platform, and
+ * the variables with which it would speak TLS on a socket.
  */
 export function apiVariable(engine?: string): Readonly<Record<string, string>> {
   const version = pinnedApis().get(engine);
+  const ofTls = isTcp(engine ?? process.env.DOCKER_HOST ?? "") ? [] : ["DOCKER_TLS", "DOCKER_TLS_VERIFY"];
+  const cleared = ["DOCKER_DEFAULT_PLATFORM", ...ofTls].filter((name) => name in process.env);
   return {
     ...(version === undefined ? {} : { DOCKER_API_VERSION: version }),
-    ...(process.env.DOCKER_DEFAULT_PLATFORM === undefined ? {} : { DOCKER_DEFAULT_PLATFORM: "" }),
+    ...Object.fromEntries(cleared.map((name) => [name, ""])),
   };
 }
 

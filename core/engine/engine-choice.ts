@@ -54,3 +54,8 @@ export function contextName(): string | undefined {
     return (error as NodeJS.ErrnoException).code === "ENOENT" ? "default" : undefined;
   }
 }
+
+/** Whether an engine's address is one that TLS applies to. The docker client takes one without a scheme for TCP. */
+export function isTcp(address: string): boolean {
+  return !/^(?:$|(?:unix|ssh|npipe|fd):\/\/)/.test(address);
+}

@@ -49,7 +49,7 @@ export async function logIn(
   throw denials[0] ?? new Error(`there is no user to try on ${host.name}`);
 }
 
-/** Logs in with the files that the cluster's file names. If they are missing here or refused, the stack's copies are used. */
+/** Logs in with the files that the cluster's file names. If they are missing here or refused, the stack's login is used. */
 async function withOwnOrStoredKey(
   host: Reachable,
   cluster: string,

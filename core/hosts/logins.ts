@@ -1,9 +1,11 @@
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import * as os from "node:os";
-import * as path from "node:path";
 import type { SshHostSpec, SshLogin } from "../model/spec/spec";
-import { pinnedLine } from "../ssh/login";
-import { writeLoginFile } from "../records/login-files";
+import { loginFilePath, pinnedLine, type Reachable } from "../ssh/login";
+import { type LoginFiles, storedFiles } from "../ssh/stored-login";
+import { tryReadText } from "../system/try-read";
+import { usesCopiedKey, writeLoginFile } from "../records/login-files";
 
 /**
  * Makes an ssh login usable from any process on this machine, by making its paths absolute and writing its
@@ -13,13 +15,35 @@ export function usableLogin({ login }: Pick<SshHostSpec, "login"> & Partial<SshH
   const { hostKey, identity, knownHosts } = login;
   return {
     ...login,
-    identity: identity && absolute(identity),
-    knownHosts: hostKey === undefined ? knownHosts && absolute(knownHosts) : pinned(login, hostKey),
+    identity: identity && loginFilePath(identity),
+    knownHosts: hostKey === undefined ? knownHosts && loginFilePath(knownHosts) : pinned(login, hostKey),
   };
 }
 
-function absolute(file: string): string {
-  return path.resolve(file.replace(/^~(?=\/)/, os.homedir()));
+/**
+ * Chooses what a stack stores of a host's login. A key that came as `privateKey` is stored itself. Of `identity`, which
+ * may be a personal key, only the path is.
+ */
+export async function filesToStore(host: Reachable): Promise<LoginFiles> {
+  const { identity, hostKey, knownHosts, stored } = host.login;
+  // This machine lacks the files that the settings name, so it has nothing newer than the stack.
+  if (stored !== undefined) return storedFiles(host, stored);
+  const trusted = hostKey === undefined &&
+    knownHosts !== undefined && { knownHosts: tryReadText(knownHosts) };
+  if (identity === undefined) return { ...trusted };
+  const key = usesCopiedKey(host.login)
+    ? { privateKey: tryReadText(identity) }
+    : { identity: portablePath(identity) };
+  return { ...key, ...trusted };
+}
+
+/** Pulumi runs our helpers in the project's folder, so a key in there is found in every checkout. */
+function portablePath(file: string): string {
+  const below = (folder: string): string | undefined =>
+    file.startsWith(`${folder}/`) ? file.slice(folder.length + 1) : undefined;
+  const inProject = existsSync("Pulumi.yaml") ? below(process.cwd()) : undefined;
+  const inHome = below(os.homedir());
+  return inProject ?? (inHome === undefined ? file : `~/${inHome}`);
 }
 
 /**

@@ -1,8 +1,7 @@
 import { protectedError } from "../connection/retire";
-import { hostsInState, knownFiles, type LoginFiles } from "../ssh/stored-login";
 import { hostIdOf } from "../model/host-moves";
 import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
-import type { ClusterPlan, HostLogin, RetirementPlan } from "../model/plan";
+import type { ClusterPlan, RetirementPlan } from "../model/plan";
 import { clusterIn } from "./stored-identity";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
@@ -32,17 +31,16 @@ export function protectedRemovals(state: readonly OwnResource[], plan: ClusterPl
     );
 }
 
-/** Returns the key and known hosts that an earlier update stored for a login, if any. */
-export async function earlierFiles(login: HostLogin): Promise<LoginFiles | undefined> {
-  if (login.stored !== undefined) hostsInState(await ownState(), login.stored.cluster);
-  return knownFiles(login);
-}
-
 /** Lists a cluster's containers and networks. A volume proves nothing, because Docker hands it to whoever names it. */
 export async function dockerUrnsOf(cluster: string): Promise<string[]> {
   return (await ownState())
     .filter((one) => /^docker:.*:(?:Container|Network)$/.test(one.type) && clusterIn([one]) === cluster)
     .map(({ urn }) => urn);
+}
+
+/** Lists the Google Cloud firewall rules that the current stack has. */
+export async function googleFirewalls(): Promise<OwnResource[]> {
+  return (await ownState()).filter(({ type }) => type === "gcp:compute/firewall:Firewall");
 }
 
 /** Counts the resources of a type that the current stack already has for a cluster or host pool. */

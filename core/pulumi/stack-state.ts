@@ -2,6 +2,7 @@
 // backend has shortcuts, because we choose Pulumi's settings for it.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { withoutOverrides } from "../../legacy/data/docker-providers";
 import { withPresentHelpers } from "../../legacy/data/moved-helpers";
 import { failureMessage } from "../connection/failure";
 import { newestCopy } from "./state-recovery";
@@ -178,11 +179,12 @@ export async function editState(
 }
 
 /**
- * Points a stack's commands at this installation, if the Node or the helper program that they name is gone. Pulumi
- * deletes a command with the paths in the state, so it could not otherwise remove what an earlier installation created.
+ * Makes an earlier release's state work here, because Pulumi refreshes and deletes with the settings in the state. Its
+ * commands may name a Node or a helper program that is gone, and its providers may follow Docker's variables.
  */
-export async function followMovedHelpers(stack: KnownStack): Promise<void> {
-  if (withPresentHelpers(stack.state) !== undefined) await editState(stack, withPresentHelpers);
+export async function migrateState(stack: KnownStack): Promise<void> {
+  for (const migrate of [withPresentHelpers, withoutOverrides])
+    if (migrate(stack.state) !== undefined) await editState(stack, migrate);
 }
 
 /** Replaces a damaged state with the copy that `readStack` gave. */

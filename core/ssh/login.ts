@@ -1,3 +1,5 @@
+import * as os from "node:os";
+import * as path from "node:path";
 import type { SshLogin } from "../model/spec/spec";
 import type { HostLogin } from "../model/plan";
 import type { SshSettings } from "./settings";
@@ -59,6 +61,11 @@ export function sshOptions(login: SshLogin, settings: SshSettings): string[] {
     // Without this, ssh would look the pinned key up under the HostName of an alias.
     ...(hostKey === undefined ? [] : [`-oHostKeyAlias=${pinnedName(login)}`, "-oCheckHostIP=no"]),
   ];
+}
+
+/** Resolves the path of a login's file, which may begin with `~/`. */
+export function loginFilePath(file: string): string {
+  return path.resolve(file.replace(/^~(?=\/)/, os.homedir()));
 }
 
 /** The content of a known_hosts file that accepts only this key for the host. */

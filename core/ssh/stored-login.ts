@@ -12,14 +12,17 @@ import type { HostLogin, SshHostPlan, StoredIn } from "../model/plan";
 import { backendVariables, queryStacks } from "../engine/pulumi-cli";
 import { hostRecordFile } from "../system/state-folder";
 import { HostError } from "./host-error";
-import { pinnedLine, type Reachable, where } from "./login";
+import { loginFilePath, pinnedLine, type Reachable, where } from "./login";
 import { parseJson } from "../base/json";
 import { orUndefined } from "../base/errors";
 
-/** The contents of a login's files. Stacks store this as JSON. */
+/** A login's files. Stacks store this as JSON. */
 export interface LoginFiles {
+  /** The path of the user's own key. A machine that lacks this file uses the keys that its ssh finds by itself. */
+  readonly identity?: string | undefined;
+  /** The text of a key. Up to 0.10.0, that of `identity` was stored too. */
   readonly privateKey?: string | undefined;
-  /** The key's certificate, which ssh looks for next to the key. */
+  /** That key's certificate, which ssh looks for next to the key. */
   readonly certificate?: string | undefined;
   readonly knownHosts?: string | undefined;
 }
@@ -80,19 +83,11 @@ export function hasLoginFiles(login: SshLogin): boolean {
 }
 
 /**
- * Reads a login's files from the stack that it names, or else from this machine.
+ * Reads a login's files from the stack that it names.
  * @throws HostError if the stack's state cannot be read, or lacks them
  */
-export async function readLoginFiles(host: Reachable): Promise<LoginFiles> {
+export async function storedFiles(host: Reachable, stored: StoredIn): Promise<LoginFiles> {
   const { login } = host;
-  const { identity, hostKey, knownHosts, stored } = login;
-  if (stored === undefined) {
-    return {
-      privateKey: textOf(identity),
-      certificate: textOf(identity && `${identity}-cert.pub`),
-      knownHosts: hostKey === undefined ? textOf(knownHosts) : undefined,
-    };
-  }
   if (!known.has(keyOf(login))) hostsInState(await exported(host, stored), stored.cluster);
   const files = known.get(keyOf(login));
   if (files !== undefined) return files;
@@ -101,23 +96,24 @@ export async function readLoginFiles(host: Reachable): Promise<LoginFiles> {
   );
 }
 
-/** Returns the files that `hostsInState` has found for a stored login, if any. */
-export function knownFiles(login: HostLogin): LoginFiles | undefined {
-  return known.get(keyOf(login));
-}
-
-/** Makes the next `readLoginFiles` read the state again, because another machine may have stored a new key. */
+/** Makes the next `storedFiles` read the state again, because another machine may have stored a new key. */
 export function invalidateFiles(login: HostLogin): void {
   known.delete(keyOf(login));
 }
 
+/** The file that a stack names as a host's `identity`, if this machine has it. */
+export function identityHere({ identity }: LoginFiles): string | undefined {
+  return identity !== undefined && existsSync(loginFilePath(identity)) ? loginFilePath(identity) : undefined;
+}
+
 /** ssh reads keys only from files, so those that came as text are written to a private folder while `work` logs in. */
 export async function withLoginFiles<T>(
-  login: SshLogin,
+  given: SshLogin,
   files: LoginFiles,
   work: (login: SshLogin) => Promise<T>,
 ): Promise<T> {
   const { privateKey, certificate } = files;
+  const login = { ...given, identity: identityHere(files) ?? given.identity };
   const pinned = login.hostKey === undefined ? files.knownHosts : pinnedLine(login, login.hostKey);
   if (privateKey === undefined && pinned === undefined) return work(login);
   const folder = await mkdtemp(path.join(os.tmpdir(), "mm-"));
@@ -157,8 +153,4 @@ async function exported(host: Reachable, { stack, cluster }: StoredIn): Promise<
 
 function keyOf({ stored, user, address, port }: HostLogin): string {
   return JSON.stringify([stored?.cluster, user, address, port]);
-}
-
-function textOf(file: string | undefined): string | undefined {
-  return file !== undefined && existsSync(file) ? readFileSync(file, "utf8") : undefined;
 }

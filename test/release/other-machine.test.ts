@@ -13,7 +13,7 @@ import { clusterText, Scratch, succeeds, uniqueName } from "../helpers/harness";
 const now = ["--yes", "--skip-preview"];
 const wrongPassphrase = { PULUMI_CONFIG_PASSPHRASE: "another" };
 
-/** Two hosts, and two machines that share a backend. Only the first machine has the files that the login names. */
+/** Two hosts, and two machines that share a backend. Both have the key, but only the first has the known_hosts file. */
 class Scene {
   lab!: Lab;
   first!: Workstation;
@@ -35,8 +35,10 @@ class Scene {
       this.first = new Workstation(shared);
       this.second = new Workstation(shared);
       await this.second.startEngine();
-      mkdirSync(path.join(this.first.home, "lab"));
-      cpSync(this.lab.identity, path.join(this.first.home, "lab", "key"));
+      for (const { home } of [this.first, this.second]) {
+        mkdirSync(path.join(home, "lab"));
+        cpSync(this.lab.identity, path.join(home, "lab", "key"));
+      }
       cpSync(this.lab.knownHosts(), path.join(this.first.home, "lab", "known_hosts"));
     });
     after(async () => {
@@ -94,14 +96,14 @@ needsLab.describe("a program's cluster on ssh hosts, from a machine that has onl
   inOrder(this);
   const scene = new Scene();
 
-  it("is stored without a path of the first machine, and without its key in clear text", async () => {
+  it("is stored without a path of the first machine, and without its key", async () => {
     const { first, second } = scene;
     first.program(scene.settings(1));
     await succeeds(first.pulumi(["stack", "init"]));
     const shown = await succeeds(first.pulumi(["up", ...now, "--diff"]));
-    const state = await succeeds(first.pulumi(["stack", "export"]));
+    const state = await succeeds(first.export());
     assert.ok(!`${shown}${state}`.includes(scene.key));
-    first.assertNotIn(await succeeds(first.export()));
+    first.assertNotIn(state);
     second.file("Pulumi.dev.yaml", readFileSync(path.join(first.project, "Pulumi.dev.yaml"), "utf8"));
     await first[Symbol.asyncDispose]();
   });
@@ -116,8 +118,10 @@ needsLab.describe("a program's cluster on ssh hosts, from a machine that has onl
       one.isFile(),
     );
     assert.deepEqual(
-      files.filter((one) => readFileSync(path.join(one.parentPath, one.name)).includes(scene.key)),
-      [],
+      files
+        .map((one) => path.join(one.parentPath, one.name))
+        .filter((file) => readFileSync(file).includes(scene.key)),
+      [path.join(second.home, "lab", "key")],
     );
   });
 

@@ -41,7 +41,7 @@ import { clearLocks } from "../../../core/pulumi/stack-lock";
 import {
   claimStack,
   destroyStack,
-  followMovedHelpers,
+  migrateState,
   type KnownStack,
   lacksRoom,
   removeStack,
@@ -363,11 +363,11 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   "kill-untracked-processes": ({ cluster }) => killUntrackedProcesses(cluster),
   "remove-unrecorded": ({ unrecorded }) => removeNodes(unrecorded, undefined),
   async "delete-machines"(work) {
-    await followMovedHelpers(work.stack);
+    await migrateState(work.stack);
     work.left = await deleteMachines(work.stack, work.onProgress);
   },
   async destroy(work) {
-    await followMovedHelpers(work.stack);
+    await migrateState(work.stack);
     await destroyResources(work).catch((error: unknown) => {
       if (isRefusal(error)) throw error;
       work.left = work.seen.unreachable.map(unreachableText);
@@ -379,7 +379,7 @@ const steps: Readonly<Record<RemovalStep, (work: Work) => unknown>> = {
   /** Only a wrong passphrase, or a lock that may be held, ends the removal. */
   async "try-destroy"(work) {
     try {
-      await followMovedHelpers(work.stack);
+      await migrateState(work.stack);
       await destroyResources(work);
     } catch (error) {
       if (isRefusal(error)) throw error;

@@ -7,11 +7,10 @@ import { PreconditionError } from "../../../core/base/errors";
 import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../core/readiness/variables";
-import { updateSshRule } from "./ssh-access";
 import { located } from "../../../core/records/host-addresses";
 import { recordedHosts } from "../../../core/records/host-record";
 import { abortOnUncaughtError } from "../../../core/pulumi/lost-program";
-import { claimStack, exportState, followMovedHelpers, restoreState } from "../../../core/pulumi/stack-state";
+import { claimStack, exportState, migrateState, restoreState } from "../../../core/pulumi/stack-state";
 import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
@@ -19,7 +18,6 @@ import { dockerIdsIn, type StackState } from "../../../core/pulumi/state";
 import { dropDeletedMachines } from "../removal/deleted-machines";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
 import { requireSafeMoves } from "../../../core/change/leaving-hosts";
-import { machinesFor } from "../../../components/cluster-args";
 import { clusterProgram } from "./program";
 import { type UpProgress } from "./prove-again";
 import { unreachableHostLines } from "./up-failure";
@@ -116,8 +114,6 @@ export async function update(
     for (const key of deleted)
       onProgress("create", `Google has deleted ${key}; creating it again, without its data`);
     signal.throwIfAborted();
-    if (deleted.length < silent.length) await updateSshRule(stack, () => machinesFor(after), signal);
-    signal.throwIfAborted();
   }
   const follow = progressOf(plan.containers.length, (phase, text) => {
     // Hide the readiness check's output once the check has written its report, so that the failure reason is
@@ -171,7 +167,7 @@ export async function updateExisting(
   else if (beginsOutside && after.ownership.owner === undefined)
     await claimStack({ name: after.spec.name, state });
   await requireGuardsKept(stack, state, { refresh: needsRefresh, signal: progress.signal });
-  await followMovedHelpers({ name: after.spec.name, state });
+  await migrateState({ name: after.spec.name, state });
 
   let begun = beginsOutside ? begin() : undefined;
   await begun;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { exportState, followMovedHelpers, type KnownStack } from "../../../core/pulumi/stack-state";
+import { exportState, migrateState, type KnownStack } from "../../../core/pulumi/stack-state";
 import { pulumiProgram } from "../../../core/engine/pulumi-cli";
 import { dropHosts } from "../../../automation/clusters/removal/drop-hosts";
 import { openStack } from "../../../core/pulumi/stack";
@@ -14,7 +14,7 @@ const secret = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1e
 const login = { address: "a", port: 22, user: "u", identity: undefined, hostKey: undefined };
 
 const edits: Record<string, (stack: KnownStack) => Promise<void>> = {
-  "following a helper that has moved": followMovedHelpers,
+  "following a helper that has moved": migrateState,
   "forgetting a host": (stack) => {
     const host = { kind: "ssh", key: "h1", ip: "192.0.2.1" } as const;
     return dropHosts(stack, [{ ...host, login: { ...login, knownHosts: undefined } }]);

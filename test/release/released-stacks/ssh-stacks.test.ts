@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, renameSync } from "node:fs";
 import * as path from "node:path";
-import { clusterText, root, start, succeeds, uniqueName } from "../../helpers/harness";
+import { clusterText, root, start, succeeded, succeeds, uniqueName } from "../../helpers/harness";
 import { useScratch } from "../../helpers/scratch";
 import { everythingIn } from "../../helpers/team";
 import { clusterImages } from "../../lab/images";
@@ -23,6 +23,7 @@ const releases = [
   "ce47dd5c",
   "2c877740",
   "817ba83a",
+  "6c02ebd3",
 ];
 
 for (const release of releases) {
@@ -104,18 +105,41 @@ for (const release of releases) {
       assert.deepEqual(actions().split("\n").filter(Boolean), [...updated, "remove", "undo"]);
     });
 
-    it("works from another machine after its first update", async () => {
+    const colleague = (variables = {}): Workstation => {
+      const { PULUMI_BACKEND_URL = "", PULUMI_CONFIG_PASSPHRASE_FILE = "" } = process.env;
+      return new Workstation({ PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE_FILE, ...variables });
+    };
+    const exported = (by: Workstation): Promise<string> =>
+      succeeds(by.export(`organization/mesos-matrix/${name}`));
+    const key = (): string => readFileSync(lab.identity, "utf8").split("\n")[3]!;
+
+    it("works from another machine after its first update, which drops any copy of the key", async () => {
       const before = await tracesOn(lab.host(1));
       await run(root, "up", file(1));
-      assert.deepEqual(await tracesOn(lab.host(1)), before);
-      const { PULUMI_BACKEND_URL = "", PULUMI_CONFIG_PASSPHRASE_FILE = "" } = process.env;
-      await using other = new Workstation({ PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE_FILE });
+      const after = await tracesOn(lab.host(1));
+      assert.deepEqual(
+        before.filter((line) => !after.includes(line)),
+        [],
+      );
+      await using other = colleague();
       await other.startEngine();
-      other.assertNotIn(await succeeds(other.export(`organization/mesos-matrix/${name}`)));
+      const state = await exported(other);
+      other.assertNotIn(state);
+      assert.ok(!state.includes(key()));
+      await succeeds(other.cli(["preview", file(1), "--detailed-exitcode"]));
+      await succeeds(other.cli(["down", name]));
+      assert.deepEqual([await tracesOn(lab.host(1)), await sshdFiles()], [[], ""]);
+      await assertRemoved();
+    });
+
+    if (release !== "6c02ebd3") return;
+    it("is removed with the key in its state, by a machine that has no other, and has Docker's variables", async () => {
+      await using other = colleague({ DOCKER_CONTEXT: "default", DOCKER_CERT_PATH: "/nonexistent" });
+      assert.ok((await exported(other)).includes(key()));
       renameSync(lab.identity, `${lab.identity}.away`);
       try {
-        await succeeds(other.cli(["preview", file(1), "--detailed-exitcode"]));
-        await succeeds(other.cli(["down", name]));
+        other.disconnect();
+        assert.doesNotMatch((await succeeded(other.cli(["down", name]))).stderr, /by label/);
       } finally {
         renameSync(`${lab.identity}.away`, lab.identity);
       }

@@ -1,44 +1,68 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
-import { filesToStore } from "../../../components/hosts/connections";
+import { filesToStore } from "../../../core/hosts/logins";
+import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
+import { overridingVariables } from "../../../core/engine/provider-settings";
 import { declareCluster } from "../../../components/cluster";
-import { hostsInState, sshHostType } from "../../../core/ssh/stored-login";
+import { hostsInState, identityHere, type LoginFiles, sshHostType } from "../../../core/ssh/stored-login";
 import { portableLogin } from "../../../core/model/logins";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { Scratch } from "../../helpers/harness";
-import { run } from "../../lab/run";
 import { clusterSpec, samplePlan, sshTarget } from "../fixtures";
 import { graphOf, promiseOf } from "../../helpers/resource-graph";
-import { needsProgram } from "../../helpers/needs";
+import { useEnv, useScratch, useStateFolder } from "../../helpers/scratch";
 
 describe("a program's connections to its hosts", () => {
-  needsProgram("ssh-keygen").it(
-    "store a key only if it needs no passphrase, and otherwise keep the stored one",
-    async () => {
-      using scratch = new Scratch();
-      const login = sshTarget().hosts[0]!.login;
-      const host = { kind: "ssh", key: "h1", ip: "192.0.2.10", login } as const;
-      const [open, locked] = ["", "words"].map((passphrase, i) => {
-        const identity = path.join(scratch.path, `key-${i}`);
-        run("ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", identity);
-        return identity;
-      });
-      const stored = portableLogin({ ...login, identity: open }, { stack: "o/p/s", cluster: "locked" });
-      const keyFor = async (identity: string | undefined): Promise<string | undefined> =>
-        (await filesToStore({ ...host, login: { ...login, identity } }, stored)).privateKey;
-      await graphOf(async () => {
-        assert.equal(await keyFor(locked), undefined);
-        const outputs = { host: { ...host, login: stored }, files: '{"privateKey":"earlier"}' };
-        hostsInState([{ type: sshHostType, urn: "urn::locked/h1", outputs }], "locked");
-        assert.deepEqual(
-          [await keyFor(locked), await keyFor(open)],
-          ["earlier", readFileSync(open!, "utf8")],
-        );
-      });
-    },
-  );
+  const scratch = useScratch();
+  useStateFolder();
+  useEnv(() => ({ HOME: scratch.at("home") }));
+  const { login } = sshTarget().hosts[0]!;
+  const storedFor = (identity: string): Promise<LoginFiles> =>
+    filesToStore({ key: "h1", login: { ...login, identity } });
+
+  it("store only the path of an identity, in a form that another machine can follow", async () => {
+    scratch.file("home/infra/Pulumi.yaml", "");
+    const files = ["home/.ssh/id", "home/infra/keys/id", "elsewhere/id"].map((name) =>
+      scratch.file(name, "KEY"),
+    );
+    const before = process.cwd();
+    process.chdir(scratch.at("home/infra"));
+    try {
+      const stored = await Promise.all(files.map(storedFor));
+      assert.deepEqual(stored, [{ identity: "~/.ssh/id" }, { identity: "keys/id" }, { identity: files[2] }]);
+      assert.deepEqual(stored.map(identityHere), files);
+    } finally {
+      process.chdir(before);
+    }
+  });
+
+  it("store the text of a privateKey", async () => {
+    assert.deepEqual(await storedFor(writeKeyFile("pool", 0, "KEY")), { privateKey: "KEY\n" });
+  });
+
+  it("keep an earlier release's copy of an identity only on a machine that needs it to log in", async () => {
+    const identity = scratch.file("home/id", "KEY");
+    const host = {
+      key: "h1",
+      login: portableLogin({ ...login, identity }, { stack: "o/p/s", cluster: "old" }),
+    };
+    const outputs = { host, files: '{"privateKey":"KEY"}' };
+    hostsInState([{ type: sshHostType, urn: "urn::old/h1", outputs }], "old");
+    assert.deepEqual(await filesToStore(host), { privateKey: "KEY" });
+    assert.deepEqual(await storedFor(identity), { identity: "~/id" });
+  });
+
+  it("ignore the variables that would lead the Docker provider to another engine", async () => {
+    const plan = samplePlan(clusterSpec({ target: sshTarget() }));
+    const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h" }]));
+    const graph = await graphOf(() => {
+      declareCluster(
+        { plan, secrets: {}, files: {}, hosts },
+        new pulumi.ComponentResource("test:test:Parent", "c"),
+      );
+    });
+    const { inputs } = graph.find(({ type }) => type === "pulumi:providers:docker")!;
+    for (const setting of Object.keys(overridingVariables)) assert.equal(inputs[setting], "", setting);
+  });
 
   it("are used for an update's first step only once the hosts can be reached", async () => {
     const spec = clusterSpec({ target: sshTarget() });

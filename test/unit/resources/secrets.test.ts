@@ -1,11 +1,10 @@
 // Gives clusters every kind of secret, and searches all that Pulumi would store. test/e2e/secrets.test.ts reads a real state.
 import assert from "node:assert/strict";
-import { chmodSync } from "node:fs";
 import { plannedCluster } from "../../../components/cluster";
 import { resourceArgs } from "../../../components/cluster-args";
 import { gcpPorts } from "../../../core/gcp/ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { newPrivateKey } from "../../../core/security/authority";
+import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
 import { Scratch } from "../../helpers/harness";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { clearText, graphOf } from "../../helpers/resource-graph";
@@ -31,9 +30,8 @@ async function stackOn(target: "local" | "ssh" | "gcp") {
   using scratch = new Scratch();
   const planted = Object.fromEntries(variables.map((name) => [`MM_${name}`, `planted ${name}`]));
   using _ = withEnv({ ...planted, XDG_STATE_HOME: scratch.path });
-  // Only a key that ssh accepts is stored. It ignores the text before the key.
-  const identity = scratch.file("id", `planted SSH_KEY\n${await newPrivateKey()}`);
-  chmodSync(identity, 0o600);
+  // A host's `privateKey` becomes such a file.
+  const identity = writeKeyFile("planted", 0, "planted SSH_KEY");
   const hosts = [{ address: "192.0.2.1", identity }];
   const own = specOf(target === "ssh" ? { ...settings, target: { kind: "ssh", hosts } } : settings);
   const spec = target === "gcp" ? { ...own, target: gcpTarget() } : own;

@@ -262,7 +262,7 @@ describe("the commands that change a stack", () => {
   it("import an edited or restored state, and nothing if the edit changes nothing", async () => {
     inBackend("a bucket");
     assert.equal(await stacks.editState(known, () => undefined), false);
-    await stacks.followMovedHelpers(known);
+    await stacks.migrateState(known);
     assert.deepEqual(machines.pulumiCalls, ["stack export --stack c"]);
     assert.equal(
       await stacks.editState(known, ({ resources = [] }) => ({ resources: resources.slice(-1) })),
@@ -278,7 +278,7 @@ describe("the commands that change a stack", () => {
     const old = { resources: [c.resource("command:local:Command", "c/ready", { inputs: { interpreter } })] };
     useBackend("c", c.team);
     machines.addStack("c", old, c.team);
-    await stacks.followMovedHelpers({ name: "c", state: old });
+    await stacks.migrateState({ name: "c", state: old });
     assert.deepEqual(machines.pulumiCalls, ["stack export --stack c", "stack import --stack c"]);
     const [command] = (await stacks.exportState("c")).deployment.resources!;
     assert.deepEqual(command?.inputs?.interpreter, [
