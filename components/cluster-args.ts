@@ -21,6 +21,8 @@ import { gcpConnections } from "./hosts/gcp-connections";
 import type { GcpHosts } from "./hosts/gcp-hosts";
 import { unknownOutput } from "./known-value";
 import { type MasterTurns, masterTurns } from "./nodes/master-turns";
+import { guardCluster } from "../core/hosts/restore-firewalls";
+import { isMocked } from "./program/mocked-cluster";
 import { withKeyRemoval } from "./removal-commands";
 import type { ClusterInfrastructureArgs } from "./infrastructure";
 import type { ProgramUpdate } from "./update-start";
@@ -86,6 +88,7 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
     generated: unknown.length > 0 ? unknownOutput() : generated?.values,
     hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: { cluster: spec.name, registry: registryOf(spec.registry) },
+    guard: pulumi.runtime.isDryRun() || isMocked() ? undefined : () => guardCluster(plan),
     machines,
     masterTurns: masterTurns(prepared),
   };
@@ -100,7 +103,7 @@ async function contentsFor(prepared: PreparedCluster): Promise<ReturnType<typeof
 }
 
 /** Declares the machines that the stack creates for its cluster. Returns undefined if it uses existing hosts. */
-export async function machinesFor(
+async function machinesFor(
   { spec, ownership, plan }: PreparedCluster,
   options: MachineOptions = {},
 ): Promise<GcpHosts | undefined> {

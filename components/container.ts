@@ -79,6 +79,7 @@ export function declareContainer(
   const after = [
     infrastructure.retired(plan.host),
     ...infrastructure.orphans(plan.host),
+    ...infrastructure.guarded(plan),
     ...turn,
     ...(plan.role === "resolver" ? infrastructure.networksOn(plan.host) : []),
     ...new Set([delivery, original].filter((image) => image !== undefined)),

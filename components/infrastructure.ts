@@ -14,6 +14,8 @@ import { orphanRemoval, retirement, taskRemoval } from "./removal-commands";
 import type { HostSteps } from "./update-start";
 import { COMMAND, hostId } from "../core/model/logical-names";
 import { hostNetworks, type HostNetwork } from "../core/placement/host-networks";
+import { isPrecondition } from "../core/connection/failure";
+import { refusal } from "../core/pulumi/program-refusal";
 import { hostTag } from "../core/model/identity";
 
 export interface ClusterInfrastructureArgs {
@@ -41,6 +43,8 @@ export interface ClusterInfrastructureArgs {
   readonly adoptUnprefixed?: boolean;
   /** `MesosCluster` sets this in a Pulumi program, whose `destroy` must then remove orphans. */
   readonly hostSteps?: HostSteps | undefined;
+  /** Keeps other machines out of the containers' network. It is called once that exists, and before they start. */
+  readonly guard?: (() => Promise<void>) | undefined;
 }
 
 /**
@@ -76,6 +80,8 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   readonly #hostNetworks: readonly (HostNetwork & { readonly made: docker.Network })[];
   readonly #volumes = new Map<string, docker.Volume>();
   readonly #steps: HostSteps | undefined;
+  readonly #guard: ClusterInfrastructureArgs["guard"];
+  #guarded: Promise<pulumi.Resource> | undefined;
   readonly #secrets: ClusterInfrastructureArgs["secrets"];
   readonly #files: ClusterInfrastructureArgs["files"];
 
@@ -85,6 +91,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
     this.names = names;
     this.#steps = args.hostSteps;
+    this.#guard = args.guard;
     this.#plan = plan;
     this.#id = plan.labels[LABEL.id];
     this.#secrets = args.secrets;
@@ -157,6 +164,23 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   /** Returns the resource that removes a host's unrecorded containers when the cluster is destroyed, if it has one. */
   orphans(host: string): Promise<pulumi.Resource>[] {
     return [this.#orphans.get(host) ?? []].flat();
+  }
+
+  /** Resolves once no other machine can route into a container's network, if it has one apart from its host's. */
+  guarded({ host: hostKey, network: kind }: ContainerPlan): Promise<pulumi.Resource>[] {
+    const network = this.network ?? this.bridge;
+    if (network === undefined || kind === "host" || this.#guard === undefined) return [];
+    // See `isNew` for why a new cluster does not wait for the network's resource.
+    const created = typeof this.networkName === "string" ? this.retired(hostKey) : network;
+    this.#guarded ??= knownValue((created as pulumi.CustomResource).id)
+      .then(this.#guard)
+      .then(
+        () => this.retired(hostKey),
+        (error: unknown) => {
+          throw isPrecondition(error) ? refusal(error.message, this) : error;
+        },
+      );
+    return [this.#guarded];
   }
 
   /** Declares the Docker volume that has the given key in the cluster's plan, unless another container has. */

@@ -16,6 +16,7 @@ import { unchangedStack, localPlan } from "../../core/inventory/deployed";
 import { same } from "../../core/base/same";
 import { clusterNotes } from "../../core/change/notes";
 import { PreconditionError } from "../../core/base/errors";
+import { guardCluster } from "../../core/hosts/restore-firewalls";
 import { installPlugins } from "../../core/pulumi/plugins";
 import { requireEndpoints } from "../clusters/access/connect";
 import { requireNeverWarm } from "../clusters/warm/blueprint";
@@ -179,6 +180,8 @@ async function recordRequest(
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */
 async function checkReady(cluster: PreparedCluster, { signal, working, rest }: Caller): Promise<UpOutcome> {
   try {
+    // No update runs that would restore the rule, or add it to a cluster of an earlier release.
+    await guardCluster(cluster.plan);
     return await proveAgain(cluster, { signal, onProgress: (_phase, text) => working(text) });
   } finally {
     rest();

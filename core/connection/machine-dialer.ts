@@ -1,23 +1,28 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { readSocksReply, sendSocksRequest } from "./relay/socks";
 import type { Dialer } from "./relay/tunnels";
-import type { ConnectedMachine } from "../system/machine-selection";
+import { forwardThrough, type LoginSockets } from "../ssh/control";
 
 const answerMilliseconds = 3000;
 
-/** Opens connections from another machine, which reaches its containers directly. So a cluster there needs no relay. */
+/**
+ * Opens connections from another machine, which reaches its containers directly. So a cluster there needs no relay. They
+ * go through sockets in the login's private folder, which no other user of this machine can open.
+ */
 export class MachineDialer implements Dialer {
   readonly #sockets = new Set<Socket>();
+  readonly #forwards = new Map<string, Promise<string>>();
 
-  constructor(private readonly machine: ConnectedMachine) {}
+  constructor(private readonly machine: LoginSockets & { readonly name: string }) {}
 
   /** ssh confirms a connection before it has tried it, so a port that refuses looks like one that hangs up. */
   async connect(host: string, port: number): Promise<Socket> {
-    const socket = this.#toProxy();
+    const key = `${host}:${port}`;
+    const forward = this.#forwards.get(key) ?? forwardThrough(this.machine, this.machine.name, host, port);
+    this.#forwards.set(key, forward);
+    forward.catch(() => this.#forwards.delete(key));
+    const socket = this.#open(await forward);
     await once(socket, "connect");
-    await sendSocksRequest(socket, { host, port });
-    await readSocksReply(socket);
     return socket;
   }
 
@@ -34,9 +39,11 @@ export class MachineDialer implements Dialer {
     throw new Error("no answer from the name server");
   }
 
-  /** Resolves when the login ends, because ssh then closes every connection to its proxy. */
+  /** Resolves when the login ends, because ssh then closes every connection to its control socket. */
   get ended(): Promise<unknown> {
-    return new Promise((resolve) => this.#toProxy().once("end", resolve).once("close", resolve).resume());
+    return new Promise((resolve) =>
+      this.#open(this.machine.control).once("end", resolve).once("close", resolve).resume(),
+    );
   }
 
   close(): Promise<void> {
@@ -44,13 +51,8 @@ export class MachineDialer implements Dialer {
     return Promise.resolve();
   }
 
-  #toProxy(): Socket {
-    const socket = connect({
-      host: "127.0.0.1",
-      port: this.machine.proxyPort,
-      allowHalfOpen: true,
-      noDelay: true,
-    });
+  #open(path: string): Socket {
+    const socket = connect({ path, allowHalfOpen: true });
     this.#sockets.add(socket);
     return socket.on("error", () => undefined).once("close", () => this.#sockets.delete(socket));
   }

@@ -156,11 +156,16 @@ export function imageHistory(id: string, options: QueryOptions = {}): Promise<Do
 }
 
 /** Returns the log driver that a container gets unless it names another. */
-export function defaultLogDriver(options: QueryOptions = {}): Promise<string | undefined> {
+export async function defaultLogDriver(options: QueryOptions = {}): Promise<string | undefined> {
+  return (await serverInfo(options)).LoggingDriver;
+}
+
+/** Like `engineInfo`, but it need not start the client. */
+export function serverInfo(options: QueryOptions = {}): Promise<DockerInfo> {
   return query(
     options,
-    async (get) => ((await get("/info")) as DockerInfo).LoggingDriver,
-    async () => (await engineInfo(options)).LoggingDriver,
+    async (get) => (await get("/info")) as DockerInfo,
+    () => engineInfo(options),
   );
 }
 

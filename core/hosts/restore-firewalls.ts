@@ -1,10 +1,11 @@
-// A host without systemd loses its rules when it reboots, and any host does when they are flushed. Pulumi cannot see
-// that, and would bring the cluster back with its ports open.
+// A host loses its rules when they are flushed. Pulumi cannot see that, and would bring the cluster back with its ports open.
 import { asRoot, script, sshPort } from "./script";
 import { ifReachable, withLink } from "../connection/host-links";
 import { HostError, type SshLink } from "../ssh/link";
 import type { CommandResult } from "../ssh/session";
 import { firewallVariables } from "../placement/firewall";
+import { bridgeOf } from "../placement/user-container-addresses";
+import { guardNetwork } from "../engine/network-guard";
 import { withStdin } from "../base/shell";
 import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../model/plan";
 import { isSameHost } from "../model/logical-names";
@@ -34,6 +35,22 @@ export async function restoreFirewalls(
   );
   const failures = results.filter((failure) => failure !== undefined);
   if (failures.length > 0) throw new HostError(failures.join("\n"));
+}
+
+/**
+ * Keeps other machines from routing into a cluster's Docker network: its own, or that of the user's containers on an ssh
+ * host. Google's firewall does so for the machines that a stack creates.
+ * @throws PreconditionError if that fails
+ */
+export async function guardCluster(plan: ClusterPlan): Promise<void> {
+  const { cluster, network } = plan;
+  if (network !== undefined) return guardNetwork({ cluster, name: network.name, admitsPublished: false });
+  const bridge = bridgeOf(plan);
+  const host = firewallsOf(plan).find((one) => one.host.key === bridge?.host)?.host;
+  if (bridge === undefined || host === undefined) return;
+  await withLink(host, ({ engine }) =>
+    guardNetwork({ cluster, name: bridge.name, admitsPublished: true }, engine),
+  );
 }
 
 /** Lists the hosts that stay in the cluster and have its rules, and the addresses that those rules must let in. */

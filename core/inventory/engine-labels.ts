@@ -11,6 +11,7 @@ import {
 } from "../engine/docker-queries";
 import type { DockerVolume } from "../engine/docker-types";
 import { hasEndpointCountBug, networkRemovalFailure } from "../engine/networks";
+import { removeGuards } from "../engine/network-guard";
 import { isPodman } from "../engine/podman";
 import { type AgentObjects, cleanAfterAgents } from "../engine/host-cleanup";
 import { taskContainers } from "../engine/task-containers";
@@ -153,6 +154,7 @@ export async function removeLeftovers(
       failures.push(`${kind} ${name} (${why})`);
     });
   }
+  await removeGuards(engine);
   return failures;
 }
 

@@ -75,10 +75,17 @@ export type ExistingNode = Pick<ContainerPlan, "argv" | "env"> & {
  * @param marathon a Marathon of the same cluster, if one was found
  */
 export function portsOfExisting(node: ExistingNode, marathon: ExistingNode | undefined): Range[] {
-  const listen = node.ports.listen.map((port): Range => [port, port]);
-  if (node.role === "agent") return [...listen, ...offerIn(flagOf(node, "resources"))];
-  if (node.role !== "load-balancer") return listen;
-  return [...listen, chosenServicePorts((flag) => marathon && marathonFlag(marathon, flag))];
+  return [...node.ports.listen.map((port): Range => [port, port]), ...claimsOfExisting(node, marathon)];
+}
+
+/** Lists the ports that an agent offers to tasks, or those from which Marathon chooses a load balancer's. */
+export function claimsOfExisting(
+  node: Omit<ExistingNode, "ports">,
+  marathon: Pick<ContainerPlan, "argv"> | undefined,
+): readonly Range[] {
+  if (node.role === "agent") return offerIn(flagOf(node, "resources"));
+  if (node.role !== "load-balancer") return [];
+  return [chosenServicePorts((flag) => marathon && marathonFlag(marathon, flag))];
 }
 
 /** Finds the held ports among those that a node takes, once for each holder. */

@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import type { SshLogin } from "../model/spec/spec";
 import { shellQuoted } from "../base/shell";
-import { type ProgramResult, runProgram } from "../system/program";
+import { addForward, control, forwardsIn, forwardThrough, type LoginSockets } from "./control";
 import { type FailureKind, sshFailure } from "./failure";
 import { HostError } from "./host-error";
 import { pathOption, type Reachable, sshOptions, sshDestination, where } from "./login";
@@ -12,9 +12,10 @@ import { type CommandResult, type CommandOptions, ShellSession } from "./session
 import { type SshSettings, sshSettings } from "./settings";
 import { SharedLogins } from "./shared-logins";
 import {
-  readLoginFiles,
+  identityHere,
   invalidateFiles,
   type LoginFiles,
+  storedFiles,
   withLoginFiles,
   withRecordedFiles,
 } from "./stored-login";
@@ -93,9 +94,14 @@ export class SshLink {
       // Another machine may have stored a newer key than the one that this machine recorded.
       if (!isDenial(error)) throw error;
     }
-    return open(login, await readLoginFiles(host)).catch((error: unknown) => {
+    const files = await storedFiles(host, login.stored);
+    return open(login, files).catch((error: unknown) => {
       invalidateFiles(login);
-      throw error;
+      if (!isDenial(error) || files.identity === undefined || identityHere(files) !== undefined) throw error;
+      throw new LoginError(
+        "denied",
+        `${where(host)}: this machine lacks the key ${files.identity} (identity), and the host accepts none of its other keys\n  add a key that the host accepts to the ssh agent (ssh-add)`,
+      );
     });
   }
 
@@ -182,10 +188,8 @@ export class SshLink {
   }
 
   /** Forwards a local Unix socket to an address that the host can reach, and returns the socket's path. */
-  async forward(address: string, port: number): Promise<string> {
-    const socket = path.join(this.folder, `${address}-${port}`);
-    await this.#forward("-L", `${socket}:${address}:${port}`);
-    return socket;
+  forward(address: string, port: number): Promise<string> {
+    return forwardThrough(this.sockets, this.host.key, address, port);
   }
 
   /** Forwards loopback port `local` to an address that the host can reach. */
@@ -193,9 +197,9 @@ export class SshLink {
     await this.#forward("-L", `127.0.0.1:${local}:${address}:${port}`);
   }
 
-  /** Opens a SOCKS proxy on a loopback port. Its connections originate from the host. */
-  async proxy(local: number): Promise<void> {
-    await this.#forward("-D", `127.0.0.1:${local}`);
+  /** The paths with which another process of this user can forward through this connection. */
+  get sockets(): LoginSockets {
+    return { folder: this.folder, control: this.shared ?? path.join(this.folder, "c") };
   }
 
   /** Resolves when the connection is lost or closed. */
@@ -216,17 +220,16 @@ export class SshLink {
   async close(): Promise<void> {
     this.#users -= 1;
     if (this.#users > 0) return;
-    const borrowed = this.#borrowed.splice(0);
-    if (this.shared !== undefined && borrowed.length > 0) await control(this.shared, ["cancel", ...borrowed]);
+    if (this.shared !== undefined) {
+      const borrowed = [...this.#borrowed.splice(0), ...forwardsIn(this.folder)];
+      if (borrowed.length > 0) await control(this.shared, ["cancel", ...borrowed]);
+    }
     await this.session.close();
     await rm(this.folder, { recursive: true, force: true });
   }
 
   async #forward(...args: readonly string[]): Promise<void> {
-    const { code, stderr } = await control(this.shared ?? path.join(this.folder, "c"), ["forward", ...args]);
-    if (code === undefined) throw new HostError(`${this.host.key}: ssh did not answer in time`);
-    if (code !== 0)
-      throw new HostError(`${this.host.key}: ssh cannot forward ${args.join(" ")}: ${stderr.trim()}`);
+    await addForward(this.sockets.control, this.host.key, args);
     if (this.shared !== undefined) this.#borrowed.push(...args);
   }
 
@@ -251,12 +254,6 @@ export class SshLink {
     const { kind, message } = await sshFailure(attempt);
     return new LoginError(kind, message);
   }
-}
-
-/** Sends a request to a running ssh. The user's configuration is not read, because its forwards would be sent along. */
-function control(socket: string, request: readonly string[]): Promise<ProgramResult> {
-  const args = ["-F", "/dev/null", pathOption("ControlPath", socket), "-O", ...request, "host"];
-  return runProgram("ssh", args, { timeout: 60 });
 }
 
 /** Picks a folder for sockets. Their paths must fit in about 100 bytes and be safe in ssh options and Docker URLs. */

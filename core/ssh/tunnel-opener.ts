@@ -4,6 +4,4 @@ export interface TunnelOpener {
   publish(address: string, port: number): Promise<string>;
   /** Forwards both TCP and UDP on the same local port. Not available over ssh, which forwards only TCP. */
   publishWithUdp?(address: string, port: number): Promise<string>;
-  /** Starts a SOCKS 5 proxy whose connections come from inside the cluster. */
-  proxy(): Promise<string>;
 }

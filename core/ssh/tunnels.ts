@@ -12,7 +12,6 @@ const tries = 5;
 export function sshTunnels(link: SshLink): TunnelOpener {
   return {
     publish: (address, port) => onFreePort((local) => link.publish(address, port, local)),
-    proxy: () => onFreePort((local) => link.proxy(local)),
   };
 }
 

@@ -17,8 +17,8 @@ export interface RemoteMachine {
 export interface ConnectedMachine extends RemoteMachine {
   /** The private folder with the login's `machineFiles`. */
   readonly folder: string;
-  /** The loopback port of a SOCKS proxy whose connections come from the machine. */
-  readonly proxyPort: number;
+  /** The control socket of the login's ssh. */
+  readonly control: string;
 }
 
 /** The socket of the machine's engine, and the list of its address ranges. */

@@ -90,12 +90,13 @@ describe("the cluster network relay", function () {
   });
 
   it("offers a SOCKS proxy for the cluster's addresses and names", async () => {
-    const proxy = await tunnels.proxy();
+    const proxy = await tunnels.proxy((host) => (host === "forbidden" ? undefined : host));
     const curl = (url: string) =>
       finish(["curl", "-sS", "--noproxy", "", "--proxy", `socks5h://${proxy}`, url]);
     for (const host of [server, "server"])
       assert.match((await curl(`http://${host}/`)).stdout, /\.[12]\d\d$/);
     assert.equal((await curl(`http://${server}:9/`)).code, 97);
+    assert.match((await curl("http://forbidden/")).stderr, /SOCKS5 connection to forbidden\. \(2\)/);
     await assert.rejects(buffer(dial(proxy).end("GET / HTTP/1.0\r\n\r\n")), /ECONNRESET/);
   });
 

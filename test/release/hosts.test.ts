@@ -240,7 +240,15 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
 
 /** Returns the name and id of every container on a host. */
 async function containers(host: LabHost): Promise<[string, string][]> {
-  const listed = await host.must("docker", "ps", "--all", "--no-trunc", "--format", "{{.Names}} {{.ID}}");
+  const listed = await host.must(
+    "docker",
+    "ps",
+    "--all",
+    "--no-trunc",
+    "--filter=label=mesos-matrix.node",
+    "--format",
+    "{{.Names}} {{.ID}}",
+  );
   return listed
     .split("\n")
     .filter(Boolean)

@@ -120,7 +120,7 @@ needsLab.describe("a cluster on ssh hosts with its state on a small disk @soak",
 
   it("limits the logs of json-file, and leaves a host's other driver alone", async () => {
     const format = '{{with .HostConfig.LogConfig}}{{.Type}} {{index .Config "max-size"}}{{end}}';
-    const list = `docker ps -q | xargs docker inspect -f '${format}' | sort -u`;
+    const list = `docker ps -q -f label=mesos-matrix.node | xargs docker inspect -f '${format}' | sort -u`;
     const found = await Promise.all(
       lab.hosts.map(async (host) => (await host.must("sh", "-c", list)).trim()),
     );

@@ -68,7 +68,7 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
     for (const host of lab.hosts) {
       const names = (await host.must("docker", "ps", "--format", "{{.Names}}")).trim().split("\n");
       // A resolver looks up no name of its own, and its address is not the host's.
-      const containers = names.filter((one) => !one.includes("-resolver."));
+      const containers = names.filter((one) => !/-resolver\.|^firewall\./.test(one));
       for (const container of containers) {
         const lookUp = `getent hosts "$(hostname)" h${host.n} | tr -s " "`;
         assert.equal(

@@ -106,7 +106,7 @@ function describe(endpoints: Endpoints): string {
       : [
           row("proxy", `socks5h://${socks}`),
           "",
-          "The proxy reaches every address in the cluster, for example:",
+          "The proxy reaches the addresses in the cluster, for example:",
           `  curl --proxy socks5h://${socks} ${urlOf({ ...leader, published: undefined })}/state`,
         ]),
   ];

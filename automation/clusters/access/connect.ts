@@ -6,6 +6,7 @@ import type { SshLink } from "../../../core/ssh/link";
 import { ownAddress } from "../../../core/ssh/own-address";
 import { sshTunnels } from "../../../core/ssh/tunnels";
 import type { ClusterPlan } from "../../../core/model/plan";
+import { proxyDestination } from "../../../core/placement/proxy-destinations";
 import { located } from "../../../core/records/host-addresses";
 import { type Endpoints, findEndpoints, republished } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
@@ -56,7 +57,14 @@ export async function reachCluster<T>(
   if (remote.length > 0) {
     const overLinks = async (links: readonly SshLink[]): Promise<T> => {
       const lost = Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`)));
-      return workThrough(await overSsh(plan, own, links), lost);
+      const [first] = links;
+      if (first === undefined) throw new Error("the cluster has no hosts");
+      const proxy = new RelayTunnels(new MachineDialer({ ...first.sockets, name: first.host.key }));
+      try {
+        return await workThrough(await overSsh(plan, own, links, proxy), lost);
+      } finally {
+        await proxy.close();
+      }
     };
     return withLinks(remote, overLinks, signal);
   }
@@ -66,7 +74,7 @@ export async function reachCluster<T>(
   const tunnels = new RelayTunnels(dialer);
   try {
     const lost = dialer.ended.then(() => machine?.name ?? "the relay");
-    const endpoints = await throughTunnels(plan, own, () => tunnels);
+    const endpoints = await throughTunnels(plan, own, () => tunnels, tunnels);
     // The network's gateway is the other machine, and not this one.
     return await workThrough(machine === undefined ? endpoints : { ...endpoints, hostIp: "" }, lost);
   } finally {
@@ -116,11 +124,21 @@ async function relayImageFor(
   }
 }
 
-async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLink[]): Promise<Endpoints> {
+async function overSsh(
+  plan: ClusterPlan,
+  own: Endpoints,
+  links: readonly SshLink[],
+  proxy: RelayTunnels,
+): Promise<Endpoints> {
   const [first] = links;
   if (first === undefined) throw new Error("the cluster has no hosts");
   const [endpoints, { address }] = await Promise.all([
-    throughTunnels(plan, own, (key) => sshTunnels(links.find(({ host }) => host.key === key) ?? first)),
+    throughTunnels(
+      plan,
+      own,
+      (key) => sshTunnels(links.find(({ host }) => host.key === key) ?? first),
+      proxy,
+    ),
     ownAddress(
       links,
       plan.hosts.flatMap((host) => (host.kind === "ssh" ? host.ip : [])),
@@ -135,10 +153,12 @@ async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLin
  * @returns the endpoints, with the tunnels as their published addresses
  */
 async function throughTunnels(
-  { containers, hosts }: ClusterPlan,
+  plan: ClusterPlan,
   endpoints: Endpoints,
   openerOf: (host: string) => TunnelOpener,
+  proxy: RelayTunnels,
 ): Promise<Endpoints> {
+  const { containers } = plan;
   const opening = containers.flatMap(({ host, role, address, listen }) => {
     const opener = openerOf(host);
     // Tunnel only ZooKeeper's client port. Its other ports are for traffic between the servers.
@@ -149,7 +169,10 @@ async function throughTunnels(
       return [own, await (withUdp ?? opener.publish(address, port))];
     });
   });
-  const [socks, ...opened] = await Promise.all([openerOf(hosts[0]?.key ?? "").proxy(), ...opening]);
+  const [socks, ...opened] = await Promise.all([
+    proxy.proxy((host, port) => proxyDestination(plan, host, port)),
+    ...opening,
+  ]);
   const published: Readonly<Record<string, string>> = Object.fromEntries(opened);
   const servers = containers.filter(({ role }) => role === "zookeeper").map(serviceAddress);
   return {

@@ -204,7 +204,7 @@ export const hostRules: readonly ClusterRule[] = [
             {
               path: ["target", "firewall"],
               why: "firewall: unmanaged lets anyone who can reach the hosts run commands on them",
-              remedy: "write firewall: managed, or close the hosts' ports yourself",
+              remedy: "write firewall: strict, or close the hosts' ports yourself",
             },
           ],
   },
@@ -222,7 +222,7 @@ export const hostRules: readonly ClusterRule[] = [
             {
               path: ["target", "firewall"],
               why: "with firewall: unmanaged, Docker forwards your containers' ports past the host's INPUT rules",
-              remedy: "write firewall: managed, or close the ports in DOCKER-USER or outside the host",
+              remedy: "write firewall: strict, or close the ports in DOCKER-USER or outside the host",
             },
           ],
   },

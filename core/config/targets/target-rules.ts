@@ -41,7 +41,7 @@ export const firewallRule: Rule<string> = (word) =>
     : {
         message: `${show(word)} is not a firewall mode`,
         remedy:
-          "write managed (the cluster's own rules), strict (which also closes the apps' service ports) or unmanaged (yours)",
+          "write strict (the cluster's own rules), managed (which leaves the apps' service ports open) or unmanaged (yours)",
       };
 
 /** Checks a host's address. It is passed to ssh, so it must not look like an option or contain shell syntax. */

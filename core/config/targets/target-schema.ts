@@ -143,8 +143,8 @@ export const targetSchema = field(
         }),
         firewall: optional(withRule(z.string(), firewallRule), {
           about:
-            "The hosts' firewall. `managed` blocks access to the cluster's ports from anywhere except its own hosts. `strict` also blocks the service ports on which the load balancer serves apps.",
-          default: "managed",
+            "The hosts' firewall. `strict` blocks access to the cluster's ports from anywhere except its own hosts. `managed` leaves open the service ports on which the load balancer serves apps.",
+          default: "strict",
           see: "hosts.md#the-firewall",
           wanted: "managed, strict or unmanaged",
           example: "unmanaged",

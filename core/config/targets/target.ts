@@ -39,7 +39,7 @@ export function buildTarget(input: TargetInput = "local", needed = 1): TargetSpe
     hostsFrom: target.hostsFrom,
     prepare: target.prepare ?? false,
     firewall: target.firewall !== "unmanaged",
-    ...(target.firewall === "strict" && { strictFirewall: true }),
+    ...((target.firewall ?? "strict") === "strict" && { strictFirewall: true }),
     ...(target.spread === true && { spread: true }),
   };
 }

@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 
-// A minimal SOCKS 5 server and client (RFC 1928). Like `ssh -D`, it supports CONNECT without authentication.
+// A minimal SOCKS 5 server and client (RFC 1928). It supports CONNECT without authentication.
 const version = 5;
 const noAuthentication = 0;
 const connectCommand = 1;
 const addressType = { ipv4: 1, name: 3 };
-const replyCode = { connected: 0, refused: 5 };
+const replyCode = { connected: 0, forbidden: 2, refused: 5 };
 
 /** Performs the SOCKS handshake and returns the requested destination. Rejects anything but a CONNECT request. */
 export async function readSocksRequest(client: Socket): Promise<{ host: string; port: number }> {
@@ -41,12 +41,6 @@ export async function sendSocksRequest(
   await read(proxy, 2);
   const name = [addressType.name, host.length, ...Buffer.from(host, "latin1")];
   proxy.write(Buffer.from([version, connectCommand, 0, ...name, port >> 8, port & 0xff]));
-}
-
-/** Reads a proxy's reply to a request for a connection. Rejects if that is a refusal. */
-export async function readSocksReply(proxy: Socket): Promise<void> {
-  const [, code] = await read(proxy, socksReply("connected").length);
-  if (code !== replyCode.connected) throw new Error("the proxy refused the connection");
 }
 
 export function socksReply(outcome: keyof typeof replyCode): Buffer {

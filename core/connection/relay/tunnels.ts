@@ -5,6 +5,9 @@ import type { Duplex } from "node:stream";
 import type { TunnelOpener } from "../../ssh/tunnel-opener";
 import { readSocksRequest, socksReply } from "./socks";
 
+/** Returns the address to connect to, or undefined if the proxy must refuse. */
+export type Destinations = (host: string, port: number) => string | undefined;
+
 /** Opens connections to a cluster that this process cannot reach itself. */
 export interface Dialer {
   connect(host: string, port: number): Promise<Connection>;
@@ -56,10 +59,13 @@ export class RelayTunnels implements TunnelOpener {
     return published;
   }
 
-  async proxy(): Promise<string> {
+  /** Starts a SOCKS 5 proxy whose connections come from inside the cluster. */
+  async proxy(destination: Destinations): Promise<string> {
     const local = await this.#listen(async (client) => {
       const { host, port } = await readSocksRequest(client);
-      const remote = await this.relay.connect(host, port).catch(() => undefined);
+      const address = destination(host, port);
+      if (address === undefined) return void client.end(socksReply("forbidden"));
+      const remote = await this.relay.connect(address, port).catch(() => undefined);
       if (remote === undefined) client.end(socksReply("refused"));
       else {
         client.write(socksReply("connected"));

@@ -1,5 +1,4 @@
 import { writeFileSync } from "node:fs";
-import * as path from "node:path";
 import { isIPv4 } from "node:net";
 import { listNetworks } from "../../engine/docker-queries";
 import { httpGet } from "../../engine/http-get";
@@ -8,7 +7,6 @@ import { engineProblem, forwardingProblem } from "../../ssh/forwarding";
 import type { SshLink } from "../../ssh/link";
 import { overlaps, type UsedRange } from "../../model/subnet-choice";
 import { routesOf } from "../../system/routes";
-import { sshTunnels } from "../../ssh/tunnels";
 
 /** How long a machine that seems lost may take to prove otherwise. ssh gives up on a silent host sooner. */
 const answerSeconds = 45;
@@ -39,17 +37,15 @@ export class MachineConnection implements AsyncDisposable {
    */
   static async over(link: SshLink, about: Omit<RemoteMachine, "login">): Promise<MachineConnection> {
     try {
-      const [problem, refusal, network, proxy] = await Promise.all([
+      const [problem, refusal, network] = await Promise.all([
         engineProblem(link),
         // Nothing listens on the discard port, so the answer comes at once.
         forwardingProblem(link, "127.0.0.1", 9),
         link.shell(networkScript, { timeout: 60 }),
-        sshTunnels(link).proxy(),
       ]);
       const obstacle = refusal ?? problem;
       if (obstacle !== undefined) throw obstacle;
-      const folder = path.dirname(link.engineSocket);
-      const machine = { ...about, login: link.host.login, folder, proxyPort: Number(proxy.split(":")[1]) };
+      const machine = { ...about, login: link.host.login, ...link.sockets };
       const ranges = await withoutDockerNetworks(rangesIn(network.stdout), link.engine);
       writeFileSync(machineFile(machine, "ranges"), JSON.stringify(ranges));
       return new MachineConnection(machine, link);

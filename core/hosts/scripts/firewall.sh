@@ -7,6 +7,8 @@ set -eu
 PATH="/usr/sbin:/sbin:$PATH"
 folder=/etc/mesos-matrix/$MM_CHAIN
 unit=mesos-matrix-$MM_CHAIN.service
+# Mesos' Docker containerizer kills unknown containers whose names begin with `mesos-`.
+keeper=firewall.$MM_CHAIN
 
 fail() {
   echo "$MM_HOST: $1" >&2
@@ -46,10 +48,13 @@ with_port() {
 
 # Docker starts containers again when the machine boots: the rules must be there before it.
 outlive_reboot() {
-  [ -d /run/systemd/system ] || return 0
   mkdir -p "$folder"
   printf '%s\n' "$1" >"$folder/rules.v4"
   printf '%s\n' "$2" >"$folder/rules.v6"
+  if [ -d /run/systemd/system ]; then add_unit; else add_keeper; fi
+}
+
+add_unit() {
   cat >"/etc/systemd/system/$unit" <<UNIT
 [Unit]
 Description=Closes the ports of the mesos-matrix cluster $MM_CHAIN
@@ -71,7 +76,34 @@ UNIT
   systemctl enable --quiet "$unit"
 }
 
+# Without systemd, only Docker is sure to start something at boot. So a container loads the rules, with the host's programs.
+add_keeper() {
+  docker start "$keeper" >/dev/null 2>&1 && return 0
+  remove_keeper
+  set --
+  for shared in /usr /bin /sbin /lib /lib64 /etc/alternatives /run "$folder"; do
+    [ ! -d "$shared" ] || set -- "$@" "--mount=type=bind,readonly,source=$shared,target=$shared"
+  done
+  image=$(head -c 1024 /dev/zero | docker import -) &&
+    docker run --detach --name "$keeper" --restart always --log-driver none --read-only "$@" \
+      --network host --userns host --security-opt label=disable --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW \
+      "$image" /bin/sh -c '
+        load() { "$1" -w -t mangle -C PREROUTING -j "$3" || "$1-restore" -w --noflush "$2"; }
+        load iptables "$0/rules.v4" "$1"
+        load ip6tables "$0/rules.v6" "$1"
+        trap exit TERM
+        while :; do sleep 86400 & wait; done' "$folder" "$MM_CHAIN-bar" >/dev/null && return 0
+  fail "this machine has no systemd, and the container that would close the cluster's ports after a reboot did not start; repair Docker there, or write firewall: unmanaged"
+}
+
+remove_keeper() {
+  image=$(docker container inspect --format '{{.Image}}' "$keeper" 2>/dev/null) || return 0
+  # A keeper that a broken engine cannot remove has no rules left to load.
+  { docker rm --force "$keeper" && docker rmi "$image"; } >/dev/null || true
+}
+
 forget_reboot() {
+  remove_keeper
   [ -e "/etc/systemd/system/$unit" ] || return 0
   systemctl disable --quiet "$unit"
   rm "/etc/systemd/system/$unit"

@@ -22,7 +22,7 @@ const engines = [
 ];
 const hosts = [
   named(
-    "host spread-hosts port-notices healthy-cluster ssh- shared-logins login-keys prepared-hosts replaced-machine",
+    "host spread-hosts port-notices healthy-cluster ssh- shared-logins login-keys prepared-hosts replaced-machine neighbours",
   ),
   "gcp",
 ];
@@ -125,6 +125,7 @@ const subjects = {
   "core/drills/": drills,
   "core/config/stack/": [named("stack-config")],
   "core/engine/docker": engines,
+  "core/engine/network-guard": [named("neighbours")],
   "core/engine/podman": ["podman"],
   "core/connection/relay/": [named("relay other-network")],
   "core/ssh/": hosts,

@@ -131,7 +131,7 @@ export const keySentences: Readonly<Record<string, string>> = {
   "Whether to install missing software, such as Docker":
     "Installs software that a host lacks, such as Docker.",
   "The hosts' firewall":
-    "With `managed`, only the cluster's hosts can reach its ports, and `strict` also closes your apps' service ports. `unmanaged` adds no rules.",
+    "With `strict`, only the cluster's hosts can reach its ports, and `managed` opens your apps' service ports to everyone. `unmanaged` adds no rules.",
   "Whether an update may move masters and ZooKeeper servers off a host that has a majority of them":
     "Lets an update move masters and ZooKeeper servers off a host that has a majority of them.",
 

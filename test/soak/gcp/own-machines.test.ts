@@ -72,7 +72,13 @@ describe("examples/own-machines", () => {
       );
       const machines = [...project.machines.values()].toSorted((a, b) => a.name.localeCompare(b.name));
       const roles = machines.map(({ host }) =>
-        host.must("docker", "ps", "--format", '{{.Label "mesos-matrix.role"}}'),
+        host.must(
+          "docker",
+          "ps",
+          "--filter=label=mesos-matrix.node",
+          "--format",
+          '{{.Label "mesos-matrix.role"}}',
+        ),
       );
       assert.deepEqual(
         (await Promise.all(roles)).map((text) => text.trim().split("\n").sort()),

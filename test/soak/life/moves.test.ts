@@ -36,7 +36,17 @@ needsLab.describe("changes to the hosts of a secured cluster with a container", 
     assert.deepEqual(await everythingIn(lab), before);
   };
   const nodesOn = async (n: number): Promise<string[]> =>
-    (await lab.host(n).must("docker", "ps", "--format", '{{.Label "mesos-matrix.node"}}'))
+    (
+      await lab
+        .host(n)
+        .must(
+          "docker",
+          "ps",
+          "--filter=label=mesos-matrix.node",
+          "--format",
+          '{{.Label "mesos-matrix.node"}}',
+        )
+    )
       .trim()
       .split("\n")
       .sort();

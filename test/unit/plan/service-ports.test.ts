@@ -43,6 +43,10 @@ describe("the service ports of apps", () => {
       assert.deepEqual(openPortsOf(planOf(target)).lines, [], target);
   });
 
+  it("are closed by default", () => {
+    assert.deepEqual(open(planOf("{ kind: ssh, hosts: [192.0.2.1] }")), []);
+  });
+
   it("are closed by firewall: strict, on the load balancer's host only", () => {
     const plan = planOf(ssh("strict"));
     const { host } = plan.containers.find(({ role }) => role === "load-balancer")!;

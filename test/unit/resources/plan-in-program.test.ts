@@ -268,6 +268,7 @@ describe("planning in a Pulumi program", () => {
     ];
     const { log } = await inProgram({
       ...onHost,
+      target: { ...onHost.target, firewall: "managed" },
       apps,
       loadBalancer: { image: "haproxy" },
       masters: { env: { MESOS_TYPO: "1" } },

@@ -115,7 +115,7 @@ const scenes: Readonly<
   "firewall-unmanaged": {
     speaks: { spec: clusterSpec({ target: sshTarget({ firewall: false }) }) },
     at: "target.firewall",
-    remedy: /firewall: managed/,
+    remedy: /firewall: strict/,
     silent: [{ spec: clusterSpec({ target: sshTarget() }) }, { spec: clusterSpec() }],
   },
   "container-ports-open": {
