@@ -1,7 +1,7 @@
 import { withImpact } from "../../core/update/losses/impacts";
 import type { Change, ResourceOperation } from "../../core/model/changes";
 import type { ContainerPlan } from "../../core/model/plan";
-import { onlyPathChanged, onlyTransportChanged } from "./harmless-updates";
+import { onlyPathChanged, onlyScriptChanged, onlyTransportChanged } from "./harmless-updates";
 import type { PulumiOperation } from "./pulumi";
 import { capitalized } from "../../core/base/text";
 import { idOf } from "../../core/inventory/resource-ids";
@@ -49,7 +49,7 @@ export function compareWithPulumi(
   for (const [id, found] of theirs) {
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
-    if (onlyTransportChanged(found, pulumi)) continue;
+    if (onlyScriptChanged(found) || onlyTransportChanged(found, pulumi)) continue;
     if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi, ours, circumstances)) continue;
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
     if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;

@@ -18,6 +18,15 @@ export function onlyPathChanged({ operation, properties }: Step): boolean {
 }
 
 /**
+ * Whether an update only loads a host's firewall rules with this release's script. The rules come from the plan, so a
+ * preview shows a change to them by itself.
+ */
+export function onlyScriptChanged({ type, name, operation, properties }: Step): boolean {
+  const isFirewall = type === "command:local:Command" && name.endsWith("-firewall");
+  return isFirewall && operation === "update" && properties.join() === "stdin";
+}
+
+/**
  * Whether an operation changes only how Pulumi reaches a host: the path of a helper in the provider's ssh options, or a
  * setup script that moves from an earlier release's remote command to a local one. A changed login shows in the plan.
  */

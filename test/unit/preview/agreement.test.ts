@@ -20,6 +20,21 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     assert.deepEqual(unexplained("interpreter", "stdin"), { more: [], disagreements: [] });
   });
 
+  it("ignores a newer script for the same firewall rules, but no other script", () => {
+    const changes = ["firewall", "prepare"].map((script) => {
+      const name = `h1@192.0.2.1-${script}`;
+      const found = {
+        kind: undefined,
+        type: "command:local:Command",
+        name,
+        operation: "update",
+        properties: ["stdin"],
+      } as const;
+      return compareWithPulumi([], [found], { after: [], unknown: [], running: new Map() }).more.length;
+    });
+    assert.deepEqual(changes, [0, 1]);
+  });
+
   it("reports a change that Pulumi would make but that was not predicted", () => {
     const { disagreements } = unexplained("stdin");
     assert.match(disagreements.join(), /update the readiness ready for stdin, and nothing/);
