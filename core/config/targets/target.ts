@@ -88,13 +88,15 @@ export function targetFaults(view: View): Fault[] {
 export function hostConflicts(target: View): Fault[] {
   const hosts = listedHosts(target);
   const pathOf = (i: number): Fault["path"] => [...target.toDocument(["hosts"]), i];
-  const twice = (what: string, of: (host: SshHostSpec) => string): Fault[] =>
-    hosts.flatMap(({ spec }, i) => {
-      const first = hosts.findIndex((other) => of(other.spec) === of(spec));
+  const twice = (what: string, of: (host: SshHostSpec) => string): Fault[] => {
+    const firsts = new Map<string, number>();
+    return hosts.flatMap(({ spec }, i) => {
+      const first = firsts.getOrInsert(of(spec), i);
       if (first === i) return [];
       const message = `hosts[${first}] and hosts[${i}] have the same ${what}, ${show(of(spec))}`;
       return [{ path: pathOf(i), at: "value" as const, message, remedy: `give every host its own ${what}` }];
     });
+  };
   return [
     ...hosts.flatMap(({ input }, i) => contradictions(input, pathOf(i))),
     ...twice("name", ({ name }) => name),
