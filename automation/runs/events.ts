@@ -59,14 +59,21 @@ export type RunEvent =
   | { readonly kind: "images"; readonly text: string }
   /** A cell's last attempt has its verdict. `finished` follows, and has the last word. */
   | { readonly kind: "judged"; readonly result: ShownVerdict }
-  /** A cell has lost its machine, and will start again. That attempt does not count. */
-  | { readonly kind: "lost"; readonly cell: string; readonly machine: string }
+  /** A cell's machine has failed, so the cell will start again. That attempt does not count. */
+  | {
+      readonly kind: "lost";
+      readonly cell: string;
+      readonly machine: string;
+      readonly problem?: string | undefined;
+    }
   /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
   | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };
 
 /** Says that a cell starts again because of its machine. */
-export function lostLine({ cell, machine }: RunEvent & { kind: "lost" }): string {
-  return `${cell}: lost with ${machine}, and will start again`;
+export function lostLine({ cell, machine, problem }: RunEvent & { kind: "lost" }): string {
+  return problem === undefined
+    ? `${cell}: lost with ${machine}, and will start again`
+    : `${cell}: will start again, because ${problem}`;
 }
 
 /** Displays a run on standard error. */

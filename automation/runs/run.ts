@@ -57,8 +57,9 @@ async function prepareAndRun(opened: Run): Promise<void> {
     const baselines = await runBaselines(run);
     await runCells(run, cellsToRun(run, baselines));
     noteIgnoredKeys(run);
+    noteMissingAddress(run);
   } finally {
-    await tidyUp(run).finally(() => run.remote?.close());
+    await tidyUp(run).finally(() => (run.remote ?? run.hosts)?.close());
   }
 }
 
@@ -123,7 +124,8 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
           );
         return attemptCell(here, cell, number, turn);
       }),
-    onLost: ({ displayName }, machine) => run.emit({ kind: "lost", cell: displayName, machine }),
+    onLost: ({ displayName: cell }, { lostMachine: machine, problem }) =>
+      run.emit({ kind: "lost", cell, machine, problem: problem && run.filter.sentence(problem) }),
     onVerdict: (result) => run.emit({ kind: "judged", result }),
     onResult: (result, { cell }) => {
       const { judged, untested } = record.add(withBaseline(result, cell, run));
@@ -163,7 +165,7 @@ function chooseNext(
  * the resets of the warm clusters, which must not happen beside a drill.
  */
 async function tidyUp(run: PreparedRun): Promise<void> {
-  await run.remote?.stopJoining();
+  await (run.remote ?? run.hosts)?.stopJoining();
   const closing = preparedEngines(run).map(async ({ shared, images, warm }) => {
     run.record.leave(await shared.close());
     await images.close();
@@ -189,6 +191,21 @@ async function removePools({ cloud, record, options, note }: Run): Promise<void>
 function noteIgnoredKeys({ cells, record, note }: PreparedRun): void {
   if (!record.results().some(({ verdict }) => ["failed", "not-ready"].includes(verdict))) return;
   for (const text of new Set(cells.flatMap(({ cell }) => ignoredKeyNotes(cell.cluster)))) note(text);
+}
+
+/** We cannot see which variables a test reads, so this follows any failure on a machine that cannot connect back. */
+function noteMissingAddress({ remote, test, record, note }: PreparedRun): void {
+  if (test.image !== undefined || test.service !== undefined) return;
+  const failedOn = new Set(
+    record.results().flatMap((one) => (one.verdict === "failed" ? [one.machine] : [])),
+  );
+  const cutOff = remote?.all.find(
+    ({ name, connection }) => failedOn.has(name) && connection.machine.callerIp === "",
+  );
+  if (cutOff !== undefined)
+    note(
+      `${cutOff.name} cannot connect to this machine, so the test's MESOS_MATRIX_HOST_IP was empty\nif the test needs it, set test.image, so that the test runs beside its cluster`,
+    );
 }
 
 function noteLimits({ test, room, sharedFolders, note }: PreparedRun, cells: number): void {

@@ -12,7 +12,10 @@ import { requireKnown } from "../pulumi/stack-state";
 const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loose()).min(1);
 
 /** Returns a target's hosts. Those of a pool are read from its stack, unless a cell has already chosen among them. */
-export async function listedHosts({ hosts, hostsFrom }: SshTarget): Promise<readonly SshHostSpec[]> {
+export async function listedHosts({
+  hosts,
+  hostsFrom,
+}: Pick<SshTarget, "hosts" | "hostsFrom">): Promise<readonly SshHostSpec[]> {
   return hostsFrom === undefined || hosts.length > 0 ? hosts : poolHosts(hostsFrom);
 }
 

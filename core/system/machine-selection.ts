@@ -19,6 +19,8 @@ export interface ConnectedMachine extends RemoteMachine {
   readonly folder: string;
   /** The control socket of the login's ssh. */
   readonly control: string;
+  /** The address at which it reaches this machine. Empty if it has no route back. */
+  readonly callerIp?: string;
 }
 
 /** The socket of the machine's engine, and the list of its address ranges. */

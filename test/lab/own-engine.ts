@@ -1,6 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -65,6 +65,14 @@ export class OwnEngine {
   async startDocker(): Promise<void> {
     await this.#send("start");
     if (!(await this.#becomesReady())) throw new Error("the engine did not start again");
+  }
+
+  /** Stops Docker's daemon as a stalled disk would: it accepts connections, but never answers. */
+  freezeDocker(): void {
+    const childOf = (pid: string): string => readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim();
+    const daemon = Number(childOf(childOf(String(this.holder.pid))));
+    if (!(daemon > 1)) throw new Error("the engine is not running");
+    process.kill(daemon, "SIGSTOP");
   }
 
   async #send(command: "stop" | "start"): Promise<void> {

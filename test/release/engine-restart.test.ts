@@ -58,7 +58,10 @@ needsLab.describe("mesos-matrix run during a Docker engine restart", function ()
       report.cells.map(({ verdict }) => verdict),
       ["passed", "passed"],
     );
-    assert.match(stderr, /^mesos=1\.7\.3: lost with h1, and will start again$/m);
+    assert.match(
+      stderr,
+      /^mesos=1\.7\.3: (?:lost with h1, and will start again|will start again, because h1 )/m,
+    );
     const label = `label=mesos-matrix.run=${report.run}`;
     assert.equal(await host.must("docker", "ps", "--all", "--quiet", "--filter", label), "");
     assert.equal(await host.must("docker", "volume", "ls", "--quiet", "--filter", label), "");

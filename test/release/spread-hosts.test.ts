@@ -82,7 +82,7 @@ needsLab.describe("clusters that share ssh hosts", function () {
       cells.map(({ verdict, machine, attempts }) => ({ verdict, machine, attempts })),
       Array(2).fill({ verdict: "passed", machine: "h2", attempts: [] }),
     );
-    assert.equal(stderr.match(/the run goes on without host h1/g)?.length, 1, stderr);
+    assert.equal(stderr.match(/^h1 is lost: /gm)?.length, 1, stderr);
     assert.doesNotMatch(stderr, /could not be removed|host is back|error/);
     assert.equal(await traces(2), "");
 

@@ -52,4 +52,24 @@ needsLab.describe("a Docker engine that stops under a run", function () {
     assert.match(second?.reason ?? "", /^the Docker engine stopped [^]* mesos-matrix down \S+$/);
     assert.doesNotMatch(stdout + stderr, /ended unexpectedly|DockerError/);
   });
+
+  it("does not hang the run if it freezes while a cluster is created", async () => {
+    await using engine = await OwnEngine.start();
+    using scratch = new Scratch();
+    const test = { record: false, framework: false };
+    const file = scratch.file(
+      "m.yaml",
+      matrixFile({ command: ["true"], cluster: { readyTimeout: "1m" }, test }),
+    );
+    const running = engine.cli(["run", file, "--out", scratch.path, "--json"], { seconds: 550 });
+    await engine.run([
+      "sh",
+      "-c",
+      "until docker ps -aq --filter label=mesos-matrix.node | grep -q .; do sleep 0.1; done",
+    ]);
+    engine.freezeDocker();
+    const { code, stdout, stderr } = await running;
+    assert.equal(code, 3, stderr + stdout);
+    assert.match(reportOf(stdout).cells[0]!.reason, /^the Docker engine stopped [^]* mesos-matrix down \S+$/);
+  });
 });

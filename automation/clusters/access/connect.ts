@@ -76,7 +76,10 @@ export async function reachCluster<T>(
     const lost = dialer.ended.then(() => machine?.name ?? "the relay");
     const endpoints = await throughTunnels(plan, own, () => tunnels, tunnels);
     // The network's gateway is the other machine, and not this one.
-    return await workThrough(machine === undefined ? endpoints : { ...endpoints, hostIp: "" }, lost);
+    return await workThrough(
+      machine === undefined ? endpoints : { ...endpoints, hostIp: machine.callerIp ?? "" },
+      lost,
+    );
   } finally {
     await tunnels.close();
   }

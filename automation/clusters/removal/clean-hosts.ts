@@ -1,6 +1,7 @@
 import { asRoot, script } from "../../../core/hosts/script";
 import { withLinks } from "../../../core/connection/host-links";
 import { HostError } from "../../../core/ssh/link";
+import type { Reachable } from "../../../core/ssh/login";
 import { chainOf } from "../../../core/placement/firewall";
 import { withStdin } from "../../../core/base/shell";
 import { onHosts, type UnreachableHost } from "../../../core/inventory/all-engines";
@@ -30,6 +31,21 @@ export async function removeEverywhere(
     left: [...failures, ...unreachable.map(unreachableText)],
     cleared: found.flatMap(({ host, left }) => (host !== undefined && left.length === 0 ? host : [])),
   };
+}
+
+/**
+ * Removes a cluster that a run has abandoned from a host that has come back.
+ * @throws HostError if something is left
+ */
+export async function removeAbandonedFrom(
+  host: Reachable,
+  { cluster, tag }: { readonly cluster: string; readonly tag: string },
+  warn: (text: string) => void,
+): Promise<void> {
+  const hosts = [{ ...host, kind: "ssh" as const, ip: host.login.address }];
+  const { left } = await removeEverywhere(cluster, undefined, hosts, false);
+  if (left.length > 0) throw new HostError(`could not be removed: ${left.join(", ")}`);
+  await undoHostSetup(tag, hosts, warn);
 }
 
 export function unreachableText({ host: { key }, why, lacksKey }: UnreachableHost): string {

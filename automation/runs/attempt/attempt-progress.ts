@@ -3,6 +3,7 @@ import type { Phase, Progress } from "../../worker/protocol";
 import { redactProgress } from "../results/redact-results";
 import type { CellStage } from "../scheduling/next-step";
 import type { RunOnEngine } from "./context";
+import type { Lease } from "./lease";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
 
@@ -24,8 +25,9 @@ const stages: Readonly<Record<Phase, CellStage>> = {
 /** Passes an attempt's progress on to the scheduler and the run's observers. Its phase decides what may stop it. */
 export function followAttempt(
   run: RunOnEngine,
-  { about, displayName, overlap, source }: QueuedMatrixCell,
+  { displayName, overlap, source }: QueuedMatrixCell,
   turn: Turn,
+  lease: Lease,
 ): AttemptProgress {
   const { warm, options } = run;
   const stop = new AbortController();
@@ -44,6 +46,7 @@ export function followAttempt(
     signal: AbortSignal.any([options.signal, stop.signal]),
     onProgress: (news) => {
       turn.enter(stages[news.phase]);
+      lease.enter(news.phase);
       if (news.phase === "turn") stopOn(turn.skipped);
       if (news.phase === "test" && !isTesting) {
         isTesting = true;
@@ -54,7 +57,7 @@ export function followAttempt(
         if (needsSpare && !options.signal.aborted) run.workers.addSpare(turn.queued(), run.room.slots);
       }
       const shown = redactProgress(news, run.filter);
-      const machine = run.machine?.name ?? run.targetHosts.namesOf(about.name);
+      const machine = lease.name;
       if (shown.warning === true) run.note(`${displayName}: ${shown.text}`);
       else
         run.emit({

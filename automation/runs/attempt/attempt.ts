@@ -6,7 +6,6 @@ import { aborted } from "../../../core/base/wait";
 import { errorMessage } from "../../../core/base/errors";
 import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { LABEL } from "../../../core/model/labels";
-import { removeCluster } from "../../clusters/removal/remove-cluster";
 import { listenToEngine } from "../../observation/evidence/engine-events";
 import type { CellResult } from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
@@ -24,8 +23,13 @@ import { clusterFields, type Ended, resultOf } from "./attempt-result";
 import { planOrCheckOut, type AttemptCluster } from "./cluster";
 import { type Attempt, reportProgress, type RunOnEngine } from "./context";
 import { jobOf, policyOf } from "./job";
+import { removeInWorker } from "./removal";
 import { cellSetup } from "./setup";
-import { VerdictCheck } from "./lost-machine";
+import { Lease } from "./lease";
+import { ifCounts, settleLease } from "./setback";
+import { StallWatch } from "./stall";
+import { leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
+import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { isPass, type Judged } from "../../report/judged-cell";
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
@@ -38,7 +42,8 @@ export async function attemptCell(
   if (number > 1) run.emit({ kind: "retry", cell: queued.displayName, attempt: number });
   const folder = path.join(run.record.out, queued.about.name);
   const timeline = new CellTimeline(steadyClock);
-  using followed = followAttempt(run, queued, turn);
+  const lease = new Lease(run.remote ?? run.hosts, queued, run.options.signal);
+  using followed = followAttempt(run, queued, turn, lease);
   const { signal, onProgress } = followed;
   const attempt = {
     ...queued,
@@ -46,6 +51,7 @@ export async function attemptCell(
     run,
     number,
     turn,
+    lease,
     folder,
     timeline,
     signal,
@@ -73,72 +79,50 @@ function withEngineWarnings(
   return reviewed === undefined ? cell : { ...cell, warnings: reviewed.warnings };
 }
 
-/** Runs the cell on one cluster, and checks that a lost machine is not the cause of its verdict. */
+/** Plans the cell's cluster, has a worker run the cell, and checks that no machine is the cause of its verdict. */
 async function planAndRun(attempt: Attempt): Promise<Ended | LostAttempt> {
-  const { machine } = attempt.run;
-  const check = new VerdictCheck(machine?.connection);
-  const ended = await runOnCluster(attempt, check);
-  if (machine === undefined || "lostMachine" in ended) return ended;
-  const { outcome, checkout } = ended;
-  const counts = await check.counts(outcome.judged);
-  if (outcome.left.length > 0) await machine.connection.answers();
-  if (!machine.connection.lost.aborted) return ended;
-  await machine.abandon(checkout?.change.after.spec.name ?? attempt.about.name);
-  if (!counts || outcome.judged.verdict === "interrupted") return { lostMachine: machine.name };
-  return { ...ended, outcome: { ...outcome, kept: false, left: [], engineStop: undefined } };
-}
-
-/** Plans the cell's cluster, and has a worker run the cell. */
-async function runOnCluster(attempt: Attempt, check: VerdictCheck): Promise<Ended | LostAttempt> {
-  const { run, cell, about } = attempt;
+  const { run, cell, about, lease } = attempt;
   const images = run.images.images.get(attempt.source);
   if (typeof images !== "object") throw new Error(`${about.displayName} is to start without images`);
+  lease.take(run.machine === undefined ? [] : [run.machine]);
   let cluster: AttemptCluster;
   try {
     run.filter.declare(cellSecrets(cell.cluster, run.test)).publish([about.name, about.displayName]);
     cluster = await planOrCheckOut(attempt, images);
   } catch (error) {
-    return { outcome: notStarted(attempt, error), checkout: undefined, images: [] };
+    const outcome = await settleLease(attempt, notStarted(attempt, error), undefined);
+    return "lostMachine" in outcome ? outcome : { outcome, checkout: undefined, images: [] };
   }
   const { change, checkout } = cluster;
-  await using stay = cluster.stay;
+  await using _stay = cluster.stay;
   // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
   // because a warm cluster is labelled with a different run id.
   const label = `${LABEL.cluster}=${change.after.spec.name}`;
   const engine = run.warm && listenToEngine(label, run.record.out, () => about.name);
-  const outcome = await runInWorker(attempt, cluster, check).catch((error: unknown) =>
-    notStarted(attempt, error),
-  );
+  const ofWorker = await runInWorker(attempt, cluster).catch((error: unknown) => notStarted(attempt, error));
   engine?.stop();
-  checkout?.end(outcome);
-  const used = { checkout, images: cellImages(change.after), setup: cellSetup(change.after, run.test) };
-  if (stay === undefined) return { ...used, outcome };
-  const { lostHostOf } = await import("./lost-host.js");
-  const after = await lostHostOf(attempt, change.after, outcome);
-  return "lostMachine" in after
-    ? after
-    : { ...used, outcome: after, hosts: run.targetHosts.namesOf(about.name) };
+  checkout?.end(ofWorker);
+  const outcome = await settleLease(attempt, ofWorker, change.after);
+  if ("lostMachine" in outcome) return outcome;
+  const setup = cellSetup(change.after, run.test);
+  return { outcome, checkout, images: cellImages(change.after), setup, hosts: lease.name };
 }
 
 /** Sends the job to a worker, and passes the worker's news on to the run. */
-async function runInWorker(
-  attempt: Attempt,
-  cluster: AttemptCluster,
-  check: VerdictCheck,
-): Promise<CellOutcome> {
-  const { run, turn, timeline, signal, displayName } = attempt;
-  const { spec } = cluster.change.after;
+async function runInWorker(attempt: Attempt, cluster: AttemptCluster): Promise<CellOutcome> {
+  const { run, turn, timeline, signal, displayName, lease } = attempt;
+  const { spec, plan } = cluster.change.after;
   run.filter.declare(generatedSecrets(spec));
   const job = await jobOf(attempt, cluster);
   const log = path.join(job.out, "cell.log");
   mkdirSync(job.out, { recursive: true });
+  const { lost } = lease;
+  lost.throwIfAborted();
+  await using stall = new StallWatch(attempt, plan);
   const onProgress = (news: Progress): void => {
+    stall.onProgress(news.phase);
     timeline.progress(news.phase, news.text);
     attempt.onProgress(news);
-  };
-  const ifCounts = (judged: Judged, act: () => void): void => {
-    // On the hosts of a target, an error may be due to a lost one, which shows only after the removal.
-    if (cluster.stay === undefined || judged.verdict !== "error") check.ifCounts(judged, act);
   };
   let announced: Judged | undefined;
   let beforeRemoval: JudgedAttempt | undefined;
@@ -151,32 +135,41 @@ async function runInWorker(
       const about = {
         displayName,
         seconds: timeline.soFar().seconds,
-        ...clusterFields(run, { checkout: cluster.checkout, hosts: run.targetHosts.namesOf(spec.name) }),
+        ...clusterFields(run, { checkout: cluster.checkout, hosts: lease.name }),
       };
-      ifCounts(verdict, () => turn.announce(redactResult({ ...verdict, ...about }, run.filter)));
+      ifCounts(lease, verdict, () => turn.announce(redactResult({ ...verdict, ...about }, run.filter)));
     },
     onTurnEnd: (ended) => {
       beforeRemoval = ended;
       // End this test's daemons, such as Gradle's, now, because the next test may start at once.
       if (run.warm === undefined) endFinishedDaemons(run, spec.name);
-      ifCounts(ended.judged, () => turn.end(ended.judged));
+      ifCounts(lease, ended.judged, () => turn.end(ended.judged));
     },
   });
-  const lost = run.machine?.connection.lost;
-  const giveUp = AbortSignal.any([run.options.giveUp, ...(lost === undefined ? [] : [lost])]);
+  const giveUp = AbortSignal.any([run.options.giveUp, lost, stall.hung]);
   const end = await withSignalForwarding(worker, { signal, giveUp });
   if ("answer" in end) return end.answer;
-  if (lost?.aborted === true && beforeRemoval !== undefined)
-    return { ...beforeRemoval, kept: false, left: [] };
+  if (stall.hung.aborted) {
+    endLeftoverProcesses(plan.cluster);
+    const engineStop = { kind: "stopped" } as const;
+    const facts = {
+      up: { kind: "error", message: end.died },
+      engineStop,
+      interrupted: signal.aborted,
+    } as const;
+    const left = [leftOnStoppedEngine(plan.cluster)];
+    return { ...(beforeRemoval ?? outcomeOf(facts, job.policy)), kept: false, left, engineStop };
+  }
+  if (lost.aborted && beforeRemoval !== undefined) return { ...beforeRemoval, kept: false, left: [] };
   // A verdict stands if only its logs were lost. Running the cell again could hide a failure.
-  if (lost?.aborted === true && announced !== undefined) {
+  if (lost.aborted && announced !== undefined) {
     const reason = isPass(announced)
       ? announced.reason
       : `${announced.reason}\nits logs were lost with its machine`;
     return { ...notStarted(attempt, lost.reason), judged: { ...announced, reason } };
   }
   const { finishForWorker } = await import("./dead-worker.js");
-  return finishForWorker(attempt, job, { ...end, log, beforeRemoval });
+  return await finishForWorker(attempt, job, { ...end, log, beforeRemoval });
 }
 
 function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
@@ -189,21 +182,11 @@ function notStarted({ run, signal }: Attempt, error: unknown): CellOutcome {
  * early, so it is not judged: the cell starts again in its turn, unless it is skipped.
  */
 async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | LostAttempt> {
-  const { run, turn, about, folder } = attempt;
+  const { turn, about, folder } = attempt;
   const { judged, left } = first.outcome;
-  const { machine } = run;
-  // A lost machine gives no more turns.
-  const decided = AbortSignal.any([
-    turn.given,
-    turn.skipped,
-    ...(machine === undefined ? [] : [machine.connection.lost]),
-  ]);
+  const decided = AbortSignal.any([turn.given, turn.skipped]);
   if (!decided.aborted) reportProgress(attempt, "turn", "");
   await aborted(decided);
-  if (machine?.connection.lost.aborted === true) {
-    await machine.abandon(about.name);
-    return { lostMachine: machine.name };
-  }
   if (turn.skipped.aborted) {
     const skipped = { judged: turn.skipped.reason as Judged, evidence: undefined, interrupted: false };
     return { ...first, outcome: { ...first.outcome, ...skipped }, images: [] };
@@ -212,7 +195,7 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | L
   const why = `the cluster that started ahead of its turn was replaced: ${judged.reason.split("\n")[0] ?? ""}`;
   reportProgress(attempt, "create", why);
   // Retry a failed removal. Whatever still remains is reported with the new cluster, which has the same name.
-  if (left.length > 0 && first.checkout === undefined) await removeCluster(about.name).catch(() => undefined);
+  if (left.length > 0 && first.checkout === undefined) await removeInWorker(attempt.run, about.name);
   // The first cluster's logs and events would pass for evidence about the second.
   rmSync(folder, { recursive: true, force: true });
   const second = await planAndRun({ ...attempt, turn: { ...turn, isAhead: false } });

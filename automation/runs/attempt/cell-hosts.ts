@@ -12,14 +12,11 @@ import {
 } from "../../../core/placement/port-claims";
 import { overlap } from "../../../core/model/spec/port-ranges";
 import { taskBlocks } from "../../../core/placement/ports";
+import { bestFirst, type MachineStanding } from "../scheduling/placement";
 
 /** A host that answers. */
-export interface CandidateHost {
+export interface CandidateHost extends MachineStanding {
   readonly host: SshHostSpec;
-  /** The number of nodes that it runs for each of its processors. */
-  readonly load: number;
-  /** Set if an earlier attempt ran there. A failure on another host as well shows that the host is not to blame. */
-  readonly wasTried?: boolean;
   readonly held: readonly HeldPorts[];
 }
 
@@ -37,9 +34,7 @@ export type HostChoice = { readonly chosen: readonly CellHost[] } | { readonly c
  * @param candidates hosts that can hold the cell
  */
 export function chooseHosts(spec: ClusterSpec, candidates: readonly CandidateHost[]): HostChoice {
-  const inOrder = candidates.toSorted(
-    (a, b) => Number(a.wasTried === true) - Number(b.wasTried === true) || a.load - b.load,
-  );
+  const inOrder = bestFirst(candidates);
   // If the hosts have different roles, their order also decides which nodes end up together.
   const layouts = inOrder.map((_, i) =>
     nodesPerHost(

@@ -5,6 +5,7 @@ import type { QueuedMatrixCell } from "../scheduling/queued-cells";
 import type { Turn } from "../scheduling/schedule";
 import type { PreparedEngine } from "../prepare/prepare-engine";
 import type { PreparedMachine } from "../machines/prepare-machine";
+import type { Lease } from "./lease";
 
 /** A run, with the images and clusters of the engine on which a cell runs. */
 export interface RunOnEngine extends PreparedRun, PreparedEngine {
@@ -26,6 +27,7 @@ export interface Attempt extends QueuedMatrixCell {
   /** Counted from 1. */
   readonly number: number;
   readonly turn: Turn;
+  readonly lease: Lease;
   /** The folder for the cell's evidence. */
   readonly folder: string;
   readonly timeline: CellTimeline;

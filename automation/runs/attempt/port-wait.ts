@@ -8,6 +8,8 @@ import { readRecord } from "../../../core/records/cluster-record";
 import { chooseHosts } from "./cell-hosts";
 import { type Clash, clashRemedy, clashText, type HeldPorts } from "../../../core/placement/port-claims";
 import { livenessOf } from "../../../core/system/process-name";
+import type { LeasePool } from "../machines/lease-pool";
+import type { TargetHost } from "../machines/target-hosts";
 import { type Attempt, reportProgress } from "./context";
 import { taskBlocks } from "../../../core/placement/ports";
 
@@ -26,7 +28,10 @@ export class PortWait {
   readonly #suspects = new Set<string>();
   readonly #firstSeen = new Map<string, number>();
 
-  constructor(private readonly attempt: Attempt) {}
+  constructor(
+    private readonly attempt: Attempt,
+    private readonly pool: LeasePool<TargetHost>,
+  ) {}
 
   heldOn({ name }: SshHostSpec): readonly HeldPorts[] {
     return this.#held.get(name) ?? [];
@@ -67,13 +72,13 @@ export class PortWait {
     // A log without a terminal shows a phase's text only after half a minute.
     if (!this.attempt.timeline.has("turn")) run.note(`${cell.displayName} waits, because ${text}`);
     reportProgress(this.attempt, "turn", text);
-    await run.targetHosts.waitForVacancy(recheckSeconds, signal);
+    await this.pool.waitForChange(recheckSeconds, signal);
   }
 
   /** @param node one of the cluster's containers. Without any, it has only a reservation so far. */
   #whyStaying(name: string, node: HostedNode | undefined): string | undefined {
     const { run, cell } = this.attempt;
-    if (run.targetHosts.isRunning(name)) return undefined;
+    if (this.pool.all.some(({ nodes }) => nodes.has(name))) return undefined;
     const remove = `remove it with: ${advise("down", { name, kind: "temporary" })}`;
     if (node !== undefined) {
       if (node.owner === undefined) return `${name} is a lasting cluster; add a host for the cells`;

@@ -1,19 +1,21 @@
-// Plans a cell whose `cluster.target` has ssh hosts, on those of them that answer, are least loaded, and have its ports free.
+// Plans a cell whose `cluster.target` has ssh hosts, on those of them that work, are least loaded, and have its ports free.
+import { sum } from "../../../core/base/collections";
+import { PreconditionError } from "../../../core/base/errors";
+import { list } from "../../../core/base/text";
 import { allWhenSettled } from "../../../core/base/wait";
-import type { ClusterSpec, SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
-import { isPrecondition } from "../../../core/connection/failure";
-import { listedHosts } from "../../../core/hosts/hosts-of-stack";
+import type { ClusterSpec, SshTarget } from "../../../core/model/spec/spec";
 import { announcePorts, type PortNotice } from "../../../core/hosts/port-notices";
 import { PortsHeldError } from "../../../core/hosts/reserve-ports";
 import type { ClusterChange } from "../../../core/model/cluster-change";
-import { type CellHost, chooseHosts, onlyOnHosts } from "./cell-hosts";
+import { type CandidateHost, canHold, type CellHost, chooseHosts, onlyOnHosts } from "./cell-hosts";
 import { sshHostsOf } from "../../../core/model/host-moves";
-import { portsTakenOn } from "../../../core/placement/port-claims";
+import { type HeldPorts, portsTakenBy, portsTakenOn } from "../../../core/placement/port-claims";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { releaseAll } from "../../../core/system/reservation";
+import type { LeasePool } from "../machines/lease-pool";
+import type { TargetHost } from "../machines/target-hosts";
 import { type Attempt, reportProgress } from "./context";
 import { PortWait } from "./port-wait";
-import { markLostHosts, usableHosts } from "./usable-hosts";
 
 export interface SpreadCell {
   readonly change: ClusterChange;
@@ -33,46 +35,108 @@ export async function planSpread(
   plan: Planner,
   earlier: ClusterPlan | undefined,
 ): Promise<SpreadCell> {
-  const { run, cell, about, signal } = attempt;
-  const ports = new PortWait(attempt);
-  const bound = earlier && { chosen: await hostsOfEarlier(target, earlier) };
-  let usable = bound === undefined ? await usableHosts(attempt, target) : [];
+  const { run, cell, about, lease } = attempt;
+  const { hosts: pool } = run;
+  if (pool === undefined) throw new Error("a run whose cells are spread needs hosts");
+  const ports = new PortWait(attempt, pool);
   for (;;) {
-    signal.throwIfAborted();
-    const candidates = usable.map((host) => run.targetHosts.candidate(host, about.name, ports.heldOn(host)));
-    const choice = bound ?? chooseHosts(cell.cluster, candidates);
+    lease.take([]);
+    const usable = await usableHosts(attempt, pool, target);
+    const candidates = usable.map((one) => candidate(one, about.name, ports.heldOn(one.listed.host)));
+    const bound = candidates.filter(({ host }) => earlier?.hosts.some(({ key }) => key === host.name));
+    const choice =
+      bound.length > 0
+        ? { chosen: bound.map(({ host }) => ({ host, nodes: [] })) }
+        : chooseHosts(cell.cluster, candidates);
     if ("clashes" in choice) {
-      await ports.wait(usable, choice.clashes);
+      await ports.wait(
+        candidates.map(({ host }) => host),
+        choice.clashes,
+      );
       continue;
     }
     try {
-      const planned = await planOn(attempt, choice.chosen, plan);
+      const planned = await planOn(attempt, usable, choice.chosen, plan);
       if (planned !== undefined) return planned;
     } catch (error) {
-      if (bound !== undefined) throw error;
-      if (error instanceof PortsHeldError) ports.learn(error);
-      else usable = await withoutLostHosts(attempt, target, choice.chosen, error);
+      if (bound.length > 0 || !(error instanceof PortsHeldError)) throw error;
+      ports.learn(error);
     }
   }
+}
+
+/**
+ * Lists the hosts that work. If the cell cannot do without the others, it waits until they are back or replaced.
+ * @throws PreconditionError if they stay away
+ */
+async function usableHosts(
+  attempt: Attempt,
+  pool: LeasePool<TargetHost>,
+  { hostsFrom }: SshTarget,
+): Promise<readonly TargetHost[]> {
+  const { cell, turn, signal } = attempt;
+  for (let isFirst = true; ; isFirst = false) {
+    signal.throwIfAborted();
+    const listed = pool.listed.filter((one) => one.pool === hostsFrom);
+    const usable = listed.flatMap((one) => pool.available.find((host) => host.is(one)) ?? []);
+    const hosts = usable.map((one) => one.listed.host);
+    const suffices =
+      hosts.length > 0 &&
+      canHold(
+        cell.cluster,
+        hosts,
+        listed.map(({ host }) => host),
+      );
+    if (!suffices || turn.queued() > 0) pool.recover();
+    if (suffices) return usable;
+    if (isFirst) pool.retry();
+    const missing = listed.filter((one) => !usable.some((host) => host.is(one)));
+    const names = list(missing.map(({ name }) => name));
+    if (!pool.isExpectingMore) {
+      const reasons = missing.map((one) => pool.problemOf(one));
+      throw new PreconditionError([`it cannot run without ${names}`, ...reasons].join("\n"));
+    }
+    reportProgress(attempt, "create", `waiting for ${names}`);
+    await pool.waitForChange(Infinity, signal);
+  }
+}
+
+/** @param held the ports that the host has shown to be taken, besides those of the run's own cells */
+function candidate(
+  { listed, facts, otherNodes, nodes, tried }: TargetHost,
+  cluster: string,
+  held: readonly HeldPorts[],
+): CandidateHost {
+  const ofCells = [...nodes].flatMap(([holder, own]) =>
+    own.flatMap((node) => portsTakenBy(node)).map((range) => ({ range, holder })),
+  );
+  const load = (otherNodes + sum([...nodes.values()].map(({ length }) => length))) / facts.cpus;
+  return { host: listed.host, load, wasTried: tried.has(cluster), held: [...ofCells, ...held] };
 }
 
 /** Returns undefined if a run on another machine has chosen one of the ports at the same time. */
 async function planOn(
   attempt: Attempt,
+  usable: readonly TargetHost[],
   chosen: readonly CellHost[],
   plan: Planner,
 ): Promise<SpreadCell | undefined> {
-  const { run, cell, about, signal } = attempt;
-  const hosts = chosen.map(({ host }) => host);
+  const { cell, about, signal, lease } = attempt;
+  const nodesOn = new Map(chosen.map(({ host, nodes }) => [host.name, nodes]));
+  const leased = usable.filter(({ name }) => nodesOn.has(name));
   const notices: PortNotice[] = [];
   const leave = async (hasRun: boolean): Promise<void> => {
     await Promise.all(notices.map((notice) => notice[Symbol.asyncDispose]()));
     releaseAll(about.name);
-    run.targetHosts.vacate(about.name, hasRun);
+    for (const { nodes } of leased) nodes.delete(about.name);
+    // Two cells that cannot be planned would keep waking each other.
+    if (hasRun) lease.pool?.notify();
   };
-  run.targetHosts.occupy(about.name, chosen);
+  lease.take(leased);
+  for (const { name, nodes } of leased) nodes.set(about.name, nodesOn.get(name) ?? []);
   let planned: SpreadCell | undefined;
   try {
+    const hosts = chosen.map(({ host }) => host);
     const change = await plan(onlyOnHosts(cell.cluster, hosts));
     const { after } = change;
     await allWhenSettled(
@@ -81,32 +145,10 @@ async function planOn(
       ),
     );
     if (notices.some(({ isContested }) => isContested)) return undefined;
-    for (const host of hosts) run.targetHosts.stateOf(host).lost = undefined;
     if (attempt.timeline.has("turn")) reportProgress(attempt, "create", "");
     planned = { change, stay: { [Symbol.asyncDispose]: () => leave(true) } };
     return planned;
   } finally {
     if (planned === undefined) await leave(false);
   }
-}
-
-async function hostsOfEarlier(target: SshTarget, { hosts }: ClusterPlan): Promise<CellHost[]> {
-  const listed = await listedHosts(target);
-  return listed
-    .filter(({ name }) => hosts.some(({ key }) => key === name))
-    .map((host) => ({ host, nodes: [] }));
-}
-
-/** Returns the hosts to try next. @throws the error, unless it came from a lost host that the cell can do without */
-async function withoutLostHosts(
-  attempt: Attempt,
-  target: SshTarget,
-  tried: readonly CellHost[],
-  error: unknown,
-): Promise<readonly SshHostSpec[]> {
-  const hosts = tried.map(({ host }) => host);
-  if (!isPrecondition(error) || (await markLostHosts(attempt, hosts)).length === 0) throw error;
-  const usable = await usableHosts(attempt, target);
-  if (usable.some((host) => attempt.run.targetHosts.isLost(host))) throw error;
-  return usable;
 }

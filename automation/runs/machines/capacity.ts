@@ -8,12 +8,12 @@ import {
 import type { ClusterSpec, GcpTargetSpec, SshHostSpec, TestSpec } from "../../../core/model/spec/spec";
 import { HostError } from "../../../core/ssh/link";
 import { logIn } from "../../../core/hosts/log-in";
-import { listMachines } from "../../../core/hosts/machines/connect";
 import { type MachineSize, sizeOfMachineType } from "../../../core/gcp/machine-types";
 import { hostNeeds } from "../../../core/placement/needs";
 import { type MachinePool, machinePools } from "../../../core/placement/pools";
 import { testSlots } from "../scheduling/schedule";
 import { type ChosenCell, clustersOf, isSweep } from "../selection/selection";
+import { type MachineFacts, surveyMachine } from "./machine";
 
 /** Without `count` or `--concurrency`, a run stays within the external addresses that a new project has in a region. */
 const usualMachines = 8;
@@ -69,32 +69,16 @@ export function cloudHosts(clusters: readonly ClusterSpec[]): MachineSize[] {
   );
 }
 
-/** Finds the sizes of the hosts over which some clusters are spread, leaving out those that do not answer. */
-export async function measureHosts(
-  clusters: readonly ClusterSpec[],
-  signal: AbortSignal,
-): Promise<MachineSize[]> {
-  const [first] = clusters;
-  if (first?.target.kind !== "ssh" || signal.aborted) return cloudHosts(clusters);
-  const hosts = await listMachines(first.target);
-  const sizes = await Promise.all(hosts.map(({ host }) => measureHost(host, clusters, signal)));
-  return sizes.filter((size) => typeof size !== "string");
-}
-
-/** Asks the kernel, because Docker may not be installed yet. Returns the reason if that fails. */
+/** Returns the reason if the host does not answer. */
 export async function measureHost(
   host: SshHostSpec,
   [cluster]: readonly ClusterSpec[],
   signal: AbortSignal,
-): Promise<MachineSize | string> {
+): Promise<MachineFacts | string> {
   if (cluster === undefined) throw new Error("a run without a cluster needs no machine");
   try {
     const link = await logIn(host, cluster, { onProgress: () => undefined, signal });
-    const output = await link
-      .run("sh", "-c", "nproc; grep MemTotal /proc/meminfo")
-      .finally(() => link.close());
-    const [cpus = 1, kibibytes = 0] = output.match(/\d+/g)?.map(Number) ?? [];
-    return { cpus, memory: Math.floor(kibibytes / 1024) };
+    return await surveyMachine(link).finally(() => link.close());
   } catch (error) {
     if (!(error instanceof HostError) && !signal.aborted) throw error;
     return (error as Error).message;

@@ -5,44 +5,35 @@ import type { TestSpec } from "../../../core/model/spec/spec";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { onMachine } from "../../../core/system/machine-selection";
 import type { MachineConnection } from "../../../core/hosts/machines/connection";
-import { abandonLostCluster } from "../../clusters/removal/remove-cluster";
-import { removeInWorker } from "../attempt/removal";
+import { abandon, removeInWorker } from "../attempt/removal";
 import { prepareEngine, type PreparedEngine } from "../prepare/prepare-engine";
 import { steadyClock } from "../results/timeline";
 import type { Run } from "../run-context";
 import type { Load } from "../scheduling/next-step";
 import type { SchedulableMachine } from "../scheduling/schedule";
 import { clustersOf } from "../selection/selection";
+import type { PoolMachine } from "./machine";
 
 /** Another machine that is ready for the run's cells. */
-export interface PreparedMachine extends PreparedEngine, SchedulableMachine {
-  readonly name: string;
+export interface PreparedMachine extends PoolMachine, PreparedEngine, SchedulableMachine {
   readonly connection: MachineConnection;
-  /** Deletes what this machine stores about a cluster that went with the other one. */
-  readonly abandon: (cluster: string) => Promise<void>;
-  /** The names of those clusters that may still be there. */
-  readonly abandoned: Set<string>;
 }
 
 /** Checks the run's cells against a machine's engine, and gets what the first of them needs. */
 export function prepareMachine(
   run: Run,
+  member: PoolMachine,
   connection: MachineConnection,
   options: WorkOptions & { readonly test: TestSpec; readonly reuse: boolean },
 ): Promise<PreparedMachine> {
-  const { machine, lost } = connection;
-  const abandoned = new Set<string>();
-  const abandon = async (cluster: string): Promise<void> => {
-    abandoned.add(cluster);
-    for (const text of await abandonLostCluster(cluster)) run.note(`could not be removed: ${text}`);
-  };
+  const { machine } = connection;
   const remove = async (cluster: string): Promise<readonly string[]> => {
-    const giveUp = AbortSignal.any([run.options.giveUp, lost]);
+    const giveUp = AbortSignal.any([run.options.giveUp, member.lost]);
     const left = await onMachine(machine, () =>
       removeInWorker({ ...run, options: { ...run.options, giveUp } }, cluster),
     );
-    if (left.length === 0 || (await connection.answers())) return left;
-    await abandon(cluster);
+    if (left.length === 0 || (await member.answers())) return left;
+    await abandon(run, cluster, [member]);
     return [];
   };
   return onMachine(machine, async () => {
@@ -52,7 +43,7 @@ export function prepareMachine(
     const { slots, engineMemory } = capacityOfMachines([facts], clustersOf(run.cells));
     const room = { slots: Math.min(slots, engine.clusters), engineMemory, clusters: engine.clusters };
     const load = watchMachine(connection, facts.cpus ?? 1, run.options);
-    return { ...engine, name: machine.name, connection, room, load, abandon, abandoned };
+    return Object.assign(member, engine, { connection, room, load });
   });
 }
 

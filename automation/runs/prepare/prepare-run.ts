@@ -11,7 +11,8 @@ import { machinePools } from "../../../core/placement/pools";
 import { hostsProgram, type Pool, type PoolOptions } from "../machines/cloud-pools";
 import { prepareEngine, type PreparedEngine } from "./prepare-engine";
 import type { Run } from "../run-context";
-import type { RemoteMachines } from "../machines/remote-machines";
+import type { LeasePool } from "../machines/lease-pool";
+import type { PreparedMachine } from "../machines/prepare-machine";
 import { testSlots } from "../scheduling/schedule";
 import { type ChosenCell, clustersOf } from "../selection/selection";
 import { buildTest } from "../test/test-build";
@@ -19,7 +20,7 @@ import type { Family } from "../../clusters/warm/shared-clusters";
 import { removeInWorker } from "../attempt/removal";
 import { folderSlots, foldersTakenInTurn } from "../scheduling/shared-folders";
 import { sharingFamilies } from "../scheduling/sharing";
-import { TargetHosts } from "../attempt/target-hosts";
+import type { TargetHost } from "../machines/target-hosts";
 
 /** A run whose first cell can start. Its `cells` have been read again after the build. */
 export interface PreparedRun extends Run {
@@ -29,11 +30,11 @@ export interface PreparedRun extends Run {
   /** This machine's engine, which also has the images for the hosts of a `target`. Undefined with `runOn`. */
   readonly local: PreparedEngine | undefined;
   /** The machines of `runOn`. */
-  readonly remote: RemoteMachines | undefined;
+  readonly remote: LeasePool<PreparedMachine> | undefined;
   /** The cloud machines over which the cells are spread. */
   readonly pools: readonly Pool[];
   /** The hosts over which `cluster.target` spreads the cells. */
-  readonly targetHosts: TargetHosts;
+  readonly hosts: LeasePool<TargetHost> | undefined;
   readonly room: Room;
   /** The folders that several cells can write to, so that they take turns. */
   readonly sharedFolders: readonly string[];
@@ -46,7 +47,7 @@ interface Room extends Capacity {
   readonly processors?: number | undefined;
 }
 
-type Place = Pick<PreparedRun, "cells" | "local" | "remote" | "pools" | "room">;
+type Place = Pick<PreparedRun, "cells" | "local" | "remote" | "pools" | "hosts" | "room">;
 
 /** Builds the test, checks the prerequisites, and prepares what the first cell needs. It creates no cluster. */
 export async function prepareRun(run: Run): Promise<PreparedRun> {
@@ -71,7 +72,6 @@ export async function prepareRun(run: Run): Promise<PreparedRun> {
     sharedFolders,
     test,
     families: sharingFamilies(cells, options),
-    targetHosts: new TargetHosts(),
   };
 }
 
@@ -105,7 +105,7 @@ async function prepareHere(run: Run, test: TestSpec): Promise<Place> {
   );
   const wanted = machinePools(startable.map(({ cell }) => cell));
   const pools = await Promise.all(wanted.map((pool) => run.cloud.ensure(pool, poolOptions(run))));
-  const machine = await capacityFor(run, clustersOf(startable));
+  const { hosts, machine } = await capacityFor(run, clustersOf(startable), pools);
   const { clusters } = local;
   const slots = Math.min(machine.slots, clusters, testSlots(test));
   const room = {
@@ -115,18 +115,23 @@ async function prepareHere(run: Run, test: TestSpec): Promise<Place> {
     clusters,
     machineSlots: machine.slots,
   };
-  return { cells, local, remote: undefined, pools, room };
+  return { cells, local, remote: undefined, pools, hosts, room };
 }
 
+/** Logs in to the hosts over which the clusters are spread, if they are. */
 async function capacityFor(
-  { options }: Run,
+  run: Run,
   clusters: readonly ClusterSpec[],
-): Promise<Omit<Room, "machineSlots">> {
-  const { concurrency, signal } = options;
-  if (clusters[0] === undefined) return machineCapacity(concurrency);
-  if (clusters[0].target.kind === "local") return localCapacity(concurrency);
-  const { measureHosts, spreadCapacity } = await import("../machines/capacity.js");
-  return spreadCapacity(concurrency, clusters, await measureHosts(clusters, signal));
+  pools: readonly Pool[],
+): Promise<{ readonly hosts?: PreparedRun["hosts"]; readonly machine: Omit<Room, "machineSlots"> }> {
+  const { concurrency } = run.options;
+  if (clusters[0] === undefined) return { machine: machineCapacity(concurrency) };
+  if (clusters[0].target.kind === "local") return { machine: await localCapacity(concurrency) };
+  const { cloudHosts, spreadCapacity } = await import("../machines/capacity.js");
+  const { openHosts } = await import("../machines/target-hosts.js");
+  const hosts = await openHosts(run, clusters[0], pools, poolOptions(run));
+  const sizes = pools.length > 0 ? cloudHosts(clusters) : hosts.available.map(({ facts }) => facts);
+  return { hosts, machine: spreadCapacity(concurrency, clusters, sizes) };
 }
 
 /** Prepares for cells of which each runs on one of the machines of `runOn`. */
@@ -134,8 +139,8 @@ async function prepareMachines(run: Run, test: TestSpec, runOn: RunOnSpec): Prom
   const { cells, options, record, note } = run;
   for (const text of runOnNotes({ cells: cells.map(({ cell }) => cell), test })) note(text);
   await installPluginsFor(run, runOn.kind === "gcp" ? "gcp" : "local");
-  const { RemoteMachines } = await import("../machines/remote-machines.js");
-  const remote = await RemoteMachines.open(run, test, runOn, poolOptions(run));
+  const { openMachines } = await import("../machines/run-on.js");
+  const remote = await openMachines(run, test, runOn, poolOptions(run));
   record.imagesReady();
   const { concurrency } = options;
   const machineSlots = concurrency === "auto" ? Infinity : concurrency;
@@ -144,7 +149,7 @@ async function prepareMachines(run: Run, test: TestSpec, runOn: RunOnSpec): Prom
     slots: Math.min(machineSlots, testSlots(test)),
     machineSlots,
   };
-  return { cells, local: undefined, remote, pools: [], room };
+  return { cells, local: undefined, remote, pools: [], hosts: undefined, room };
 }
 
 function installPluginsFor(run: Run, kind: "local" | "ssh" | "gcp"): Promise<void> {
@@ -157,7 +162,7 @@ function workOf({ emit, options }: Run): WorkOptions & { readonly signal: AbortS
 }
 
 /** The options with which a run creates or replaces cloud machines. */
-export function poolOptions(run: Run): PoolOptions {
+function poolOptions(run: Run): PoolOptions {
   const { hostsProgram: program = hostsProgram, giveUp } = run.options;
   return { ...workOf(run), matrix: run.matrix.name, run: run.id, program, giveUp };
 }

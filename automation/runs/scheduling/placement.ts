@@ -1,4 +1,4 @@
-// Decides which machine gets which cell. next-step.ts then decides when each machine starts its cells.
+// Decides which machine gets which cell. next-step.ts then decides when each machine starts its cells. Pure.
 import type { ScheduledCell } from "./next-step";
 
 /** A machine with its cells that have no result yet. */
@@ -26,6 +26,21 @@ export interface CellPlacement<M, C> {
   readonly machine: M;
 }
 
+/** How suitable a machine is for a cell. */
+export interface MachineStanding {
+  /** The work that it has for each of its processors. */
+  readonly load: number;
+  /** Set if an earlier attempt ran there. A failure on another machine as well shows that this one is not to blame. */
+  readonly wasTried?: boolean;
+}
+
+/** The order in which a cell takes machines, whether it needs one or several. Equals keep their order. */
+export function bestFirst<T extends MachineStanding>(machines: readonly T[]): T[] {
+  return machines.toSorted(
+    (a, b) => Number(a.wasTried === true) - Number(b.wasTried === true) || a.load - b.load,
+  );
+}
+
 /**
  * Gives a cell without a machine to the least busy one. A machine takes only the cells that it will soon need, because
  * it prepares their images, and we cannot know which machine will be free first.
@@ -39,12 +54,15 @@ export function nextPlacement<M, C extends WaitingCell<M>>(
   const free = queue.filter(({ machine }) => machine === undefined);
   const byLoad = machines.toSorted((a, b) => busyness(a) - busyness(b) || b.slots - a.slots);
   for (const cell of free) {
-    const fit = byLoad.map(({ machine }) => machine).filter((machine) => !cell.unfit.has(machine));
-    // A second failure on another machine shows that the first machine was not the cause.
-    const machine =
-      cell.tried === undefined
-        ? fit.find((one) => one === cell.home)
-        : (fit.find((one) => cell.tried?.includes(one) !== true) ?? fit[0]);
+    const fit = byLoad.filter(({ machine }) => !cell.unfit.has(machine));
+    const { tried, home } = cell;
+    const standings = fit.map((one) => ({
+      ...one,
+      load: busyness(one),
+      wasTried: tried?.includes(one.machine) === true,
+    }));
+    const { machine } =
+      (tried === undefined ? fit.find((one) => one.machine === home) : bestFirst(standings)[0]) ?? {};
     if (machine !== undefined) return { cell, machine };
   }
   for (const state of byLoad) {

@@ -1,4 +1,5 @@
 import { addAbortListener } from "node:events";
+import { availableParallelism } from "node:os";
 import type { TestSpec } from "../../../core/model/spec/spec";
 import {
   afterRetries,
@@ -58,10 +59,14 @@ export interface Turn {
   readonly end: (judged: Judged) => void;
 }
 
-/** The end of an attempt whose machine was lost. It does not count, and the cell starts again. */
+/** The end of an attempt whose machine has failed. It does not count, and the cell starts again. */
 export interface LostAttempt {
   /** The machine's name. */
   readonly lostMachine: string;
+  /** Describes the machine's fault, unless it is simply gone. */
+  readonly problem?: string;
+  /** Set if the cell cannot be the reason, and so may move any number of times. */
+  readonly isBlameless?: boolean;
 }
 
 /**
@@ -89,14 +94,17 @@ export interface Machines<M> {
   readonly available: readonly M[];
   /** Whether another one may become available. */
   readonly isExpectingMore: boolean;
-  /** How many clusters may be starting at once. */
-  readonly starts: number;
   /** Called while cells wait, so that it is worth getting the lost machines back. */
   recover(): void;
 }
 
+/** How many clusters may be starting at once. Each keeps a processor of this machine busy for about half of its time. */
+const starts = 4 * availableParallelism();
+
 /** A cell that loses this many machines may be the reason. */
 const maxLosses = 3;
+
+const noMachine = "no machine is left to run it";
 
 /** The work that the scheduler starts, and what it observes. */
 export interface SchedulerWork<Cell extends QueuedCell, M extends SchedulableMachine = never> {
@@ -107,8 +115,8 @@ export interface SchedulerWork<Cell extends QueuedCell, M extends SchedulableMac
   /** Finds a cell's images, and returns its verdict if it cannot run there. A skipped cell's call is not awaited. */
   readonly prepare: (cell: Cell, machine: M | undefined) => Promise<Judged | undefined>;
   readonly attempt: RunAttempt<Cell, M>;
-  /** Called if a cell is queued again, because its machine was lost. */
-  readonly onLost?: (cell: Cell, machine: string) => void;
+  /** Called if a cell is queued again, because its machine has failed. */
+  readonly onLost?: (cell: Cell, end: LostAttempt) => void;
   /** Receives a verdict that no retry follows, before the cluster is removed. */
   readonly onVerdict?: (verdict: ShownVerdict) => void;
   readonly onResult: (result: CellResult, cell: Cell) => void;
@@ -234,14 +242,16 @@ class Scheduler<Cell extends QueuedCell, M extends SchedulableMachine> {
     if (this.#queue.some(({ stage }) => stage !== "preparing")) machines.recover();
     const stranded = this.#queue.find(({ unfit }) => available.every((machine) => unfit.has(machine)));
     if (stranded === undefined || machines.isExpectingMore) return false;
-    this.#skip(stranded, stranded.refusal ?? judgeMissing("no machine is left to run it"));
+    this.#skip(stranded, stranded.refusal ?? judgeMissing(noMachine));
     return true;
   }
 
   /** The machines share `--concurrency`, so a cell that waits for its turn must go before a new one on another machine. */
-  #mostUrgentStep({ available, starts }: Machines<M>): SchedulerStep<Entry<Cell, M>> | undefined {
+  #mostUrgentStep({ available }: Machines<M>): SchedulerStep<Entry<Cell, M>> | undefined {
     const { slots, memory } = this.policy.room;
-    const steps = available.flatMap((machine) => {
+    // A cluster that has started ahead still gets its turn on a machine that takes no more cells.
+    const inUse = new Set([...available, ...this.#started.flatMap(({ machine }) => machine ?? [])]);
+    const steps = [...inUse].flatMap((machine) => {
       const isHere = (entry: Entry<Cell, M>): boolean => entry.machine === machine;
       const remote = {
         load: machine.load(),
@@ -353,7 +363,7 @@ class Scheduler<Cell extends QueuedCell, M extends SchedulableMachine> {
         end = await this.work.attempt(cell, results.length + 1, this.#turnOf(entry), entry.machine);
         if ("verdict" in end) results.push(end);
       } while ("verdict" in end && mayStay() && this.#isRetried(end, results.length));
-      if ("lostMachine" in end) this.#afterLoss(entry, end.lostMachine);
+      if ("lostMachine" in end) this.#afterLoss(entry, end);
       // A removal that fails spoils a pass after the turn is over, so that retry needs another.
       else if (this.#isRetried(end, results.length)) this.#queue.unshift(this.#entryOf(cell, entry));
       else this.#settle(cell, combineAttempts(results, this.policy.strict));
@@ -364,18 +374,22 @@ class Scheduler<Cell extends QueuedCell, M extends SchedulableMachine> {
     this.#started = this.#started.filter((one) => one !== entry);
   }
 
-  #afterLoss(entry: Entry<Cell, M>, machine: string): void {
-    const losses = [...entry.losses, machine];
+  #afterLoss(entry: Entry<Cell, M>, end: LostAttempt): void {
+    const { lostMachine, problem, isBlameless = false } = end;
+    const losses = isBlameless ? entry.losses : [...entry.losses, lostMachine];
     const again = this.#entryOf(entry.cell, { ...entry, losses });
+    if (problem !== undefined) again.refusal = judgeMissing(`${noMachine}\n${problem}`);
     this.#queue.unshift(again);
-    if (losses.length < maxLosses) this.work.onLost?.(entry.cell, machine);
-    else {
-      const remedy = "check whether its test uses up a machine's memory or disk";
-      this.#skip(
-        again,
-        judgeMissing(`it lost its machine ${maxLosses} times (${losses.join(", ")})\n${remedy}`),
-      );
+    if (losses.length < maxLosses) {
+      this.work.onLost?.(entry.cell, end);
+      return;
     }
+    const lines = [
+      `it lost its machine ${maxLosses} times (${losses.join(", ")})`,
+      ...(problem === undefined ? [] : [`the last time, ${problem}`]),
+      "check the network, and whether its test uses up a machine's memory or disk",
+    ];
+    this.#skip(again, judgeMissing(lines.join("\n")));
   }
 
   #turnOf(entry: Entry<Cell, M>): Turn {

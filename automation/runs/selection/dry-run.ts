@@ -27,6 +27,7 @@ import {
   poolFor,
   spreadCapacity,
 } from "../machines/capacity";
+import { sameEngineNote } from "../machines/machine";
 import { noteLine, refusedCell } from "../../../core/model/spec/rule";
 
 /** The result of `run --dry-run`. */
@@ -135,15 +136,21 @@ async function onMachines(runOn: RunOnSpec, demand: Demand, signal: AbortSignal)
     machines.push({ name, count: target.count, each: withSlots(sizeOfMachineType(name)), ttl });
     notes.push(billingNote(target));
   } else {
-    const measuring = (await listMachines(runOn)).map(async ({ name, host }): Promise<PlannedMachines> => {
-      const size = await measureHost({ ...host, name }, clusters, signal);
-      return {
-        name,
-        count: 1,
-        ...(typeof size === "string" ? { problem: size } : { each: withSlots(size) }),
-      };
-    });
-    machines.push(...(await Promise.all(measuring)));
+    const measuring = (await listMachines(runOn)).map(async ({ name, host }) => ({
+      name,
+      facts: await measureHost({ ...host, name }, clusters, signal),
+    }));
+    const engines = new Map<string, string>();
+    for (const { name, facts } of await Promise.all(measuring)) {
+      if (typeof facts === "string") {
+        machines.push({ name, count: 1, problem: facts });
+        continue;
+      }
+      const { identity = name, ...size } = facts;
+      const first = engines.getOrInsert(identity, name);
+      if (first === name) machines.push({ name, count: 1, each: withSlots(size) });
+      else notes.push(sameEngineNote(name, first));
+    }
   }
   const slots = sum(machines.map((one) => one.count * (one.each?.slots ?? 0)));
   return { slots: Math.min(slots, mostAtOnce(demand)), memory: demand.memory, machines, notes };

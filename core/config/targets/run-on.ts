@@ -111,7 +111,7 @@ function obstacles({ cells, test }: MatrixSpec): Omit<Problem, "place">[] {
     {
       applies: runsHere && mentionsHostIp([test.command, test.env]),
       path: "test",
-      message: "a cluster on another machine cannot reach this one at MESOS_MATRIX_HOST_IP",
+      message: "a cluster on another machine may be unable to reach this one at MESOS_MATRIX_HOST_IP",
       remedy: "set test.image, so that the test runs beside its cluster",
     },
     {

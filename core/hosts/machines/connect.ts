@@ -27,9 +27,10 @@ export async function listMachines({
   hostsFrom: pool,
 }: Pick<SshTarget, "hosts" | "hostsFrom">): Promise<ListedMachine[]> {
   const all = pool === undefined ? hosts : await poolHosts(pool);
+  const byAddress = Map.groupBy(all, ({ login }) => login.address);
   return all.map((host) => {
     const { address, port } = host.login;
-    const isAmbiguous = all.filter(({ login }) => login.address === address).length > 1;
+    const isAmbiguous = byAddress.get(address)?.length !== 1;
     return { name: host.writtenName ?? (isAmbiguous ? `${address}:${port}` : address), host, pool };
   });
 }
@@ -39,11 +40,19 @@ export async function listMachines({
  * @throws HostError
  */
 export async function connectMachine(
-  { name, host, pool }: ListedMachine,
+  listed: ListedMachine,
   cluster: ClusterSpec,
   options: WorkOptions & { readonly prepare: boolean },
 ): Promise<MachineConnection> {
-  const link = await logIn({ ...host, name }, cluster, options);
+  return connectOver(await logIn({ ...listed.host, name: listed.name }, cluster, options), listed, options);
+}
+
+/** Like `connectMachine`, with a login that it takes over. */
+export async function connectOver(
+  link: SshLink,
+  { name, pool }: ListedMachine,
+  options: WorkOptions & { readonly prepare: boolean },
+): Promise<MachineConnection> {
   if (!options.prepare || (await link.isUsable(options.signal)))
     return MachineConnection.over(link, { name, pool });
   await installDocker(link, options).finally(() => link.close());

@@ -1,15 +1,12 @@
 import { writeFileSync } from "node:fs";
+import { networkInterfaces } from "node:os";
 import { isIPv4 } from "node:net";
 import { listNetworks } from "../../engine/docker-queries";
-import { httpGet } from "../../engine/http-get";
 import { type ConnectedMachine, machineFile, type RemoteMachine } from "../../system/machine-selection";
 import { engineProblem, forwardingProblem } from "../../ssh/forwarding";
 import type { SshLink } from "../../ssh/link";
 import { overlaps, type UsedRange } from "../../model/subnet-choice";
 import { routesOf } from "../../system/routes";
-
-/** How long a machine that seems lost may take to prove otherwise. ssh gives up on a silent host sooner. */
-const answerSeconds = 45;
 
 /** A reading of a machine's counters. */
 export interface MachineSample {
@@ -21,15 +18,10 @@ export interface MachineSample {
 
 /** A login to a machine that runs whole clusters. It carries all the traffic of all the clusters there. */
 export class MachineConnection implements AsyncDisposable {
-  readonly #lost = new AbortController();
-  #closing: Promise<void> | undefined;
-
   private constructor(
     readonly machine: ConnectedMachine,
-    private readonly link: SshLink,
-  ) {
-    void link.ended.then(() => this.#lose("the ssh connection ended"));
-  }
+    readonly link: SshLink,
+  ) {}
 
   /**
    * Takes over a login.
@@ -45,7 +37,8 @@ export class MachineConnection implements AsyncDisposable {
       ]);
       const obstacle = refusal ?? problem;
       if (obstacle !== undefined) throw obstacle;
-      const machine = { ...about, login: link.host.login, ...link.sockets };
+      const callerIp = callerIpIn(network.stdout);
+      const machine = { ...about, login: link.host.login, ...link.sockets, callerIp };
       const ranges = await withoutDockerNetworks(rangesIn(network.stdout), link.engine);
       writeFileSync(machineFile(machine, "ranges"), JSON.stringify(ranges));
       return new MachineConnection(machine, link);
@@ -53,21 +46,6 @@ export class MachineConnection implements AsyncDisposable {
       await link.close();
       throw error;
     }
-  }
-
-  /** Aborts when the machine or its engine stops answering. The reason is a phrase that says which. */
-  get lost(): AbortSignal {
-    return this.#lost.signal;
-  }
-
-  /** Whether the machine's engine answers now. If it does not, the machine is lost. */
-  async answers(): Promise<boolean> {
-    const deadline = AbortSignal.any([this.lost, AbortSignal.timeout(answerSeconds * 1000)]);
-    const answer = await httpGet({ socketPath: this.link.engineSocket }, "/_ping", {}, deadline).catch(
-      () => undefined,
-    );
-    if (answer?.status !== 200) this.#lose("it stopped answering");
-    return !this.lost.aborted;
   }
 
   /** Returns undefined if the machine is lost, or is not Linux. */
@@ -78,15 +56,7 @@ export class MachineConnection implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    this.#closing ??= this.link.close();
-    return this.#closing;
-  }
-
-  #lose(why: string): void {
-    if (this.#closing !== undefined) return;
-    this.#lost.abort(why);
-    // Whatever still waits for the machine then fails at once.
-    void this[Symbol.asyncDispose]();
+    return this.link.close();
   }
 }
 
@@ -103,6 +73,16 @@ export function rangesIn(output: string): UsedRange[] {
         : [],
   );
   return [...routesOf(output), ...addresses];
+}
+
+/** A machine that sees ssh come from one of this machine's own addresses has a route back. Otherwise a router is between. */
+export function callerIpIn(output: string, interfaces = networkInterfaces()): string {
+  const client = /^client (\S+)/m.exec(output)?.[1];
+  const own = Object.values(interfaces).flatMap((addresses = []) => addresses);
+  return (
+    own.find(({ address, family, internal }) => address === client && family === "IPv4" && !internal)
+      ?.address ?? ""
+  );
 }
 
 /** The engine's networks come and go, so each cluster lists them anew. */

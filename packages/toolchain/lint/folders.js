@@ -72,7 +72,7 @@ const folders = {
   "core/gcp": `client-config google-apis google-sdk groups hosts-order leftovers machine-types policies
     ports project-check refusals ssh-rule stamp stamped-resources zones`,
   "core/lifetime": "confirm-garbage garbage lease ownership planned-expiry",
-  "core/hosts": `forgotten-hosts host-load host-remedies hosts-of-stack log-in logins machines/connect
+  "core/hosts": `check forgotten-hosts host-remedies hosts-of-stack log-in logins machines/connect
     machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
     provider-connections reserve-ports restore-firewalls script`,
   "core/checks": `capacity direct-socket docker-client engine-access engine-review engine-rights
@@ -87,8 +87,8 @@ const folders = {
     settings/open-keys stored-plan`,
   "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
     container-endpoints endpoints test-variables`,
-  "automation/clusters/removal": `attached deleted-machines forget-host plan-removal remove-cluster
-    without-state`,
+  "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal
+    remove-cluster without-state`,
   "automation/clusters/machines": "machines-stack project",
   "automation/clusters/update": "in-stages program prove-again ssh-access up upgrade-steps",
   "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm reuse shared-clusters

@@ -48,7 +48,7 @@ const subjects = {
   tsconfig: [...basics, "api"],
 
   "automation/": basics,
-  "automation/runs/machines/": [named("run-on")],
+  "automation/runs/machines/": [named("run-on spread-hosts pool")],
   "core/system/machine-selection": [named("run-on")],
   "core/hosts/machines/": [named("run-on")],
   "core/images/copies/": [named("run-on")],
@@ -88,7 +88,7 @@ const subjects = {
   "automation/preview/": [named("preview true-previews ci-preview own-program"), "previews"],
   "automation/report/": [named("report"), "api", "pairs"],
   "automation/runs/": [named("run\\. pairs"), "pairs"],
-  "automation/runs/attempt/": [named("spread-hosts pool")],
+  "automation/runs/attempt/": [named("run-on spread-hosts pool")],
   "automation/runs/baselines/": [named("message-drills"), "sweeps", "framework-drills"],
   "automation/runs/bisect/": [named("bisect")],
   "automation/runs/cell/": [named("verdicts early-verdict interruption")],

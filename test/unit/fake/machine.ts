@@ -347,6 +347,7 @@ ${instead}`),
       run: async (...args) => (await run(...args)).stdout,
       forward: (address, port) => Promise.resolve(this.at(`${address}-${port}`)),
       log: () => Promise.resolve(""),
+      ended: new Promise(() => undefined),
       close: () => Promise.resolve(),
     });
   }

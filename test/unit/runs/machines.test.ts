@@ -84,6 +84,18 @@ describe("a run on other machines", () => {
     assert.match(result!.reason, /^it lost its machine 3 times \(m0, m1, m2\)/);
   });
 
+  it("moves a cell past any number of full machines, and names the last one if none is left", async () => {
+    const full = Array.from({ length: 4 }, () => ({ ...two, isFull: true }));
+    assert.deepEqual(placesOf(await simulate(cells(1), { machines: [...full, two] })), ["passed m4"]);
+    const [result] = (await simulate(cells(1), { machines: full })).results;
+    assert.deepEqual([result!.exitCode, result!.reason], [3, "no machine is left to run it\nm3 is full"]);
+  });
+
+  it("lets a machine that is left out finish its clusters, also one that has started ahead", async () => {
+    const run = await simulate(cells(3), { room: open, machines: [{ slots: 1, leftOutAt: 20 }] });
+    assert.deepEqual(placesOf(run), ["passed m0", "passed m0", "error undefined"]);
+  });
+
   it("retries a failed cell on another machine", async () => {
     const [result] = (
       await simulate([{ verdicts: ["failed", "failed"] }], { retries: 1, machines: [two, two] })
@@ -120,6 +132,7 @@ describe("a run on other machines", () => {
       slots: fc.integer({ min: 1, max: 3 }),
       joinsAt: sometimes,
       diesAt: sometimes,
+      leftOutAt: sometimes,
     });
     const settings = fc.record({
       machines: fc.array(machine, { minLength: 1, maxLength: 3 }),

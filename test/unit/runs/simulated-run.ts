@@ -43,6 +43,10 @@ export interface SimulatedMachine {
   readonly engineMemory?: number;
   readonly joinsAt?: number | undefined;
   readonly diesAt?: number | undefined;
+  /** From then on it takes no more cells, but finishes those that it has. */
+  readonly leftOutAt?: number | undefined;
+  /** Whether it cannot create a cluster, and is left out once that shows. */
+  readonly isFull?: boolean;
 }
 
 export interface Settings extends Partial<Pick<RunPolicy, "retries" | "failFast">> {
@@ -95,10 +99,12 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
   };
   const signal = signalAt(settings.interruptAt);
   const superseded = signalAt(settings.supersedeAt);
-  const machines = settings.machines?.map(({ joinsAt = 0, diesAt, ...room }, n) => ({
-    ...{ n, room, joinsAt, lost: signalAt(diesAt) },
-    load: () => ({ since: now - 1, processors: 2, idle: 2, freeMemory: Infinity }),
-  }));
+  const machines = settings.machines?.map(
+    ({ joinsAt = 0, diesAt, leftOutAt = Infinity, isFull, ...room }, n) => ({
+      ...{ n, room, joinsAt, leftOutAt, isFull, lost: signalAt(diesAt) },
+      load: () => ({ since: now - 1, processors: 2, idle: 2, freeMemory: Infinity }),
+    }),
+  );
   const placed = new Map<number, NonNullable<typeof machines>[number] | undefined>();
   const during = async (cell: number, what: Span["what"], work: () => Promise<unknown>): Promise<void> => {
     const span = { cell, what, ...(machines && { machine: placed.get(cell)?.n }), from: now, to: Infinity };
@@ -145,12 +151,13 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
     {
       machines: machines && {
         get available() {
-          return machines.filter(({ joinsAt, lost }) => joinsAt <= now && !lost.aborted);
+          return machines.filter(
+            ({ joinsAt, leftOutAt, lost }) => joinsAt <= now && now < leftOutAt && !lost.aborted,
+          );
         },
         get isExpectingMore() {
           return machines.some(({ joinsAt }) => joinsAt > now);
         },
-        starts: 8,
         recover: () => settings.onRecover?.(),
       },
       homeOf: ({ about }) => machines?.[scripts[about.index]?.home ?? -1],
@@ -162,6 +169,10 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
       },
       attempt: async ({ about }, n, turn, machine) => {
         placed.set(about.index, machine);
+        if (machine?.isFull === true) {
+          machine.leftOutAt = now;
+          return { lostMachine: `m${machine.n}`, problem: `m${machine.n} is full`, isBlameless: true };
+        }
         const outcome = live(about.index, n, turn);
         await during(about.index, "cluster", () => outcome);
         const ended = await outcome;

@@ -1,82 +1,20 @@
 import assert from "node:assert/strict";
 import { setImmediate as tick } from "node:timers/promises";
-import type { Attempt } from "../../../automation/runs/attempt/context";
-import { lostHostOf } from "../../../automation/runs/attempt/lost-host";
-import { planSpread, type SpreadCell } from "../../../automation/runs/attempt/spread";
-import { TargetHosts } from "../../../automation/runs/attempt/target-hosts";
-import { CellTimeline } from "../../../automation/runs/results/timeline";
-import type { CellOutcome } from "../../../automation/worker/protocol";
-import type { ClusterSpec, SshTarget } from "../../../core/model/spec/spec";
-import { prepareRemote } from "../../../core/hosts/prepare";
-import { recordHosts } from "../../../core/records/host-record";
-import type { ClusterChange } from "../../../core/model/cluster-change";
-import { planCluster } from "../../../core/plan/cluster";
-import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { settleLease } from "../../../automation/runs/attempt/setback";
+import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { ownProcess } from "../../../core/system/process-name";
-import { replace } from "../../helpers/replace";
-import { containersOf, onHosts, useSharedHosts, writtenRange } from "../hosts/shared-hosts";
-import * as removal from "../../../automation/clusters/removal/remove-cluster";
+import { containersOf, onHosts, writtenRange } from "../hosts/shared-hosts";
+import { useSpreadRun } from "./spread-run";
 
 describe("cells that are spread over hosts", () => {
-  const machines = useSharedHosts();
-  let run: Attempt["run"];
-  let notes: string[];
-  let stop: AbortController;
-  let queued: number;
-  let afterPlanning: () => void;
-  let stays: AsyncDisposable[];
-
-  beforeEach(() => {
-    notes = [];
-    stays = [];
-    queued = 0;
-    afterPlanning = () => undefined;
-    stop = new AbortController();
-    run = {
-      id: "0a1b2c3d",
-      matrix: { name: "m" },
-      test: { timeout: 600 },
-      options: { signal: stop.signal },
-      pools: [],
-      targetHosts: new TargetHosts(),
-      note: (text: string) => notes.push(text),
-    } as never;
-  });
-  afterEach(() => Promise.all(stays.map((stay) => stay[Symbol.asyncDispose]())));
-
-  const attemptAt = (cluster: ClusterSpec): Attempt =>
-    ({
-      run,
-      cell: { cluster, displayName: cluster.name },
-      displayName: cluster.name,
-      about: { name: cluster.name },
-      turn: { queued: () => queued },
-      timeline: new CellTimeline(() => 0),
-      signal: stop.signal,
-      onProgress: () => undefined,
-    }) as never;
-  const start = async (cluster: ClusterSpec): Promise<SpreadCell & { hosts: string }> => {
-    const plan = async (spec: ClusterSpec): Promise<ClusterChange> => {
-      const options = { onProgress: () => undefined, signal: undefined, refusesHeldPorts: true };
-      const remote = await prepareRemote(spec, options);
-      const planned = planCluster(spec, { ...unresolvedInputs(spec), remote });
-      recordHosts(planned);
-      afterPlanning();
-      return { after: { spec, plan: planned } } as ClusterChange;
-    };
-    const cell = await planSpread(attemptAt(cluster), cluster.target as SshTarget, plan, undefined);
-    stays.push(cell.stay);
-    return {
-      ...cell,
-      hosts: (cell.change.after.spec.target as SshTarget).hosts.map(({ name }) => name).join(),
-    };
-  };
+  const { machines, run, start } = useSpreadRun();
+  const { notes } = run;
   const hostsOf = async (...cells: ClusterSpec[]): Promise<string[]> =>
     (await Promise.all(cells.map(start))).map(({ hosts }) => hosts);
   /** Replaces the pause between two checks. */
   const betweenChecks = (work: (n: number) => void): void => {
     let n = 0;
-    run.targetHosts.waitForVacancy = () => Promise.resolve(++n).then(work);
+    run.onWait = () => work(++n);
   };
 
   it("begin on different hosts, and the one with another cluster comes last", async () => {
@@ -88,8 +26,11 @@ describe("cells that are spread over hosts", () => {
   });
 
   it("try another host in a retry, while the next cell stays where the images are", async () => {
-    await (await start(onHosts("a", 2))).stay[Symbol.asyncDispose]();
-    await (await start(onHosts("b", 2))).stay[Symbol.asyncDispose]();
+    for (const name of ["a", "b"]) {
+      const { attempt, change, stay } = await start(onHosts(name, 2));
+      await settleLease(attempt, { judged: { verdict: "passed" }, left: [] } as never, change.after);
+      await stay[Symbol.asyncDispose]();
+    }
     assert.deepEqual(await hostsOf(onHosts("a", 2), onHosts("d", 2)), ["h2", "h1"]);
   });
 
@@ -108,7 +49,7 @@ describe("cells that are spread over hosts", () => {
     await start(onHosts("a", 1, writtenRange));
     const second = start(onHosts("b", 1, writtenRange));
     await tick();
-    stop.abort();
+    run.stop.abort();
     await assert.rejects(second, { name: "AbortError" });
   });
 
@@ -143,14 +84,14 @@ describe("cells that are spread over hosts", () => {
     assert.deepEqual(notes, ["a waits, because theirs holds ports 31000-31099 on h1, which agent-1 needs"]);
 
     machines.engines.h1 = theirs;
-    Object.assign(run.test, { timeout: 0 });
+    run.test.timeout = 0;
     const impatient = { ...onHosts("b", 1, writtenRange), readyTimeout: 0 };
     await assert.rejects(start(impatient), /theirs did not end within 0 s/);
   });
 
   it("choose again if a run on another machine has announced their ports at the same time", async () => {
     const usual = machines.onHost;
-    afterPlanning = () => {
+    run.afterPlanning = () => {
       const stdout = "mesos-matrix-ports:theirs:5150,31050-31149\nmesos-matrix-ports:\u001b[2J:5050\n";
       machines.onHost = (host, command) =>
         /^h1 .*cmdline \| tr/.test(`${host} ${command}`) ? { stdout } : usual(host, command);
@@ -167,112 +108,26 @@ describe("cells that are spread over hosts", () => {
     await start(onHosts("a", 1, writtenRange));
   });
 
-  it("leave out a host that does not answer, with one note", async () => {
+  it("leave out a host that does not answer, with one warning", async () => {
     machines.silent = ["h1"];
     assert.deepEqual(await hostsOf(onHosts("a", 3), onHosts("b", 3)), ["h2", "h3"]);
-    machines.silent.push("h2");
-    assert.deepEqual(await hostsOf(onHosts("d", 3)), ["h3"]);
-    assert.deepEqual(notes, [
-      "the run goes on without h1 does not answer",
-      "the run goes on without h2 does not answer",
-    ]);
+    assert.deepEqual(notes, ["warning: the run goes on without h1: h1 does not answer"]);
   });
 
   it("fail on a host that they cannot do without, and use it once it is back", async () => {
     const spec = onHosts("a", [{}, { roles: ["agent"] }]);
     machines.silent = ["h1"];
-    await assert.rejects(start(spec), /h1 does not answer/);
+    await assert.rejects(start(spec), /it cannot run without h1\nh1 does not answer$/);
     machines.silent = [];
-    assert.deepEqual([await hostsOf(spec), notes], [["h1"], []]);
+    assert.deepEqual(await hostsOf(spec), ["h1"]);
   });
 
-  describe("on a host that is lost", () => {
-    const failed = {
-      facts: { up: { kind: "ready" }, engineStop: { kind: "host" } },
-      left: ["all"],
-      kept: false,
-    };
-    const passed = { ...failed, facts: { up: { kind: "ready" } }, engineStop: { kind: "host" } };
-    const again = { lostMachine: "h1" };
-    let removals: unknown[];
-    const lose = async (spec: ClusterSpec, outcome: object, host = "h1"): ReturnType<typeof lostHostOf> => {
-      const { change, stay } = await start(spec);
-      machines.silent = [host];
-      await using _stay = stay;
-      return await lostHostOf(attemptAt(spec), change.after, outcome as CellOutcome);
-    };
-    beforeEach(() => {
-      removals = [];
-      replace(removal, "removeCluster", (...args) => {
-        removals.push(args);
-        return Promise.resolve([]);
-      });
+  it("count two addresses of one engine as one host, with the roles of both", async () => {
+    machines.onHost = (host, command) => ({
+      stdout: command.includes("boot_id") ? `engine ${host === "h3" ? "other" : "same"} 1:2\n` : "",
     });
-
-    it("run again on the others, and say what may be left", async () => {
-      assert.deepEqual(await lose(onHosts("a", 2), failed), again);
-      assert.deepEqual(removals, [["a", { forget: ["h1"] }]]);
-      assert.match(notes[1]!, /^h1 may still have containers of a\n.*down a --without-state --file/);
-      assert.deepEqual(await hostsOf(onHosts("a", 2)), ["h2"]);
-    });
-
-    it("keep a verdict that they had before the loss", async () => {
-      assert.deepEqual(await lose(onHosts("a", 2), passed), { ...passed, left: [], engineStop: undefined });
-    });
-
-    it("keep their error and their stack if no other host can hold them", async () => {
-      assert.deepEqual([await lose(onHosts("a", 1), failed), removals], [failed, []]);
-    });
-
-    it("run again if their host has restarted, and is back already", async () => {
-      const facts = { up: { kind: "ready" }, engineStop: { kind: "restarted" } };
-      assert.deepEqual(await lose(onHosts("a", 1), { facts, left: [], kept: false }, "none"), again);
-    });
-
-    it("do not run again if the lost host had none of their nodes", async () => {
-      assert.deepEqual(await lose(onHosts("a", 2), failed, "h2"), failed);
-    });
-
-    describe("in the run's own pool", () => {
-      let replaced: string[];
-      let failure: string | undefined;
-      const onPool = (count: number): ClusterSpec => {
-        const { target, ...rest } = onHosts("a", count);
-        return { ...rest, target: { ...(target as SshTarget), hostsFrom: "pool" } };
-      };
-      beforeEach(() => {
-        replaced = [];
-        failure = undefined;
-        const replace = async (_: unknown, host: string): Promise<string | undefined> => {
-          replaced.push(host);
-          await tick();
-          if (failure === undefined) machines.silent = [];
-          return failure;
-        };
-        Object.assign(run, { pools: [{ name: "pool" }], cloud: { replace } });
-      });
-
-      it("get a new machine only if they need it, or other cells are waiting", async () => {
-        assert.deepEqual(await lose(onPool(2), failed), again);
-        assert.deepEqual([await hostsOf(onPool(2)), replaced], [["h2"], []]);
-        queued = 1;
-        await hostsOf({ ...onPool(2), name: "b" }, { ...onPool(2), name: "d" });
-        assert.deepEqual([replaced, notes], [["h1"], ["the cloud machine h1 no longer answers"]]);
-      });
-
-      it("wait for the replacement of their only machine, but not again and again", async () => {
-        for (let n = 0; n < 4; n++) assert.deepEqual(await lose(onPool(1), failed), again);
-        await assert.rejects(
-          start(onPool(1)),
-          /cannot run without h1\n {2}h1 was lost again after 3 replacements/,
-        );
-      });
-
-      it("fail with the reason if there is no new machine", async () => {
-        failure = "no zone has a machine";
-        await lose(onPool(1), failed);
-        await assert.rejects(start(onPool(1)), /cannot run without h1\n {2}no zone has a machine$/);
-      });
-    });
+    const hosts = [{ roles: ["zookeeper", "master"] }, { roles: ["agent"] }, {}];
+    assert.deepEqual(await hostsOf(onHosts("a", hosts), onHosts("b", hosts)), ["h1", "h3"]);
+    assert.deepEqual(notes, ["h2 has the same Docker engine as h1, so they count as one machine"]);
   });
 });
