@@ -4,6 +4,7 @@ import { read } from "../../helpers/docs/pages";
 import { root, Scratch, start, uniqueName } from "../../helpers/harness";
 import { succeeds } from "../../helpers/library-project";
 import { checkOut } from "../../helpers/released-tree";
+import { changes } from "../../helpers/stack";
 
 const releases = [
   { release: "459712c7", tag: " @soak" },
@@ -35,6 +36,10 @@ for (const { release, tag } of releases)
       try {
         await pulumi(old, ...up);
         const before = await outputs();
+        // Only the Docker provider changes, in place, so that it ignores Docker's variables.
+        const events = await pulumi(root, ...up, "--json");
+        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 1 });
+        assert.match(events, /"op":"update","urn":"[^"]*pulumi:providers:docker::/);
         await pulumi(root, ...up, "--expect-no-changes");
         const connect = `mesos-matrix connect ${name} --open`;
         assert.deepEqual(JSON.parse(await outputs()), { ...(JSON.parse(before) as object), connect });
