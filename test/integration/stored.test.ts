@@ -6,6 +6,7 @@ import { readDeclarations } from "../../core/inventory/declarations";
 import { resourceArgs } from "../../components/cluster-args";
 import { clusterProgram } from "../../automation/clusters/update/program";
 import { readDeployed } from "../../core/inventory/deployed";
+import { noOverrides } from "../../core/engine/provider-settings";
 import { reconcile } from "../../core/inventory/reconcile";
 import { MesosCluster } from "../../components/index";
 import { pulumiPreview } from "../../automation/preview/pulumi";
@@ -75,7 +76,10 @@ describe("pulumi preview on a stack from an earlier release", () => {
       await operationsOn(withProviders({ "__pulumi-go-provider-version": "v0.1.0" }), stored),
       [],
     );
-    const moved = withProviders({ host: "unix:///elsewhere.sock" }, "pulumi:providers:docker");
+    const moved = withProviders(
+      { ...noOverrides, host: "unix:///elsewhere.sock" },
+      "pulumi:providers:docker",
+    );
     assert.deepEqual(await operationsOn(moved, stored), ["update engine host"]);
   });
 
