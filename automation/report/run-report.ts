@@ -430,7 +430,9 @@ const cell = z.strictObject({
   unverified: z
     .literal(true)
     .optional()
-    .describe("Set if the test exited with 0, but some of the evidence for a pass could not be gathered."),
+    .describe(
+      "Set if the test exited with 0, but some of the evidence for a pass could not be gathered. Also set if it failed, but may not have had the run's files or images.",
+    ),
   failedTasks: z
     .array(failedTask)
     .optional()

@@ -18,6 +18,7 @@ import { hadFramework } from "./results/verdicts";
 import { withDefaults, type RunnerOptions, type RunSettings } from "./run-options";
 import { chooseCells, type ChosenCell } from "./selection/selection";
 import { runProgram } from "../../core/system/program";
+import { hasDockerTasks } from "../../core/model/spec/nodes";
 import { machinesOf } from "../../core/config/targets/run-on";
 import { CloudPools } from "./machines/cloud-pools";
 
@@ -39,6 +40,8 @@ export interface Run {
   readonly records: RunRecord[];
   /** The unfiltered facts of each baseline's last attempt, by the cell's name. */
   readonly baselineFacts: Map<string, BaselineFacts | undefined>;
+  /** Lists the tags that `test.build` has set on this machine. Defined if Docker tasks run on other machines. */
+  readonly builtImages?: (() => Promise<string[]>) | undefined;
   /** Takes over the values that each cell learns to hide. */
   readonly filter: SecretFilter;
   /** The key for the marks of hidden values. It must never be written. */
@@ -63,6 +66,12 @@ export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise
   const id = newRunId();
   // Look at the project before `test.build` can change it.
   const project = await projectCommit(process.cwd());
+  const builtImages =
+    runOn !== undefined &&
+    matrix.test.build !== undefined &&
+    cells.some(({ cell }) => hasDockerTasks(cell.cluster))
+      ? await (await import("../../core/images/task-images.js")).watchLocalTags()
+      : undefined;
   const lock = lockFolder(options.out, `run ${id} of ${matrix.name}`);
   let record: RunRecord;
   try {
@@ -88,6 +97,7 @@ export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise
     runOn,
     cloud: options.cloudPools ?? new CloudPools(),
     baselineFacts: new Map(),
+    builtImages,
     filter: keyedFilter(key, matrix.test.show),
     emit: options.onEvent,
     note: (text) => options.onEvent({ kind: "note", text }),

@@ -15,7 +15,8 @@ import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
 import type { Build } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
 import type { ConnectedMachine } from "../../core/system/machine-selection";
-import type { Copy } from "../../core/images/copies/volumes";
+import type { PlannedCopy } from "../../core/images/copies/cluster-copy";
+import type { TaskImage } from "../../core/images/task-images";
 import type { Judged } from "../report/judged-cell";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
@@ -25,8 +26,12 @@ export interface CellJob {
   readonly test: TestSpec;
   /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
   readonly testImage: string | undefined;
-  /** Set if that image runs on another machine: the copies of the project and of `test.mounts`, by their source. */
-  readonly testCopies?: Readonly<Record<string, Copy>> | undefined;
+  /** Set on a machine of `runOn`: the copies that the cluster and the test's container mount. */
+  readonly copies?: readonly PlannedCopy[] | undefined;
+  /** This machine's images. Set if Docker tasks can run on another machine. */
+  readonly taskImages?: readonly TaskImage[] | undefined;
+  /** An earlier cell whose cluster was kept, and can write to folders that the cells share. */
+  readonly keptWriter?: string | undefined;
   /** The libmesos that the test uses. Undefined if the cluster config does not set `libmesos`. */
   readonly libmesos?: TestLibmesos | undefined;
   /** The recorder of the test's exchange with Mesos. Undefined if `test.record` is false. */

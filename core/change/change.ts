@@ -21,8 +21,10 @@ import { withSharedLogins } from "../ssh/link";
 import { forgottenHostWarnings } from "../hosts/forgotten-hosts";
 import { targetPlatform } from "../hosts/platform";
 import type { PortOptions } from "../hosts/reserve-ports";
+import type { Copy } from "../images/copies/cluster-copy";
 import { hostsWithImages } from "../images/on-hosts";
 import { resolveImages } from "../images/resolve";
+import { readRecord } from "../records/cluster-record";
 import { noteNewAddresses } from "../records/host-addresses";
 import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
 import { withoutIdResets } from "../plan/agent-identity";
@@ -60,6 +62,8 @@ export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOpt
    * logs its keys keeps its own libraries.
    */
   readonly keyLogs?: PlanInputs["keyLogs"];
+  /** The copies that the caller will give a cluster on another machine. By default, they are sent while it is planned. */
+  readonly copies?: readonly Copy[] | undefined;
   /** Called with the findings of the compatibility rules, before any slow step begins. */
   readonly onReview?: (review: Review) => void;
 }
@@ -85,7 +89,8 @@ export async function planChange(wanted: ClusterSpec, options: ChangeOptions): P
       return assessChange(request, { after, review, ...(await inspectEffects(request, after, inStack)) });
     });
   } catch (error) {
-    if (selectedMachine() !== undefined && request.deployed === undefined) {
+    // A warm cluster is planned as a new one, to compare the two.
+    if (selectedMachine() !== undefined && (request.deployed ?? readRecord(wanted.name)) === undefined) {
       const { removeCopiedMounts } = await import("../images/copies/mounts.js");
       // If the machine is lost, the first error says more, and `gc` finds the copies later.
       await removeCopiedMounts(request.spec.name, request.ownership).catch(() => undefined);
@@ -136,7 +141,7 @@ async function prepareInputs(request: ChangeRequest, options: ChangeOptions): Pr
     ownership,
     cgroupV2Hosts,
     keyLogs: hasKeyLogs ? await keyLogs(spec, images, before, options) : options.keyLogs,
-    libmesos: await libmesosForContainers(spec, options),
+    libmesos: await libmesosForContainers(spec, ownership, options),
     unavailableRights: unavailable,
     barred: barredHosts(before, running?.hosts, addresses),
   };
@@ -145,12 +150,12 @@ async function prepareInputs(request: ChangeRequest, options: ChangeOptions): Pr
 /** A local cluster on another machine's engine mounts copies of this machine's files. */
 async function withEnginePaths(
   request: ChangeRequest,
-  { onProgress, signal }: WorkOptions,
+  { onProgress, signal, copies }: ChangeOptions,
 ): Promise<ChangeRequest> {
   const { spec, ownership } = request;
   if (selectedMachine() === undefined || spec.target.kind !== "local") return request;
   const { withCopiedMounts } = await import("../images/copies/mounts.js");
-  return { ...request, spec: await withCopiedMounts(spec, ownership, { onProgress, signal }) };
+  return { ...request, spec: await withCopiedMounts(spec, ownership, { onProgress, signal, copies }) };
 }
 
 /** Drafts the plan, asks the running cluster whether it can keep what the draft keeps, and drafts again if not. */

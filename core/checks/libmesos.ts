@@ -5,7 +5,9 @@ import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
 import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
-import { type ImageOptions, registryOf } from "../images/registry/look-up";
+import type { VolumeOwner } from "../images/copies/volumes";
+import type { Ownership } from "../model/inputs";
+import { registryOf } from "../images/registry/look-up";
 import { same } from "../base/same";
 import { list } from "../base/text";
 import type { TestLibmesos } from "../model/test-libmesos";
@@ -29,6 +31,8 @@ export interface TestPlace {
   readonly image: string | undefined;
   /** The test's environment before we add our variables. */
   readonly env: Environment;
+  /** Set if that image runs on another machine, where the library needs a volume. */
+  readonly owner?: VolumeOwner | undefined;
 }
 
 /** Thrown if no libmesos release can work in the test's environment. */
@@ -45,7 +49,7 @@ const useTestImage =
  */
 export async function prepareLibmesos(
   cluster: LibmesosCluster,
-  { image, env }: TestPlace,
+  { image, env, owner }: TestPlace,
   { onProgress, signal }: WorkOptions,
 ): Promise<TestLibmesos | undefined> {
   const version = cluster.libmesos;
@@ -61,7 +65,10 @@ export async function prepareLibmesos(
   }
   if (image === undefined) requirePlatform(process.platform, process.arch);
   const options = { onProgress, signal, refresh: false, registry: registryOf(cluster.registry) };
-  const folder = await (image === undefined ? portableCopy : copyForEngine)(version, options);
+  const folder =
+    image === undefined || owner === undefined
+      ? await portableCopy(version, options)
+      : await (await import("../images/copies/mounts.js")).libmesosCopy(version, owner, options);
   const error = await (image === undefined
     ? loadErrorHere(folder, signal)
     : loadErrorIn(image, folder, signal));
@@ -79,19 +86,15 @@ export async function prepareLibmesos(
 
 /** Fetches libmesos for the user's containers, if the cluster has both and runs on this machine. */
 export async function libmesosForContainers(
-  { libmesos, containers, target, registry }: ClusterSpec,
+  { name, libmesos, containers, target, registry }: ClusterSpec,
+  ownership: Ownership,
   { onProgress, signal }: WorkOptions,
 ): Promise<MountSpec | undefined> {
   if (libmesos === undefined || containers === undefined || target.kind !== "local") return undefined;
-  return portableMount(
-    await copyForEngine(libmesos, { onProgress, signal, refresh: false, registry: registryOf(registry) }),
-  );
-}
-
-/** Returns a folder with libmesos that the selected engine can mount. */
-async function copyForEngine(version: string, options: ImageOptions): Promise<string> {
-  if (selectedMachine() === undefined) return portableCopy(version, options);
-  return (await import("../images/copies/mounts.js")).libmesosCopy(version, options);
+  const options = { onProgress, signal, refresh: false, registry: registryOf(registry) };
+  if (selectedMachine() === undefined) return portableMount(await portableCopy(libmesos, options));
+  const { clusterAsOwner, libmesosCopy } = await import("../images/copies/mounts.js");
+  return portableMount(await libmesosCopy(libmesos, clusterAsOwner(name, ownership), options));
 }
 
 /** With `libmesos: true`, an upgrade replaces none of the user's containers for the sake of the library. */
@@ -113,7 +116,7 @@ export function keepingLibmesos(
 
 /** Keeps a cached library from being deleted as unused. Returns false if it is gone. */
 function markUsed(folder: string): boolean {
-  // Another machine keeps its copy while a container mounts it.
+  // On another machine, the copy belongs to the cluster.
   if (selectedMachine() !== undefined) return true;
   try {
     utimesSync(folder, new Date(), new Date());

@@ -5,7 +5,7 @@ import { unavailable } from "./registry/failures";
 import { copyName, findFor, pullFor } from "./registry/for-platform";
 import { pull, type PullFailure, type PullOptions } from "./registry/pull";
 import { hasSetUp, setUpCommand } from "../system/set-up-command";
-import { shareLocalImages } from "./from-this-machine";
+import { sendOwnImage } from "./from-this-machine";
 
 /** The fallback Debian image. If no registry is reachable during installation, it is built with debootstrap. */
 export const localBase = "mesos-matrix/debian:bookworm";
@@ -72,7 +72,7 @@ async function provideBase({ onProgress, signal, registry }: PullOptions, platfo
     if (pulled !== undefined) return pulled;
     if (failure !== undefined) failures.push(failure);
   }
-  await shareLocalImages([localBase, ...referencesFor(official, registry)], options);
+  await sendOwnImage([localBase, ...referencesFor(official, registry)], options);
   const sent = await presentBase(options);
   if (sent !== undefined) return sent;
   const { message } = await unavailable(failures, options, await otherSources(platform));

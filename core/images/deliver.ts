@@ -1,9 +1,10 @@
 import type { ResolvedImage } from "../model/inputs";
 import { PreconditionError } from "../base/errors";
+import { docker } from "../engine/docker";
 import type { SshHostPlan } from "../model/plan";
 import { type HostEngine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
-import { findImage } from "./engine-images";
+import { findImage, sentName } from "./engine-images";
 import { enginePlatform, samePlatform } from "./platform";
 import type { Registry } from "./registry/login";
 import { findPinned } from "./on-hosts";
@@ -24,6 +25,8 @@ export interface DeliveryOptions extends UploadOptions {
   readonly peers?: readonly SshHostPlan[];
   /** The id that an earlier delivery reported for this host. */
   readonly earlierId?: string | undefined;
+  /** Keeps even a name of ours from the host. By default, only the user's names are kept from it. */
+  readonly withoutName?: true;
 }
 
 /**
@@ -59,7 +62,7 @@ export async function deliver(
   // image.
   const digests = isConverted(own) ? [] : own.digests;
   const published = digests.filter((digest) => !digest.startsWith(buildPrefix)).slice(0, 1);
-  const present = await idOnHost([id, reference, ...published]);
+  const present = await idOnHost([id, reference, sentName(id), ...published]);
   if (present !== undefined) return { how: "present", id: present };
   await refuseOtherPlatform(reference, own.platform, host);
   const onProgress = (line: string): void => delivery.onProgress(`${host.key}: ${line}`);
@@ -77,9 +80,14 @@ export async function deliver(
     );
   }
   onProgress(`sending ${reference}`);
-  // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
-  const name = (await findImage(reference, delivery.from))?.id === id ? reference : id;
+  // A name would move the host's tag, on which others may rely. Ours have a hash of the image's inputs.
+  const isNamed =
+    delivery.withoutName !== true &&
+    reference.startsWith(buildPrefix) &&
+    (await findImage(reference, delivery.from))?.id === id;
+  const name = isNamed ? reference : id;
   const sent = await idOnHost(await upload({ id, name, engine: delivery.from }, host, delivery));
+  if (sent !== undefined && !isNamed) await docker(["tag", sent, sentName(id)], { engine: host.engine });
   if (sent !== undefined) return { how: "sent", id: sent };
   throw new PreconditionError(`host ${host.key} received ${reference}, but its engine does not have it`);
 }

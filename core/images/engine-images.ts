@@ -2,7 +2,7 @@ import { DockerError, type WorkOptions } from "../engine/docker";
 import { inspectImages } from "../engine/docker-queries";
 import type { DockerImage } from "../engine/docker-types";
 import { PreconditionError } from "../base/errors";
-import { dockerBuild, type DockerBuild } from "./build/docker-build";
+import { buildPrefix, dockerBuild, type DockerBuild } from "./build/docker-build";
 import { enginePlatform } from "./platform";
 
 /** An image in an engine's store. */
@@ -38,6 +38,11 @@ export async function findImage(reference: string, engine?: string): Promise<Eng
   }
   const platform = [found.Os, found.Architecture, found.Variant ?? ""].filter((part) => part !== "");
   return { ...names, content: contentOf(found), platform: platform.join("/") };
+}
+
+/** The name that we give another machine's copy of an image, since `docker image prune` removes unnamed images. */
+export function sentName(id: string): string {
+  return `${buildPrefix}sent:${id.replace("sha256:", "").slice(0, 12)}`;
 }
 
 function contentOf({ Created, RootFS, Config }: DockerImage): string {

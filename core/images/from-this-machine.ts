@@ -1,52 +1,108 @@
-import { docker, DockerTimeoutError, NoEngineError, type WorkOptions } from "../engine/docker";
-import {
-  type ConnectedMachine,
-  forwardedAddress,
-  onThisMachine,
-  perEngine,
-  selectedMachine,
-} from "../system/machine-selection";
-import { type EngineImage, findImage } from "./engine-images";
-import { enginePlatform, samePlatform } from "./platform";
-import type { Registry } from "./registry/login";
+// On another machine, a name means the image that it names on this one. That machine may be shared, so its tags are left
+// alone, and its containers get the image's id.
+import { PreconditionError } from "../base/errors";
+import { docker, NoEngineError, type WorkOptions } from "../engine/docker";
+import { forwardedAddress, onThisMachine, perEngine, selectedMachine } from "../system/machine-selection";
+import { type BuiltImage, type EngineImage, findImage } from "./engine-images";
+import { enginePlatform, processorOf, samePlatform } from "./platform";
+import { findFor } from "./registry/for-platform";
+import { pull, type PullOptions } from "./registry/pull";
 
-type Options = WorkOptions & { readonly registry: Registry | undefined };
+type Options = PullOptions & { readonly refresh?: boolean | undefined };
 
-const state = perEngine(() => ({ shared: new Map<string, Promise<void>>(), hasLocalEngine: true }));
+const state = perEngine(() => ({
+  shared: new Map<string, Promise<EngineImage | undefined>>(),
+  hasLocalEngine: true,
+}));
 
 /**
- * Makes some names mean on the selected machine what they mean on this one, so that a cell there gets the user's latest
- * build, and not an earlier one with the same tag. The machine pulls an image if it can, and is sent it otherwise. This
- * does nothing for a name that this machine lacks, or if it has no engine.
+ * Gives the selected machine this machine's image of the first of some names, and describes it as it is there. Returns
+ * undefined if no machine is selected, or if this one has none of the names.
+ * @throws PreconditionError if the image is for another processor, and no registry has a variant for that machine
  */
-export async function shareLocalImages(references: readonly string[], options: Options): Promise<void> {
-  const machine = selectedMachine();
-  if (machine === undefined) return;
+export async function sharedImage(
+  references: readonly string[],
+  options: Options,
+): Promise<BuiltImage | undefined> {
+  if (selectedMachine() === undefined) return undefined;
   const { shared } = state();
   for (const reference of references) {
-    const sharing = shared.get(reference) ?? share(reference, machine, options);
-    shared.set(reference, sharing);
-    await sharing;
+    const key = `${reference} ${options.platform ?? ""}`;
+    const sharing = shared.get(key) ?? share(reference, options);
+    shared.set(key, sharing);
+    const image = await sharing;
+    if (image !== undefined) return { ...image, reference };
+  }
+  return undefined;
+}
+
+/** Sends the selected machine one of our own images that it can neither build nor pull, if this machine has it. */
+export async function sendOwnImage(
+  references: readonly [name: string, ...alternatives: string[]],
+  options: WorkOptions,
+): Promise<void> {
+  if (selectedMachine() === undefined) return;
+  const platform = await enginePlatform();
+  for (const reference of references) {
+    const own = await onLocalEngine(() => findFor(reference, platform));
+    if (own === undefined) continue;
+    const { id } = await sendImage(own, { ...options, registry: undefined });
+    if ((await findImage(references[0])) === undefined) await docker(["tag", id, references[0]]);
+    return;
   }
 }
 
-async function share(reference: string, machine: ConnectedMachine, options: Options): Promise<void> {
-  const own = await findLocally(reference);
-  if (own === undefined || !samePlatform(own.platform, await enginePlatform())) return;
+/** Has the selected machine pull an image of this one, or sends it the layers that it lacks. */
+export async function sendImage(
+  image: Pick<BuiltImage, "id" | "reference">,
+  options: PullOptions,
+): Promise<EngineImage> {
+  const machine = selectedMachine();
+  if (machine === undefined) throw new Error("no machine is selected");
   const { deliver } = await import("./deliver.js");
   const host = { key: machine.name, engine: forwardedAddress(machine), machine: machine.login.address };
-  const { id } = await onThisMachine(() => deliver({ id: own.id, reference }, host, options));
-  if (!reference.includes("@") && (await findImage(reference))?.id !== id)
-    await docker(["tag", id, reference]);
+  const { id } = await onThisMachine(() => deliver(image, host, { ...options, withoutName: true }));
+  const sent = await findImage(id);
+  if (sent !== undefined) return sent;
+  throw new PreconditionError(
+    `${machine.name} has lost ${image.reference}\ncheck that no other program removes its images`,
+  );
 }
 
-async function findLocally(reference: string): Promise<EngineImage | undefined> {
+/** Runs `work` on this machine's own engine. Returns undefined if it has none, or if this process cannot select it. */
+export async function onLocalEngine<T>(work: () => Promise<T>): Promise<T | undefined> {
   const known = state();
+  if (!known.hasLocalEngine || onThisMachine(selectedMachine) !== undefined) return undefined;
   try {
-    return known.hasLocalEngine ? await onThisMachine(() => findImage(reference)) : undefined;
+    return await onThisMachine(work);
   } catch (error) {
-    if (!(error instanceof NoEngineError || error instanceof DockerTimeoutError)) throw error;
+    // An engine that is merely slow may have the image, so a timeout is an error.
+    if (!(error instanceof NoEngineError)) throw error;
     known.hasLocalEngine = false;
     return undefined;
   }
+}
+
+async function share(reference: string, options: Options): Promise<EngineImage | undefined> {
+  const native = await enginePlatform();
+  const { platform = native } = options;
+  const own = await onLocalEngine(async () => {
+    if (options.refresh === true && ((await findImage(reference))?.digests.length ?? 0) > 0)
+      await pull(reference, options.registry, { ...options, platform: undefined });
+    return (await findFor(reference, platform)) ?? findImage(reference);
+  });
+  if (own === undefined) return undefined;
+  if (samePlatform(own.platform, platform) && samePlatform(platform, native))
+    return sendImage({ id: own.id, reference }, options);
+  // The digest of an image with variants for several processors names them all.
+  for (const digest of own.digests) {
+    if ((await findFor(digest, platform)) === undefined)
+      await pull(digest, options.registry, { ...options, platform });
+    const variant = await findFor(digest, platform);
+    if (variant !== undefined) return variant;
+  }
+  const wanted = samePlatform(own.platform, platform) ? native : platform;
+  throw new PreconditionError(
+    `this machine's ${reference} is for ${processorOf(own.platform)}, but ${selectedMachine()?.name ?? ""} needs an image for ${processorOf(wanted)}\nbuild it with --platform ${wanted}`,
+  );
 }

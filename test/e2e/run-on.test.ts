@@ -61,7 +61,7 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     assert.deepEqual(await leftovers(), []);
   });
 
-  it("copies the project and the mounts, sends only what has changed, and fetches the results @long", async () => {
+  it("copies the project and the mounts, follows an edit, and fetches the results @long", async () => {
     project.file("conf/motd", "for the agent\n");
     project.file("old", "");
     project.file("large", Buffer.alloc(5e6));
@@ -98,31 +98,8 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     project.file("new", "");
     rmSync(project.at("old"));
     const second = await run(args);
-    assert.match(second.stderr, /^lab1: sending 0 MB of /m);
     assert.deepEqual(seen(second.report).split("\n"), ["conf", "large", "matrix.yaml", "new", "reports", ""]);
     assert.deepEqual(await leftovers(), []);
-  });
-
-  it("uses this machine's latest build of an image, and not the machine's earlier one @soak", async () => {
-    const image = `${uniqueName("run-on")}:dev`;
-    const args = argsFor(
-      { command: ["cat", "/build"], test: { image, framework: false } },
-      lab.hosts.slice(1),
-    );
-    try {
-      for (const build of ["first", "second"]) {
-        project.file("Dockerfile", `FROM ${localBase}\nRUN echo ${build} >/build\n`);
-        await docker(["build", "--tag", image, project.path], {
-          timeout: 200,
-          env: { DOCKER_BUILDKIT: "0" },
-        });
-        const { report, stderr } = await run(args, {});
-        assert.deepEqual(report.cells[0]!.testTail, [build], stderr);
-        await docker(["image", "rm", image]);
-      }
-    } finally {
-      await docker(["image", "rm", image]).catch(() => undefined);
-    }
   });
 
   it("sends a machine one of our images that it cannot build @soak", async () => {
@@ -181,8 +158,8 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
   it("gives each test on a warm cluster an unwritten copy of a mount @soak", async () => {
     mkdirSync(project.at("out"));
     const cluster = { agents: [{ mounts: [{ source: "out", target: "/out", readOnly: false }] }] };
-    const command = ["sh", "-c", 'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" mkdir /out/once'];
-    const args = [...argsFor({ cluster, command, test: { framework: false } }), "--reuse"];
+    const test = { image: localBase, framework: false };
+    const args = [...argsFor({ cluster, command: ["mkdir", "out/once"], test }), "--reuse"];
     const first = await run(args);
     try {
       const { report, stdout } = await run(args);

@@ -58,11 +58,11 @@ export function runOn(
   return { kind: "ssh", user, identity: lab.identity, hosts: each };
 }
 
-/** Lists the containers, networks and volumes of clusters on a host. */
+/** Lists the containers, networks and volumes on a host. */
 export async function clusterObjectsOn(host: LabHost): Promise<string[]> {
   const lists = ["ps -a --format '{{.Names}}'", "network ls -q --filter type=custom", "volume ls -q"];
   const names = await host.must("sh", "-c", lists.map((list) => `docker ${list}`).join("; "));
-  return names.split("\n").filter((name) => name !== "" && !name.startsWith("mesos-matrix-copy-"));
+  return names.split("\n").filter((name) => name !== "");
 }
 
 /** Leads a loopback port to a host's sshd, and delays each direction by half a round trip. It needs no netem in the kernel. */

@@ -14,6 +14,7 @@ import { collectProjects } from "./gc-projects";
 import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../../terminal/interruption";
 import { print, info } from "../messages";
+import type { LeftCopy } from "../../../core/images/copies/leftovers";
 import { identityOf } from "../../../core/model/identity";
 import { type Confirmed, confirmGarbage } from "../../../core/lifetime/confirm-garbage";
 import { stackRefusal } from "../../clusters/removal/plan-removal";
@@ -33,7 +34,7 @@ export interface GcCommandOptions extends StorageOptions {
 
 /** The result of garbage-collecting one cluster or folder. */
 interface Outcome {
-  readonly kind: "cluster" | "cloud" | "folder" | "drill" | "machine";
+  readonly kind: "cluster" | "cloud" | "folder" | "drill" | "machine" | "copy";
   readonly name: string;
   readonly outcome:
     | "removed"
@@ -68,18 +69,30 @@ export async function gcCommand(
   const everything = names.length === 0 && options.run === undefined;
   const includes = ({ name, run }: Pick<KnownCluster, "name" | "run">): boolean =>
     everything || names.includes(name) || run === options.run;
+  const seenCopies = new Set<string>();
+  const collectCopies = async (): Promise<void> => {
+    const { leftCopies } = await import("../../../core/images/copies/leftovers.js");
+    for (const copy of await leftCopies()) {
+      if (seenCopies.has(copy.name) || !includes({ name: copy.name, run: copy.run ?? "" })) continue;
+      seenCopies.add(copy.name);
+      tell({ kind: "copy", name: copy.name, ...(await collectCopy(copy, dry)) });
+    }
+  };
   const collectAll = async (clusters: readonly KnownCluster[]): Promise<void> => {
     // Remove machine pools first, because deleting a machine also removes the clusters on it.
     for (const cluster of clusters.toSorted((a, b) => Number(b.pool) - Number(a.pool)))
       if (!interruption.signal.aborted)
-        (await visit(cluster, { dry, isNamed: names.includes(cluster.name) }, interruption)).forEach(tell);
+        (
+          await visit(cluster, { dry, isNamed: names.includes(cluster.name), collectCopies }, interruption)
+        ).forEach(tell);
   };
   const { project, on } = options;
   if (on !== undefined) {
     const { onEachMachine } = await import("./gc-machines.js");
-    const unusable = await onEachMachine(on, interruption.signal, async () =>
-      collectAll((await inventory()).filter((one) => one.here && includes(one))),
-    );
+    const unusable = await onEachMachine(on, interruption.signal, async () => {
+      await collectAll((await inventory()).filter((one) => one.here && includes(one)));
+      await collectCopies();
+    });
     for (const machine of unusable) tell({ kind: "machine", outcome: "could not be removed", ...machine });
     return interruption.signal.aborted ? 130 : conclude(done, options);
   }
@@ -123,10 +136,29 @@ function conclude(done: readonly Outcome[], { json }: GcCommandOptions): number 
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
 }
 
+interface VisitOptions {
+  readonly dry: boolean;
+  readonly isNamed: boolean;
+  /** Collects the files that killed runs have sent to the selected machine. */
+  readonly collectCopies: () => Promise<void>;
+}
+
+async function collectCopy(
+  { name, remove: isGarbage, why }: LeftCopy,
+  dry: boolean,
+): Promise<Pick<Outcome, "outcome" | "why">> {
+  if (!isGarbage || dry) return { outcome: isGarbage ? "would be removed" : "stays", why };
+  const { removeVolumes } = await import("../../../core/images/copies/volumes.js");
+  return removeVolumes([name]).then(
+    () => ({ outcome: "removed", why }),
+    (error: unknown) => ({ outcome: "could not be removed", why: `${why}; ${failureMessage(error)}` }),
+  );
+}
+
 /** Removes a cluster if it is garbage, and otherwise undoes the faults that a killed drill has left in it. */
 async function visit(
   cluster: KnownCluster,
-  { dry, isNamed }: { readonly dry: boolean; readonly isNamed: boolean },
+  { dry, isNamed, collectCopies }: VisitOptions,
   interruption: Interruption,
 ): Promise<Outcome[]> {
   const { name } = cluster;
@@ -142,7 +174,7 @@ async function visit(
     return outcome.outcome === "stays" && hasFaults() ? [outcome, await undoDrills(name, dry)] : [outcome];
   };
   if (cluster.machine === undefined || !(isGarbage || hasFaults())) return work();
-  return onMachineOf(name, work).catch((error: unknown) => {
+  return onMachineOf(name, () => collectCopies().then(work)).catch((error: unknown) => {
     if (!(error instanceof UnreachableMachineError)) throw error;
     return [{ kind: "cluster", name, outcome: "could not be removed", why: error.message }];
   });

@@ -109,7 +109,7 @@ async function removeUsed(
     });
     if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
     if (copies.length > 0) {
-      const { restoreCopies } = await import("../../../core/images/copies/send.js");
+      const { restoreCopies } = await import("../../../core/images/copies/cluster-copy.js");
       await restoreCopies(copies, { onProgress, signal, registry: undefined });
     }
     return spared;

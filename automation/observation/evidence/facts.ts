@@ -3,6 +3,8 @@ import type { BaselineFacts } from "../../drills/claims/baseline-facts";
 import type { DrillName } from "../../../core/model/spec/drill-spec";
 import type { Crash } from "../exchange/delivery";
 import type { Reach } from "../exchange/recording";
+import type { Differences } from "../../../core/images/copies/differences";
+import type { OtherImage } from "../../../core/images/task-images";
 import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 import type {
   CellAgent,
@@ -35,7 +37,19 @@ export interface AttemptFacts {
   readonly containers?: ContainersAfterTest | undefined;
   /** The agents that the masters knew during the test. Absent if the cluster was not ready for one. */
   readonly agents?: readonly CellAgent[] | undefined;
+  /** Set if the test ran on this machine, and its cluster had copies of its mounts on another one. */
+  readonly splitFiles?: SplitFiles | undefined;
+  /** Set if Docker tasks could run on another machine. */
+  readonly otherImages?:
+    | { readonly found: readonly OtherImage[]; readonly isSpread: boolean }
+    | { readonly gap: string }
+    | undefined;
+  /** An earlier cell whose cluster was kept, and can write to folders that the cells share. */
+  readonly keptWriter?: string | undefined;
 }
+
+/** The files in which the two sides differed, with paths as the user would write them, or why that is not known. */
+export type SplitFiles = Differences | { readonly gap: string };
 
 export interface OwnCrash {
   /** Such as `mesos-fetcher`, or `proxy` and a node's key. */

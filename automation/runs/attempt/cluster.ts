@@ -2,6 +2,7 @@ import type { ClusterSpec } from "../../../core/model/spec/spec";
 import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
 import type { Ownership, PlanInputs } from "../../../core/model/inputs";
 import { planChange } from "../../../core/change/change";
+import type { PlannedCopy } from "../../../core/images/copies/cluster-copy";
 import { readRecord } from "../../../core/records/cluster-record";
 import { readDeployed } from "../../../core/inventory/deployed";
 import { after as later } from "../../../core/records/expiry";
@@ -31,8 +32,8 @@ export async function planOrCheckOut(
   const onProgress = (text: string): void => attempt.onProgress({ kind: "progress", phase: "create", text });
   const keyLogs = run.images.keyLogs.get(attempt.source);
   const options = { images, keyLogs, onProgress, signal, refusesHeldPorts: true };
-  const plan = (spec: ClusterSpec, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
-    planChange(spec, { ...options, deployed, ownership });
+  const plan = async (spec: ClusterSpec, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
+    planChange(spec, { ...options, deployed, ownership, copies: await copiesFor(attempt, spec) });
   const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
     plan({ ...cell.cluster, name }, ownership, deployed);
 
@@ -46,6 +47,15 @@ export async function planOrCheckOut(
   if (target.kind !== "ssh") return { change: await planOwn(cell.cluster), checkout };
   const { planSpread } = await import("./spread.js");
   return { ...(await planSpread(attempt, target, planOwn, deployed?.plan)), checkout };
+}
+
+/** Plans the copies of a cell's files on another machine, which its worker then makes. */
+export async function copiesFor(
+  { run, source }: Attempt,
+  spec: ClusterSpec,
+): Promise<PlannedCopy[] | undefined> {
+  const sent = run.images.sent?.get(source);
+  return sent && (await import("../../../core/images/copies/cluster-copy.js")).planCopies(spec, sent);
 }
 
 /** Returns undefined if the cell gets a cluster of its own. */

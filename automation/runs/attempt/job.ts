@@ -1,11 +1,12 @@
-import type { TestSpec } from "../../../core/model/spec/spec";
+import type { ClusterSpec, TestSpec } from "../../../core/model/spec/spec";
+import { writableMounts } from "../../../core/config/containers/shared-folders";
 import { upgradedCluster } from "../../../core/config/matrix/test-upgrade";
 import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { targetPlatform } from "../../../core/hosts/platform";
 import { resolveImages } from "../../../core/images/resolve";
 import type { CellJob, ClusterUpgrade, Keep, VerdictPolicy } from "../../worker/protocol";
 import type { PreparedRun } from "../prepare/prepare-run";
-import type { AttemptCluster } from "./cluster";
+import { type AttemptCluster, copiesFor } from "./cluster";
 import type { Attempt } from "./context";
 
 /** Puts all that a worker needs into a plain value. */
@@ -20,7 +21,9 @@ export async function jobOf(attempt: Attempt, { change, checkout }: AttemptClust
     key: run.key,
     policy: { ...policyOf(run), allow: change.after.spec.allow },
     testImage: images.testImage,
-    testCopies: images.testCopies,
+    copies: await copiesFor(attempt, change.after.spec),
+    taskImages: images.taskImages,
+    keptWriter: keptWriterOf(run),
     libmesos: images.libmesos.get(source),
     recorder: images.recorder,
     drill: cell.drill,
@@ -33,6 +36,16 @@ export async function jobOf(attempt: Attempt, { change, checkout }: AttemptClust
     warm: checkout && { leader: checkout.leader },
     isAhead: attempt.turn.isAhead,
   };
+}
+
+/** Taking turns does not stop a cluster that is kept. */
+function keptWriterOf({ sharedFolders, cells, records, test }: PreparedRun): string | undefined {
+  // The test's own container has ended.
+  const keepsWriting = ({ containers = [], ...cluster }: ClusterSpec): boolean =>
+    writableMounts({ ...cluster, containers: containers.filter(({ name }) => name !== test.service?.name) })
+      .length > 0;
+  if (sharedFolders.length === 0 || !cells.some(({ cell }) => keepsWriting(cell.cluster))) return undefined;
+  return records.flatMap((record) => record.results()).find(({ kept }) => kept)?.displayName;
 }
 
 /** A failed cluster is not kept if a retry follows, because the retry needs the same resources. */

@@ -16,7 +16,11 @@ export async function getCluster(
   recorder: CellRecorder,
 ): Promise<Cell> {
   const { filter: secrets, context } = hiding;
-  const created = await createOrReuse(planned, hiding, recorder);
+  const unprepared = await prepareOnMachine(planned, context).catch(asFailure);
+  const created =
+    unprepared === undefined
+      ? await createOrReuse(planned, hiding, recorder)
+      : { up: unprepared, change: planned.change };
   const job = { ...planned, change: created.change };
   const { spec, plan } = job.change.after;
   secrets.declare(cellSecrets(spec, job.test));
@@ -35,6 +39,24 @@ export async function getCluster(
     recording: isTestable ? recorder.attach(plan) : undefined,
     since: new Date().toISOString(),
   };
+}
+
+/** Gives a cluster on another machine this run's files and images, before its containers or apps start. */
+async function prepareOnMachine(
+  { change, copies, taskImages, warm }: CellJob,
+  { signal, progress }: CellFilter["context"],
+): Promise<undefined> {
+  if (copies === undefined) return;
+  const { plan } = change.after;
+  if (copies.length > 0) {
+    if (warm?.leader === undefined) progress("create", "copying the mounted files");
+    const { fillCopy } = await import("../../../core/images/copies/cluster-copy.js");
+    const options = { onProgress: () => undefined, signal, registry: undefined };
+    for (const copy of copies)
+      await fillCopy(copy, { labels: plan.labels, isRestorable: warm !== undefined }, options);
+  }
+  if (taskImages !== undefined)
+    await (await import("../../../core/images/task-images.js")).pinTaskImages(plan, taskImages);
 }
 
 /** Reuse avoids loading Pulumi's SDK, which takes longer than many tests. */

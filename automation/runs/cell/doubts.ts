@@ -12,6 +12,7 @@ import type {
 import { strayTasksText, taskTotal } from "../../report/agents";
 import { badTests, caseLine, skippedCases, unrunCases } from "../../report/summary";
 import { oneLine } from "../../report/text";
+import { otherContents } from "./other-contents";
 import type { VerdictPolicy } from "../../worker/protocol";
 
 export interface Doubt {
@@ -28,14 +29,12 @@ export interface Doubt {
 }
 
 /** Lists the doubts about a test that exited with 0, the most serious first. */
-export function doubtsAbout(
-  test: TestOutcome,
-  { drill, containers, agents }: AttemptFacts,
-  policy: VerdictPolicy,
-): Doubt[] {
+export function doubtsAbout(test: TestOutcome, facts: AttemptFacts, policy: VerdictPolicy): Doubt[] {
+  const { drill, containers, agents } = facts;
   return [
     ...failedCases(test),
     ...crashedContainers(containers),
+    ...otherContents(facts).map((lines): Doubt => ({ kind: "unverified", lines })),
     ...unverifiedClaims(drill),
     ...missingFaults(drill),
     ...otherMesos(test, policy),

@@ -18,6 +18,7 @@ import type {
 import type { CellOutcome, Cleanup, VerdictPolicy } from "../../worker/protocol";
 import { acceptLine, judgeContact, judgeMissing } from "../results/verdicts";
 import { type Doubt, doubtsAbout } from "./doubts";
+import { otherContents } from "./other-contents";
 import { testFailure } from "./test-failure";
 import { ranOwnMaster } from "../../observation/evidence/causes/other-master";
 import { isPass, type Judged } from "../../report/judged-cell";
@@ -88,13 +89,22 @@ function judgeWork(facts: AttemptFacts, policy: VerdictPolicy): Judged {
   // A test that exits with 0 after its timeout has not passed.
   const failure = test?.code === 0 && !test.timedOut ? "" : testFailure(test, policy.timeout);
   const ofDrill = drill && judgeDrill(drill, failure, test?.timedOut === true);
-  if (ofDrill !== undefined) return ofDrill;
-  if (test === undefined || failure !== "") return failed(failure, lastStep(upgrade));
+  if (ofDrill !== undefined) return withOtherContents(ofDrill, facts);
+  if (test === undefined || failure !== "")
+    return withOtherContents(failed(failure, lastStep(upgrade)), facts);
   if (upgrade?.over === false) {
     const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
     return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
   return judgeSuccess(test, facts, policy);
+}
+
+/** A failure on other files or images than the run's says nothing about the version. */
+function withOtherContents(judged: Judged, facts: AttemptFacts): Judged {
+  const doubts = judged.verdict === "failed" ? otherContents(facts).flat() : [];
+  return doubts.length === 0
+    ? judged
+    : { ...judged, reason: lines(judged.reason, ...doubts), unverified: true };
 }
 
 function judgeStoppedUpgrade({ to, failure = "", byOwnExecutors }: UpgradeOutcome): Judged {

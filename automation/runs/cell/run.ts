@@ -79,6 +79,7 @@ async function judge(cell: Cell, ofTest: TestFacts): Promise<Judgement> {
   if (ofTest.test?.contact === "framework") frameworkSeen.abort();
   const facts = (): AttemptFacts => ({
     ...ofTest,
+    keptWriter: job.keptWriter,
     frameworkSeen: frameworkSeen.signal.aborted,
     interrupted: signal.aborted,
   });

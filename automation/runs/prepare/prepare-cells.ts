@@ -5,7 +5,7 @@ import type { PlanInputs } from "../../../core/model/inputs";
 import type { TestLibmesos } from "../../../core/model/test-libmesos";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { impliedEnvironment } from "../../../core/engine/container-environment";
-import { LibmesosError, prepareLibmesos } from "../../../core/checks/libmesos";
+import { LibmesosError, prepareLibmesos, type TestPlace } from "../../../core/checks/libmesos";
 import { keyLogs, type Preloads } from "../../../core/checks/preloads";
 import type { Recorder } from "../../observation/exchange/recording";
 import { type ImageAnswer, registryOf } from "../../../core/images/registry/look-up";
@@ -21,9 +21,12 @@ import { maxPreparations } from "../scheduling/next-step";
 import type { ChosenCell } from "../selection/selection";
 import { prepareTest } from "../test/test-program";
 import { contentsOf, secretVariables } from "../../../core/plan/contents";
-import { selectedMachine } from "../../../core/system/machine-selection";
-import { shareLocalImages } from "../../../core/images/from-this-machine";
-import type { TestCopies } from "../test/test-copies";
+import { onMachine, selectedMachine } from "../../../core/system/machine-selection";
+import type { SentFolder } from "../../../core/images/copies/send";
+import type { VolumeOwner } from "../../../core/images/copies/volumes";
+import type { TaskImage } from "../../../core/images/task-images";
+import { listedName } from "../../../core/images/tags";
+import { hasDockerTasks } from "../../../core/model/spec/nodes";
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;
@@ -34,8 +37,10 @@ export interface Preparation {
   readonly images: ReadonlyMap<number, Prepared>;
   /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
   readonly testImage: string | undefined;
-  /** Set if that image runs on another machine. */
-  readonly testCopies?: TestCopies | undefined;
+  /** Set on another machine: the folders that were sent to it, keyed by cell index. */
+  readonly sent?: ReadonlyMap<number, readonly SentFolder[]> | undefined;
+  /** This machine's images. Set if Docker tasks can run on another machine. */
+  readonly taskImages?: readonly TaskImage[] | undefined;
   /** Each cell's libmesos, keyed by cell index. */
   readonly libmesos: ReadonlyMap<number, TestLibmesos | undefined>;
   /** The libraries with which each cell's nodes log their TLS keys, keyed by cell index. Empty without a recorder. */
@@ -44,7 +49,7 @@ export interface Preparation {
   readonly recorder?: Recorder | undefined;
   /** Prepares a cell that `onlyFirst` left out. Returns undefined if that was interrupted. */
   readonly prepare: (cell: ChosenCell) => Promise<Prepared | undefined>;
-  /** Interrupts the calls of `prepare`, and waits for them. */
+  /** Interrupts the calls of `prepare`, waits for them, and removes what was sent to another machine. */
   readonly close: () => Promise<void>;
 }
 
@@ -55,7 +60,13 @@ interface Request {
   readonly cells: readonly ChosenCell[];
   /** Whether to leave the images of all cells but the first to `prepare`. */
   readonly onlyFirst?: boolean;
+  /** Lists the tags that `test.build` has set on this machine. */
+  readonly builtImages?: (() => Promise<string[]>) | undefined;
+  /** Reports what is left on another machine. By default, that counts as progress. */
+  readonly note?: (text: string) => void;
 }
+
+type Options = WorkOptions & Pick<ResolveOptions, "refresh">;
 
 /**
  * Prepares the secrets, the test's program and the images, before any cell's timer starts. Skips refused
@@ -63,9 +74,34 @@ interface Request {
  * @throws PreconditionError if a secret, the test's program or its image is missing, or if the test cannot
  * use libmesos
  */
-export async function prepareCells(
-  { run, test, cells, onlyFirst = false }: Request,
-  given: WorkOptions & Pick<ResolveOptions, "refresh">,
+export async function prepareCells(request: Request, options: Options): Promise<Preparation> {
+  const machine = selectedMachine();
+  if (machine === undefined) return prepareOnEngine(request, undefined, options);
+  const { removeSent, senderFor } = await import("../../../core/images/copies/send.js");
+  const { noteLeftovers, unremoved } = await import("./left-on-machine.js");
+  const { run, note = options.onProgress } = request;
+  await noteLeftovers(machine, note);
+  const remove = (): Promise<void> => onMachine(machine, () => removeSent(run));
+  try {
+    const prepared = await prepareOnEngine(request, senderFor(run), options);
+    const close = async (): Promise<void> => {
+      await prepared.close();
+      if (prepared.sent?.values().some((folders) => folders.length > 0) === true)
+        await remove().catch((error: unknown) => note(unremoved(machine, error)));
+    };
+    return { ...prepared, close };
+  } catch (error) {
+    // The first error says more, and the next run on that machine removes what is left.
+    await remove().catch(() => undefined);
+    throw error;
+  }
+}
+
+/** @param owner set on another machine, for the volumes that the run needs there */
+async function prepareOnEngine(
+  { run, test, cells, onlyFirst = false, builtImages }: Request,
+  owner: VolumeOwner | undefined,
+  given: Options,
 ): Promise<Preparation> {
   const closed = new AbortController();
   const signal = AbortSignal.any([closed.signal, ...(given.signal === undefined ? [] : [given.signal])]);
@@ -94,12 +130,10 @@ export async function prepareCells(
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
-  await prepareAppImages(clusters, options);
-  const needsCopies = selectedMachine() !== undefined && testImage !== undefined;
-  const testCopies = needsCopies
-    ? await (await import("../test/test-copies.js")).sendTestFiles(test, options)
-    : undefined;
-  const libmesosOf = libmesosOnce(test, testImage, options);
+  const taskImages = await imagesOfTasks(clusters, test, builtImages, options);
+  const sent =
+    owner && (await (await import("../test/test-copies.js")).sendFiles(wanted, test, owner, options));
+  const libmesosOf = libmesosOnce(test, { image: testImage, owner }, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {
     if (stopped()) return;
@@ -145,7 +179,8 @@ export async function prepareCells(
   const prepared = {
     ...found,
     testImage,
-    testCopies,
+    sent,
+    taskImages,
     recorder: await recorder,
     prepare: prepareLater,
     close,
@@ -154,17 +189,33 @@ export async function prepareCells(
   return prepared;
 }
 
-/** Mesos pulls the images of Docker apps itself, unless the engine has one under that name. */
-async function prepareAppImages(
+/** Mesos pulls the images of Docker tasks itself, unless the engine has one under that name. */
+async function imagesOfTasks(
   clusters: readonly ClusterSpec[],
-  options: WorkOptions & Pick<ResolveOptions, "refresh">,
-): Promise<void> {
+  test: TestSpec,
+  built: Request["builtImages"],
+  options: Options,
+): Promise<TaskImage[] | undefined> {
   const [first] = clusters;
-  if (first?.target.kind !== "local" || (options.refresh !== true && selectedMachine() === undefined)) return;
+  if (first === undefined || !clusters.some(hasDockerTasks)) return undefined;
+  const isHere = first.target.kind === "local" && selectedMachine() === undefined;
+  if (isHere && options.refresh !== true) return undefined;
   const { appImages, pullAgain } = await import("../../../core/change/app-images.js");
-  const names = [...new Set(clusters.flatMap(appImages))];
-  await shareLocalImages(names, { ...options, registry: registryOf(first.registry) });
-  if (options.refresh === true) await pullAgain(first, names, options);
+  const { mentionedNames, prepareTaskImages } = await import("../../../core/images/task-images.js");
+  const needed = [...new Set(clusters.flatMap(appImages))];
+  const likely = [...((await built?.()) ?? []), ...mentionedNames(clusters, test)];
+  const images = isHere
+    ? undefined
+    : await prepareTaskImages({ needed, likely }, { ...options, registry: registryOf(first.registry) });
+  if (options.refresh === true && first.target.kind === "local") {
+    const isSent = (name: string): boolean => images?.some(({ tag }) => tag === listedName(name)) === true;
+    await pullAgain(
+      first,
+      needed.filter((name) => !isSent(name)),
+      options,
+    );
+  }
+  return images;
 }
 
 /** Returns the platform of the cells' hosts. All cells have the same target. */
@@ -183,13 +234,13 @@ async function platformOf(
 /** Prepares each release of libmesos once, however many cells use it. */
 function libmesosOnce(
   test: TestSpec,
-  image: string | undefined,
+  { image, owner }: Omit<TestPlace, "env">,
   work: WorkOptions,
 ): (cluster: ClusterSpec) => Promise<TestLibmesos | undefined> {
   const known = new Map<string, Promise<TestLibmesos | undefined>>();
   const prepare = async (cluster: ClusterSpec): Promise<TestLibmesos | undefined> => {
     const inherited = image === undefined ? process.env : await impliedEnvironment(image);
-    return prepareLibmesos(cluster, { image, env: { ...inherited, ...test.env } }, work);
+    return prepareLibmesos(cluster, { image, owner, env: { ...inherited, ...test.env } }, work);
   };
   return async (cluster) => {
     // A service gets the library as every container does.

@@ -7,7 +7,7 @@ import { PreconditionError } from "../../../core/base/errors";
 import { testAddress } from "../../clusters/access/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";
-import type { CopiedMounts, TestCopies } from "./test-copies";
+import type { Copy } from "../../../core/images/copies/cluster-copy";
 
 /** The settings of a test's container. */
 export interface TestContainer {
@@ -27,11 +27,9 @@ export interface TestContainer {
 }
 
 interface RemoteFiles {
-  readonly copies: TestCopies;
+  readonly copies: readonly Copy[];
   /** The mounts that exist only for this test, such as its keys. They are copied into its container. */
   readonly temporary: readonly MountSpec[];
-  /** The pattern of the results that the test writes into the project. */
-  readonly results: string | undefined;
 }
 
 /** A test's container that has been created. */
@@ -56,11 +54,10 @@ export async function createTestContainer(
   const mounts = allMounts(container);
   const create = (bound: readonly MountSpec[]): Promise<string> =>
     docker(createArgs(name, container, bound), { signal, timeout: 120, env: hidden });
-  const created = (collect: () => Promise<string[]>, copied?: CopiedMounts): CreatedContainer => ({
+  const created = (collect: () => Promise<string[]>): CreatedContainer => ({
     name,
     remove: async () => {
       await docker(["rm", "--force", "--volumes", name]);
-      await copied?.remove();
     },
     collectFiles: async () => {
       // Stop the container first, because after a timeout it may still be running and writing files.
@@ -80,10 +77,7 @@ export async function createTestContainer(
   const goesInside = (mount: MountSpec): boolean =>
     remote === undefined || mount.source === folders.out || remote.temporary.includes(mount);
   const outside = mounts.filter((mount) => !goesInside(mount));
-  // The code for copies takes long to load, and only another machine needs it.
-  const copied =
-    remote && (await (await import("./test-copies.js")).copiedMounts(outside, remote.copies, plan, signal));
-  await create(copied?.mounts ?? []);
+  await create(remote === undefined ? [] : await inCopies(outside, remote.copies));
   // Exclude the run's folder, which may be inside the project. Its logs are still growing, and must not be
   // overwritten when files are copied back.
   const needed = [folders.out, env.MESOS_MATRIX_CLUSTER_FILE];
@@ -94,9 +88,14 @@ export async function createTestContainer(
   return created(async () => {
     const warnings = stopForwarding();
     await copyBack(name, folders.out);
-    if (remote?.results !== undefined) await copied?.fetchResults(remote.results);
     return warnings;
-  }, copied);
+  });
+}
+
+async function inCopies(mounts: readonly MountSpec[], copies: readonly Copy[]): Promise<MountSpec[]> {
+  // The code for copies takes long to load, and only another machine needs it.
+  const { pathInCopies } = await import("../../../core/images/copies/cluster-copy.js");
+  return mounts.map((mount) => ({ ...mount, source: pathInCopies(mount.source, copies) ?? mount.source }));
 }
 
 export function allMounts({ folders, mounts }: Pick<TestContainer, "folders" | "mounts">): MountSpec[] {

@@ -1,82 +1,76 @@
-// A test's container on another machine gets copies of the folders that it would mount here.
+// The files of a run's cells on another machine: sending them, giving a cell its copies, and fetching its results.
+import { addAbortListener } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import type { MountSpec, TestSpec } from "../../../core/model/spec/spec";
-import { visitArchive } from "../../../core/engine/archives";
-import { docker, type WorkOptions } from "../../../core/engine/docker";
-import { dockerSource } from "../../../core/engine/docker-source";
+import { PreconditionError } from "../../../core/base/errors";
 import { shellQuoted } from "../../../core/base/shell";
-import { needsCopy } from "../../../core/images/copies/mounts";
-import { readOnlyCopy, writableCopy } from "../../../core/images/copies/send";
-import { type Copy, nameInVolume, isPresent, scriptOnVolumes } from "../../../core/images/copies/volumes";
-import type { PullOptions } from "../../../core/images/registry/pull";
-import type { ClusterPlan } from "../../../core/model/plan";
+import { clusterMounts } from "../../../core/config/containers/shared-folders";
+import { visitArchive } from "../../../core/engine/archives";
+import type { WorkOptions } from "../../../core/engine/docker";
+import { dockerSource } from "../../../core/engine/docker-source";
+import { type Copy, outermost } from "../../../core/images/copies/cluster-copy";
+import { copiedSources } from "../../../core/images/copies/mounts";
+import { sendFolder, type SentFolder } from "../../../core/images/copies/send";
+import { nameInVolume, scriptOnVolumes, type VolumeOwner } from "../../../core/images/copies/volumes";
+import { registryOf } from "../../../core/images/registry/look-up";
+import type { TestSpec } from "../../../core/model/spec/spec";
+import type { ChosenCell } from "../selection/selection";
+import { copyTimeout } from "./test-files-copy";
 
-/** The read-only copies of the project and of `test.mounts`, by their source. */
-export type TestCopies = Readonly<Record<string, Copy>>;
-
-/** The mounts of one test, whose writable copies are its own. */
-export interface CopiedMounts {
-  readonly mounts: readonly MountSpec[];
-  /** Copies the files that the test wrote into the project, if their names end like a pattern. */
-  fetchResults(pattern: string): Promise<void>;
-  remove(): Promise<void>;
+/** Sends the selected machine the outermost folders that each cell's cluster and test mount. The result is keyed by cell index. */
+export async function sendFiles(
+  cells: readonly ChosenCell[],
+  test: TestSpec,
+  owner: VolumeOwner,
+  work: WorkOptions,
+): Promise<Map<number, SentFolder[]>> {
+  const ofTest = test.image === undefined ? [] : [process.cwd(), ...copiedSources(test.mounts ?? [])];
+  const sources = cells.map(({ cell }) => [...ofTest, ...copiedSources(clusterMounts(cell.cluster))]);
+  const tops = sources.map(outermost);
+  const options = { ...work, registry: registryOf(cells[0]?.cell.cluster.registry) };
+  const needed = [...new Set(sources.flat())];
+  const sent: SentFolder[] = [];
+  for (const top of new Set(tops.flat())) sent.push(await sendFolder(top, needed, owner, options));
+  return new Map(cells.map(({ index }, i) => [index, sent.filter(({ top }) => tops[i]?.includes(top))]));
 }
 
-/** Sends the selected machine what it lacks of the project and of `test.mounts`. */
-export async function sendTestFiles({ mounts = [] }: TestSpec, work: WorkOptions): Promise<TestCopies> {
-  const copies: Record<string, Copy> = {};
-  for (const source of new Set([process.cwd(), ...mounts.filter(needsCopy).map((mount) => mount.source)]))
-    copies[source] = await readOnlyCopy(source, { ...work, registry: undefined });
-  return copies;
+/** Whether a file on this machine is one that `test.junit` finds outside the cell's folder. */
+export function isProjectResult({ junit, parallel }: TestSpec, file: string): boolean {
+  if (junit === undefined || parallel !== false) return false;
+  return path.matchesGlob(path.relative(process.cwd(), file), path.normalize(junit));
 }
 
-/** @param wanted mounts whose sources are on this machine, unless `sent` lacks them */
-export async function copiedMounts(
-  wanted: readonly MountSpec[],
-  sent: TestCopies,
-  { cluster, labels }: ClusterPlan,
+/** Writes the JUnit files that a cell has written to its copies into the originals, where a local cell would have them. */
+export async function fetchResults(
+  copies: readonly Copy[],
+  test: TestSpec,
   signal: AbortSignal,
-): Promise<CopiedMounts> {
-  const options = { onProgress: () => undefined, signal, registry: undefined };
-  // A warm cluster's earlier test may have been killed, and left its copies.
-  const use = `test ${Date.now()}`;
-  const copies: Record<string, Copy> = {};
-  for (const [source, copy] of Object.entries(sent))
-    copies[source] = (await isPresent(copy)) ? copy : await readOnlyCopy(source, options);
-  const own = new Map<string, Copy>();
-  for (const [source, copy] of Object.entries(copies))
-    if (wanted.some((mount) => mount.source === source && !mount.readOnly))
-      own.set(source, await writableCopy(copy, `${use} ${source}`, { cluster, labels }, options));
-  const project = process.cwd();
-  return {
-    mounts: wanted.map((one) => ({
-      ...one,
-      source: (own.get(one.source) ?? copies[one.source])?.path ?? one.source,
-    })),
-    fetchResults: (pattern) => fetchWritten(own.get(project)?.volume, pattern, project, options),
-    remove: async () => {
-      await docker(["volume", "rm", ...[...own.values()].map(({ volume }) => volume)]);
-    },
-  };
-}
-
-async function fetchWritten(
-  from: string | undefined,
-  pattern: string,
-  folder: string,
-  options: PullOptions,
 ): Promise<void> {
-  const ending = /[\w.-]*$/.exec(pattern)?.[0] ?? "";
-  const written = `find . -type f -cnewer ../copied -name ${shellQuoted(`*${ending}`)} -print0`;
-  const script = `cd /from/${nameInVolume}; ${written} | tar --create --null --files-from -`;
-  const source = dockerSource(await scriptOnVolumes(script, { from }, options));
-  await visitArchive(source.output, async (entry) => {
-    const name = path.posix.normalize(entry.path);
-    if (name.split("/").includes("..") || !path.posix.matchesGlob(name, path.posix.normalize(pattern)))
+  if (test.junit === undefined || test.parallel !== false) return;
+  const ending = /[\w.-]*$/.exec(test.junit)?.[0] ?? "";
+  const isWanted = `-type f -cnewer copied \\( -name ${shellQuoted(`*${ending}`)} -o -path ${nameInVolume} \\)`;
+  const script = `cd /from; find ${nameInVolume} ${isWanted} -print0 | tar --create --null --files-from -`;
+  const options = { onProgress: () => undefined, signal, registry: undefined };
+  for (const { top, volume } of copies) {
+    const source = dockerSource(await scriptOnVolumes(script, { from: volume }, options));
+    using _deadline = addAbortListener(
+      AbortSignal.any([signal, AbortSignal.timeout(copyTimeout * 1000)]),
+      source.end,
+    );
+    const fetched = visitArchive(source.output, async (entry) => {
+      const name = path.posix.relative(nameInVolume, entry.path);
+      const file = path.join(top, name);
+      if (name.split("/").includes("..") || !isProjectResult(test, file)) return false;
+      mkdirSync(path.dirname(file), { recursive: true });
+      writeFileSync(file, await entry.bytes());
       return false;
-    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-    writeFileSync(path.join(folder, name), await entry.bytes());
-    return false;
-  }).finally(source.failure);
+    });
+    await Promise.allSettled([fetched]);
+    const failure = await source.failure();
+    if (failure !== undefined)
+      throw new PreconditionError(
+        `the JUnit files in ${top} could not be fetched: ${failure.stderr || "timed out"}`,
+      );
+    await fetched;
+  }
 }

@@ -80,7 +80,13 @@ async function provideTestImage(
 ): Promise<FoundImage> {
   if (typeof image === "object") return containerImage("test.image", image, options);
   // The platform is only a preference, because an image may bring a libmesos of its own.
-  const preferred = options.platform === undefined ? [] : await lookUp([image], options);
+  const preferred =
+    options.platform === undefined
+      ? []
+      : await lookUp([image], options).catch((error: unknown) => {
+          if (error instanceof PreconditionError) return [];
+          throw error;
+        });
   const found = isFailed(preferred) ? await lookUp([image], { ...options, platform: undefined }) : preferred;
   if (!isFailed(found)) return found;
   throw new PreconditionError(

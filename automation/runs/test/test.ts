@@ -90,10 +90,9 @@ async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSig
       secret: access.secretNames,
       folders: { source: process.cwd(), out },
       mounts: [...(test.mounts ?? []), ...access.mounts],
-      remote: job.testCopies && {
-        copies: job.testCopies,
+      remote: job.copies && {
+        copies: job.copies,
         temporary: access.mounts.filter((mount) => mount !== job.libmesos?.mount),
-        results: test.parallel === false ? test.junit : undefined,
       },
     },
     signal,
@@ -113,7 +112,7 @@ async function runAndObserve(
   listener: TestListener,
 ): Promise<TestOutcome> {
   const { plan, recording, secrets, signal } = cell;
-  const { test, out } = cell.job;
+  const { test, out, copies = [] } = cell.job;
 
   // Note what exists before the command, so that only its own work counts.
   const copyJunit = copyResults ?? trackProjectJunit(test, { project: process.cwd(), out });
@@ -137,6 +136,8 @@ async function runAndObserve(
   const unasked = await learnWhatWasSent(cell);
   const lastLines = newest.items().map((line) => secrets.text(line));
   const fileWarnings = await collectFiles?.();
+  if (copies.length > 0 && copyResults === undefined && !signal.aborted)
+    await (await import("./test-copies.js")).fetchResults(copies, test, signal);
   const uncopied = await copyJunit();
   const { tests, unread, warnings } =
     test.junit === undefined

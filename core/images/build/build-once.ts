@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { WorkOptions } from "../../engine/docker";
 import { build, type BuiltImage, findImage } from "../engine-images";
-import { shareLocalImages } from "../from-this-machine";
+import { sendOwnImage } from "../from-this-machine";
 import { withBuildLock } from "../one-builder";
 import { BuildError } from "./build-error";
 import { copyIntoContext, withContextFolder } from "./context";
@@ -73,7 +73,7 @@ export async function findOrBuild(
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;
     // Another machine may be unable to download what this one has already built into the same image.
-    await shareLocalImages([reference], { ...options, registry: undefined });
+    await sendOwnImage([reference], options);
     const sent = await present();
     if (sent === undefined) throw error;
     return sent;

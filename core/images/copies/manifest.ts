@@ -1,40 +1,98 @@
 // Describes a file or folder, so that another machine gets only the parts that it lacks.
-import { createHash } from "node:crypto";
-import { lstatSync, realpathSync, type Stats } from "node:fs";
+import { createHash, type Hash } from "node:crypto";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+} from "node:fs";
+import { setImmediate } from "node:timers/promises";
+import { isInside } from "../../base/paths";
 import { isRunOutput } from "../../system/run-output";
-import { contentHash, filesBelow, filesIn } from "../content-hash";
 
 /** The fingerprint of each file, link and folder, by its relative path. The top has the empty path. */
-export type Manifest = Readonly<Record<string, string>>;
+export type Manifest = ReadonlyMap<string, string>;
 
-export interface LocalFiles {
-  /** The top's path, with links resolved. */
-  readonly top: string;
-  readonly manifest: Manifest;
-  /** The fingerprint of the whole manifest. */
-  readonly digest: string;
-  readonly sizes: ReadonlyMap<string, number>;
+/** A file, link or folder that is being read. */
+export interface OpenEntry extends Disposable {
+  readonly stat: Stats;
+  readonly linkTarget: string | undefined;
+  /** Exactly `stat.size` bytes of a file, even if it grows or shrinks meanwhile. */
+  content(): Iterable<Buffer>;
+  /** Covers the bytes that `content` has returned. */
+  fingerprint(): string;
 }
 
-/** Every cell on every machine asks about the same files, so each is read again only if it has changed. */
-const known = new Map<string, { readonly stamp: string; readonly fingerprint: string }>();
+const chunkSize = 1024 * 1024;
+/** How many milliseconds reading may keep timers and signals waiting. */
+const longestTurn = 20;
 
-/** Leaves out the output of runs, which grows meanwhile. */
-export async function readLocalFiles(source: string): Promise<LocalFiles> {
-  const top = realpathSync(source);
-  const counts = (relative: string, isFolder: boolean): boolean =>
-    !isRunOutput(`${top}/${relative}`, isFolder);
-  const below = lstatSync(top).isDirectory() ? await filesBelow(top, counts, true) : [];
-  const manifest = new Map<string, string>();
-  const sizes = new Map<string, number>();
-  for (const { name, file } of [{ name: "", file: top }, ...filesIn(top, below)]) {
-    const stat = lstatSync(file, { throwIfNoEntry: false });
-    if (stat === undefined) continue;
-    manifest.set(name, await fingerprintOf(file, stat));
-    sizes.set(name, stat.isFile() ? stat.size : 0);
+/**
+ * Lists a folder's entries, parents first. It leaves out the output of runs.
+ * @param needed paths that are listed even if they are such output
+ */
+export async function namesBelow(top: string, needed: readonly string[] = []): Promise<string[]> {
+  const names = [""];
+  const folders = unlessGone(() => lstatSync(top))?.isDirectory() === true ? [""] : [];
+  const pause = pacer();
+  for (const folder of folders) {
+    await pause();
+    for (const entry of unlessGone(() => readdirSync(fileAt(top, folder), { withFileTypes: true })) ?? []) {
+      const name = folder === "" ? entry.name : `${folder}/${entry.name}`;
+      const file = fileAt(top, name);
+      if (isRunOutput(file, entry.isDirectory()) && !needed.some((one) => isInside(one, file))) continue;
+      names.push(name);
+      if (entry.isDirectory()) folders.push(name);
+    }
   }
-  const hash = createHash("sha256").update(JSON.stringify([...manifest]));
-  return { top, manifest: Object.fromEntries(manifest), digest: hash.digest("hex").slice(0, 16), sizes };
+  return names;
+}
+
+/** Reads the fingerprints of some entries of a folder. It leaves out those that are gone, and sockets and devices. */
+export async function readManifest(
+  top: string,
+  names: Iterable<string>,
+  signal?: AbortSignal,
+): Promise<Manifest> {
+  const manifest = new Map<string, string>();
+  const pause = pacer(signal);
+  for (const name of names) {
+    using entry = openEntry(fileAt(top, name));
+    if (entry === undefined) continue;
+    for (const _ of entry.content()) await pause();
+    manifest.set(name, entry.fingerprint());
+  }
+  return manifest;
+}
+
+/** Returns undefined if the entry is gone, or is a socket or a device. Its calls are synchronous, which is much faster for small files. */
+export function openEntry(file: string): OpenEntry | undefined {
+  return unlessGone(() => {
+    const listed = lstatSync(file);
+    if (!listed.isFile() && !listed.isDirectory() && !listed.isSymbolicLink()) return undefined;
+    const linkTarget = listed.isSymbolicLink() ? readlinkSync(file) : undefined;
+    const descriptor = listed.isFile()
+      ? openSync(file, constants.O_RDONLY | constants.O_NONBLOCK)
+      : undefined;
+    // An editor may have replaced the file in between.
+    const stat = descriptor === undefined ? listed : fstatSync(descriptor);
+    const hash = createHash("sha256").update(linkTarget ?? "");
+    const rights = `${stat.mode.toString(8)} ${stat.uid}:${stat.gid}`;
+    return {
+      stat,
+      linkTarget,
+      content: () => (descriptor === undefined || !stat.isFile() ? [] : chunks(descriptor, stat.size, hash)),
+      fingerprint: () => (stat.isDirectory() ? rights : `${rights} ${hash.digest("hex").slice(0, 24)}`),
+      [Symbol.dispose]: () => {
+        if (descriptor !== undefined) closeSync(descriptor);
+      },
+    };
+  });
 }
 
 /** Lists what turns a copy of `before` into one of `after`. Whatever has changed is deleted first, since its type may differ. */
@@ -42,23 +100,59 @@ export function manifestChanges(
   before: Manifest,
   after: Manifest,
 ): { readonly toDelete: string[]; readonly toSend: string[] } {
-  const toDelete = Object.keys(before).filter((name) => before[name] !== after[name]);
+  const toDelete = [...before.keys()].filter((name) => before.get(name) !== after.get(name));
   const deleted = new Set(toDelete);
   const isBelowDeleted = (name: string): boolean =>
-    name.split("/").some((_, i, parts) => deleted.has(parts.slice(0, i).join("/")));
+    deleted.size > 0 && name.split("/").some((_, i, parts) => deleted.has(parts.slice(0, i).join("/")));
   return {
     toDelete,
-    toSend: Object.keys(after).filter((name) => before[name] !== after[name] || isBelowDeleted(name)),
+    toSend: [...after.keys()].filter((name) => before.get(name) !== after.get(name) || isBelowDeleted(name)),
   };
 }
 
-async function fingerprintOf(file: string, stat: Stats): Promise<string> {
-  const rights = `${stat.mode.toString(8)} ${stat.uid}:${stat.gid}`;
-  if (stat.isDirectory()) return rights;
-  const stamp = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`;
-  const earlier = known.get(file);
-  if (earlier?.stamp === stamp) return earlier.fingerprint;
-  const fingerprint = `${rights} ${await contentHash([{ name: "", file, stat }])}`;
-  known.set(file, { stamp, fingerprint });
-  return fingerprint;
+/** Equal manifests give equal texts. */
+export function manifestText(manifest: Manifest): string {
+  return JSON.stringify([...manifest].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+export function parseManifest(text: string): Manifest {
+  return new Map(JSON.parse(text) as [string, string][]);
+}
+
+export function isLink(fingerprint: string): boolean {
+  return (Number.parseInt(fingerprint, 8) & constants.S_IFMT) === constants.S_IFLNK;
+}
+
+export function fileAt(top: string, name: string): string {
+  return name === "" ? top : `${top}/${name}`;
+}
+
+/** Returns a function to await often during synchronous work. */
+export function pacer(signal?: AbortSignal): () => Promise<void> {
+  let paused = performance.now();
+  return async () => {
+    if (performance.now() - paused < longestTurn) return;
+    await setImmediate(undefined, { signal });
+    paused = performance.now();
+  };
+}
+
+function* chunks(descriptor: number, size: number, hash: Hash): Generator<Buffer> {
+  for (let at = 0; at < size; at += chunkSize) {
+    // An archive states a file's size before its content, so a file that has shrunk ends with zeros.
+    const chunk = Buffer.alloc(Math.min(chunkSize, size - at));
+    for (let filled = 0, read = 1; filled < chunk.length && read > 0; filled += read)
+      read = readSync(descriptor, chunk, filled, chunk.length - filled, null);
+    hash.update(chunk);
+    yield chunk;
+  }
+}
+
+function unlessGone<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
+    throw error;
+  }
 }

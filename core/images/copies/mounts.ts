@@ -1,41 +1,33 @@
+// Points a cluster's mounts at its copies on the selected machine.
+import { clusterMounts, needsCopy } from "../../config/containers/shared-folders";
 import { docker, type WorkOptions } from "../../engine/docker";
-import { isInside } from "../../base/paths";
+import { listVolumes } from "../../engine/docker-queries";
+import type { Ownership } from "../../model/inputs";
+import { copyRole, LABEL } from "../../model/labels";
 import type { ClusterSpec, ContainerMount } from "../../model/spec/spec";
+import { ownershipLabels } from "../../plan/cluster";
+import { newRunId } from "../../system/names";
 import { type ImageOptions, registryOf } from "../registry/look-up";
 import { apacheImage } from "../sources/apache/apache";
-import { type CopyOwner, readOnlyCopy, restorableCopy, secretCopy } from "./send";
-import { type Copy, nameInVolume, sharedCopy } from "./volumes";
-import { ownershipLabels } from "../../plan/cluster";
-import type { Ownership } from "../../model/inputs";
-import { listVolumes } from "../../engine/docker-queries";
-import { copyRole, LABEL } from "../../model/labels";
+import { copiesOf, type Copy, fillCopy, outermost, pathInCopies, planCopies, realPath } from "./cluster-copy";
+import { removeSent, senderFor, sendFolder } from "./send";
+import { createVolume, nameInVolume, removeVolumes, type VolumeOwner } from "./volumes";
 
-/** The kernel's and the engine's files, of which each machine has its own. */
-const ofEachMachine = ["/dev", "/proc", "/run", "/sys", "/var/run", "/var/lib/docker"];
-
-/** Whether a mount needs a copy on another machine. */
-export function needsCopy({ source, isSecret }: ContainerMount): boolean {
-  return isSecret === true || !ofEachMachine.some((folder) => isInside(source, folder));
+/** Lists the sources of the mounts that need a copy, with links resolved. */
+export function copiedSources(mounts: readonly ContainerMount[]): string[] {
+  return mounts.filter((mount) => needsCopy(mount, process.cwd())).map(({ source }) => realPath(source));
 }
 
-/** Returns the cluster whose mounts name copies of their sources on the selected machine. */
+/**
+ * Returns the cluster whose mounts are paths in its copies.
+ * @param copies those that a run has planned for its cell. By default, the cluster keeps its own, and is sent what they lack.
+ */
 export async function withCopiedMounts(
   spec: ClusterSpec,
   ownership: Ownership,
-  work: WorkOptions,
+  { copies: planned, ...work }: WorkOptions & { readonly copies?: readonly Copy[] | undefined },
 ): Promise<ClusterSpec> {
-  const owner = { cluster: spec.name, labels: ownershipLabels(spec.name, ownership) };
-  const options = { ...work, refresh: false, registry: registryOf(spec.registry) };
-  const { masters, agents, containers } = spec;
-  const all = [masters, ...agents, ...(containers ?? [])].flatMap(
-    ({ mounts = [] }): readonly ContainerMount[] => mounts,
-  );
-  const paths = new Map<string, string>();
-  // All mounts of a source get the same copy, because one container may read what another writes.
-  for (const source of new Set(all.filter(needsCopy).map((mount) => mount.source))) {
-    const uses = all.filter((mount) => mount.source === source);
-    paths.set(source, (await copyFor(source, uses, owner, options)).path);
-  }
+  const copies = planned ?? (await provideCopies(spec, ownership, work));
   const moved = <Part extends { readonly mounts?: readonly ContainerMount[] | undefined }>(
     part: Part,
   ): Part =>
@@ -43,8 +35,12 @@ export async function withCopiedMounts(
       ? part
       : {
           ...part,
-          mounts: part.mounts.map((one) => ({ ...one, source: paths.get(one.source) ?? one.source })),
+          mounts: part.mounts.map((one) => ({
+            ...one,
+            source: pathInCopies(one.source, copies) ?? one.source,
+          })),
         };
+  const { masters, agents, containers } = spec;
   return {
     ...spec,
     masters: moved(masters),
@@ -53,45 +49,56 @@ export async function withCopiedMounts(
   };
 }
 
-/** Removes the copies that `withCopiedMounts` made for a cluster that will not be created. */
+export function clusterAsOwner(cluster: string, ownership: Ownership): VolumeOwner {
+  return {
+    prefix: `${cluster}-copy`,
+    labels: { ...ownershipLabels(cluster, ownership), [LABEL.role]: copyRole },
+  };
+}
+
+/** Removes the copies of a cluster that will not be created. */
 export async function removeCopiedMounts(cluster: string, ownership: Ownership): Promise<void> {
-  const labels = { ...ownershipLabels(cluster, ownership), [LABEL.role]: copyRole };
-  const label = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
-  const names = (await listVolumes({ label })).map(({ Name }) => Name);
-  if (names.length > 0) await docker(["volume", "rm", ...names], { detached: true });
+  const label = Object.entries(clusterAsOwner(cluster, ownership).labels).map((pair) => pair.join("="));
+  await removeVolumes((await listVolumes({ label })).map(({ Name }) => Name));
 }
 
 /** Like `portableCopy`, but on the selected machine, whose image of the release has the files already. */
-export async function libmesosCopy(version: string, options: ImageOptions): Promise<string> {
+export async function libmesosCopy(
+  version: string,
+  { prefix, labels }: VolumeOwner,
+  options: ImageOptions,
+): Promise<string> {
   const { id } = await apacheImage(version, options);
-  const script = [
-    `cp -a /opt/mesos-matrix/libmesos /to/${nameInVolume}`,
-    `mkdir -p /to/${nameInVolume}/mesos`,
-    `cp -a /usr/lib/mesos/original/. /to/${nameInVolume}/mesos`,
-  ].join(" && ");
-  const about = {
-    source: `libmesos ${version}`,
-    content: `libmesos-${id.replace("sha256:", "").slice(0, 12)}`,
-  };
-  const { path } = await sharedCopy(about, options, (to) =>
-    docker(
-      ["run", "--rm", "--network", "none", "--volume", `${to}:/to`, "--entrypoint", "sh", id, "-c", script],
-      {
-        timeout: 300,
-        signal: options.signal,
-      },
-    ),
+  const { Name, Mountpoint } = await createVolume(`${prefix}-libmesos-${id.slice(-12)}`, labels);
+  const script = `cd /to; [ ! -e ${nameInVolume} ] || exit 0
+    rm -rf draft; cp -a /opt/mesos-matrix/libmesos draft
+    mkdir -p draft/mesos; cp -a /usr/lib/mesos/original/. draft/mesos; mv draft ${nameInVolume}`;
+  await docker(
+    ["run", "--rm", "--network", "none", "--volume", `${Name}:/to`, "--entrypoint", "sh", id, "-ec", script],
+    { timeout: 300, signal: options.signal },
   );
-  return path;
+  return `${Mountpoint}/${nameInVolume}`;
 }
 
-async function copyFor(
-  source: string,
-  uses: readonly ContainerMount[],
-  owner: CopyOwner,
-  options: ImageOptions,
-): Promise<Copy> {
-  if (uses.some(({ isSecret }) => isSecret === true)) return secretCopy(source, owner, options);
-  const shared = await readOnlyCopy(source, options);
-  return uses.every(({ readOnly }) => readOnly) ? shared : restorableCopy(shared, source, owner, options);
+async function provideCopies(spec: ClusterSpec, ownership: Ownership, work: WorkOptions): Promise<Copy[]> {
+  const sources = copiedSources(clusterMounts(spec));
+  if (sources.length === 0) return [];
+  const { labels } = clusterAsOwner(spec.name, ownership);
+  const copies = await copiesOf(labels);
+  const missing = outermost(sources.filter((source) => pathInCopies(source, copies) === undefined));
+  if (missing.length === 0) return copies;
+  const options = { ...work, registry: registryOf(spec.registry) };
+  const id = newRunId();
+  const sender = senderFor(id);
+  try {
+    for (const top of missing)
+      for (const copy of planCopies(spec, [await sendFolder(top, sources, sender, options)])) {
+        await fillCopy(copy, { labels, isRestorable: false }, options);
+        copies.push(copy);
+      }
+    return copies;
+  } finally {
+    // The next run on that machine removes them, if it is lost now.
+    await removeSent(id).catch(() => undefined);
+  }
 }

@@ -1,153 +1,156 @@
-import * as path from "node:path";
-import { Readable } from "node:stream";
+// A run sends each folder to a machine once, before its first cell. Its clusters get their copies from there.
+import { randomBytes } from "node:crypto";
+import { lstatSync } from "node:fs";
+import { pipeline } from "node:stream";
+import { constants, createGzip } from "node:zlib";
 import { sum } from "../../base/collections";
-import { isError, PreconditionError } from "../../base/errors";
-import { shortDigest } from "../../base/short-digest";
-import { archiveOfFiles } from "../../engine/archives";
-import { docker, DockerError, dockerStream, NoEngineError } from "../../engine/docker";
-import { copyRole, LABEL, type Labels } from "../../model/labels";
+import { isError, orUndefined, PreconditionError } from "../../base/errors";
+import { DockerError, dockerStream, NoEngineError } from "../../engine/docker";
+import { listVolumes } from "../../engine/docker-queries";
+import { LABEL } from "../../model/labels";
+import { ownProcess } from "../../system/process-name";
 import type { PullOptions } from "../registry/pull";
 import { megabytes } from "../transfer-progress";
-import { type LocalFiles, type Manifest, manifestChanges, readLocalFiles } from "./manifest";
-import { clusterCopy, type Copy, nameInVolume, scriptOnVolumes, sharedCopy } from "./volumes";
+import { fileAt, type Manifest, manifestChanges, namesBelow, parseManifest, readManifest } from "./manifest";
+import { packWithManifest } from "./pack";
+import {
+  copyLabel,
+  transferTimeout,
+  createVolume,
+  nameInVolume,
+  nullSeparated,
+  removeVolumes,
+  runScript,
+  scriptOnVolumes,
+  sourceId,
+  type VolumeOwner,
+} from "./volumes";
 
-/** The timeout for sending or duplicating one copy, in seconds. */
-const timeout = 1800;
+/** A file or folder that a run has sent to the selected machine. Nothing writes to it. */
+export interface SentFolder {
+  /** Its path on this machine, with links resolved. */
+  readonly top: string;
+  readonly volume: string;
+  /** The volume's path on the machine. */
+  readonly mountpoint: string;
+  /** The entries of its `Manifest`, in a form that can be passed to a worker. */
+  readonly manifest: readonly (readonly [string, string])[];
+}
 
-const restorableLabel = "mesos-matrix.restorable";
+/** After this long, any machine may remove what a run has sent. Before, only one that sees that its process is dead. */
+const lifetimeHours = 24;
 
-/** The cluster that a copy belongs to. */
-export interface CopyOwner {
-  readonly cluster: string;
-  readonly labels: Labels;
+/** Owns the volumes that a run needs on the selected machine until `removeSent`. */
+export function senderFor(run: string): VolumeOwner {
+  const expires = new Date(Date.now() + lifetimeHours * 3_600_000).toISOString();
+  return {
+    // A machine that was lost may come back with the half-written volumes of this same run.
+    prefix: `mesos-matrix-sent-${run}-${randomBytes(3).toString("hex")}`,
+    labels: { [copyLabel.run]: run, [LABEL.owner]: ownProcess(), [LABEL.expires]: expires },
+  };
+}
+
+export async function removeSent(run: string): Promise<void> {
+  await removeVolumes((await listVolumes({ label: [`${copyLabel.run}=${run}`] })).map(({ Name }) => Name));
 }
 
 /**
- * Gives the selected machine a read-only copy of a file or folder. Only what its last copy lacks is sent.
+ * Sends a file or folder to the selected machine. If a warm cluster there has an earlier copy, only the changes travel.
+ * @param needed the paths in it that are mounted
  * @throws PreconditionError if a file cannot be read or stored
  */
-export function readOnlyCopy(source: string, options: PullOptions): Promise<Copy> {
-  return explained(source, async () => {
-    const files = await readLocalFiles(source);
-    return sharedCopy({ source, content: files.digest }, options, (to, from) =>
-      send(files, { from, to }, options),
+export async function sendFolder(
+  top: string,
+  needed: readonly string[],
+  { prefix, labels }: VolumeOwner,
+  options: PullOptions,
+): Promise<SentFolder> {
+  try {
+    const { Name: volume, Mountpoint: mountpoint } = await createVolume(`${prefix}-${sourceId(top)}`, labels);
+    const before = await startFromWarmCopy(top, volume, options);
+    const names = await namesBelow(top, needed);
+    // Only a file that the machine has is worth reading twice.
+    const known = await readManifest(
+      top,
+      names.filter((name) => before.has(name)),
+      options.signal,
     );
-  });
-}
-
-/**
- * Duplicates a copy on its machine, for a cluster that may write to it. The file `/to/copied` is older than all such writes.
- * @param use tells a cluster's copies of the same content apart
- */
-export function writableCopy(of: Copy, use: string, owner: CopyOwner, options: PullOptions): Promise<Copy> {
-  const script = `cp -a /from/${nameInVolume} /to/; touch /to/copied`;
-  return ownCopy(`${use} ${of.volume}`, owner, (to) => runScript(script, { from: of.volume, to }, options));
-}
-
-/** Like `writableCopy`, but for a mount of the cluster itself, which a reset must be able to restore. */
-export function restorableCopy(
-  of: Copy,
-  source: string,
-  owner: CopyOwner,
-  options: PullOptions,
-): Promise<Copy> {
-  const script = `cp -a /from/${nameInVolume} /to/; cp -a /from/${nameInVolume} /to/original`;
-  const labels = { ...owner.labels, [restorableLabel]: "true" };
-  return ownCopy(`${source} ${of.volume}`, { ...owner, labels }, (to) =>
-    runScript(script, { from: of.volume, to }, options),
-  );
-}
-
-/** Undoes the writes to those of a cluster's volumes that `restorableCopy` made. No container may mount them. */
-export async function restoreCopies(
-  volumes: readonly { readonly name: string; readonly labels: Labels }[],
-  options: PullOptions,
-): Promise<void> {
-  const script = `rm -rf /to/${nameInVolume}; cp -a /to/original /to/${nameInVolume}`;
-  const restorable = volumes.filter(({ labels }) => restorableLabel in labels);
-  await Promise.all(restorable.map(({ name }) => runScript(script, { to: name }, options)));
-}
-
-async function runScript(
-  script: string,
-  volumes: { readonly from?: string; readonly to: string },
-  options: PullOptions,
-): Promise<void> {
-  await docker(await scriptOnVolumes(script, volumes, options), { timeout, signal: options.signal });
-}
-
-/** Sends a secret, of which nothing may outlast its cluster. */
-export function secretCopy(source: string, owner: CopyOwner, options: PullOptions): Promise<Copy> {
-  return explained(source, async () => {
-    const files = await readLocalFiles(source);
-    return ownCopy(`${source} ${files.digest}`, owner, (to) => send(files, { to }, options));
-  });
-}
-
-function ownCopy(
-  key: string,
-  { cluster, labels }: CopyOwner,
-  fill: (to: string) => Promise<void>,
-): Promise<Copy> {
-  return clusterCopy(`${cluster}-copy-${shortDigest(key)}`, { ...labels, [LABEL.role]: copyRole }, fill);
-}
-
-async function send(
-  { top, manifest, sizes }: LocalFiles,
-  volumes: { readonly from?: string | undefined; readonly to: string },
-  options: PullOptions,
-): Promise<void> {
-  const { onProgress, signal } = options;
-  const { from } = volumes;
-  const before =
-    from === undefined
-      ? "{}"
-      : await docker(await scriptOnVolumes("cat /from/manifest", { from }, options), { timeout, signal });
-  const { toDelete, toSend } = manifestChanges(JSON.parse(before) as Manifest, manifest);
-  onProgress(`sending ${megabytes(sum(toSend.map((name) => sizes.get(name) ?? 0)))} MB of ${top}`);
-  const deletions = Buffer.from(toDelete.map((name) => `${path.posix.join(nameInVolume, name)}\0`).join(""));
-  const listing = Buffer.from(JSON.stringify(manifest));
-  const script = [
-    "cd /to",
-    ...(from === undefined ? [] : [`cp -a /from/${nameInVolume} .`]),
-    `head -c ${deletions.length} | xargs -0 rm -rf --`,
-    `head -c ${listing.length} >manifest`,
-    "tar --extract --gzip --numeric-owner",
-  ].join("\n");
-  const archive = await archiveOf(top, toSend);
-  async function* input(): AsyncGenerator<Uint8Array> {
-    yield Buffer.concat([deletions, listing]);
-    yield* archive;
+    const changes = manifestChanges(before, new Map(names.map((name) => [name, known.get(name) ?? ""])));
+    const manifest = new Map(known);
+    for (const name of changes.toSend) manifest.delete(name);
+    await transfer({ top, volume, manifest }, changes, options);
+    return { top, volume, mountpoint, manifest: [...manifest] };
+  } catch (error) {
+    throw explained(top, error);
   }
-  const stdin = Readable.from(input());
-  const unreadable = new AbortController();
-  stdin.once("error", (error) => unreadable.abort(error));
-  const stop = AbortSignal.any([unreadable.signal, ...(signal === undefined ? [] : [signal])]);
-  await dockerStream(await scriptOnVolumes(script, volumes, options), { timeout, signal: stop, stdin });
 }
 
-/** Packs some entries of a folder, or a single file, under `nameInVolume`. */
-function archiveOf(top: string, names: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
-  const base = path.basename(top);
-  return archiveOfFiles(
-    names.map((name) => path.join(base, name)),
-    {
-      cwd: path.dirname(top),
-      gzip: { level: 1 },
-      noDirRecurse: true,
-      rename: (file) => path.posix.join(nameInVolume, path.relative(base, file)),
+/** Copies a warm cluster's original into a volume, and returns its manifest. That is empty if there is none. */
+async function startFromWarmCopy(top: string, to: string, options: PullOptions): Promise<Manifest> {
+  const ofSource = { label: [`${copyLabel.original}=${sourceId(top)}`] };
+  const [{ Name: from } = { Name: undefined }] = await listVolumes(ofSource);
+  if (from === undefined) return new Map();
+  // Another run may be updating that original, or may have been killed while it did.
+  const script = `exec 9</from; flock --shared 9
+    if [ -e /from/manifest ]; then cp -a /from/original /to/${nameInVolume}; cat /from/manifest; else echo []; fi`;
+  const manifest = parseManifest(await runScript(script, { from, to }, options));
+  // If the cluster was removed just before, the engine has created an empty volume of that name.
+  if (manifest.size === 0) {
+    const recreated = (await listVolumes({ name: [from] })).filter(
+      ({ Name, Labels }) => Name === from && Labels?.[copyLabel.original] === undefined,
+    );
+    await removeVolumes(recreated.map(({ Name }) => Name));
+  }
+  return manifest;
+}
+
+async function transfer(
+  { top, volume, manifest }: Pick<SentFolder, "top" | "volume"> & { readonly manifest: Map<string, string> },
+  { toDelete, toSend }: ReturnType<typeof manifestChanges>,
+  options: PullOptions,
+): Promise<void> {
+  const sizes = toSend.map((name) => orUndefined(() => lstatSync(fileAt(top, name))));
+  const bytes = sum(sizes.map((stat) => (stat?.isFile() === true ? stat.size : 0)));
+  options.onProgress(`sending ${megabytes(bytes)} MB of ${top}`);
+  const deletions = nullSeparated(toDelete);
+  const script = `cd /to; gunzip | { head -c ${deletions.length} | xargs -0 rm -rf --; tar --extract --numeric-owner; }; test -s manifest`;
+  const args = await scriptOnVolumes(script, { to: volume }, options);
+  async function* input(): AsyncGenerator<Uint8Array> {
+    yield deletions;
+    yield* inBlocks(packWithManifest(top, toSend, manifest));
+  }
+  const unreadable = new AbortController();
+  const stdin = pipeline(
+    input,
+    createGzip({ level: constants.Z_BEST_SPEED, chunkSize: blockSize }),
+    (error) => {
+      // A failed script closes its input, and has the better message.
+      if (error && error.code !== "ERR_STREAM_PREMATURE_CLOSE") unreadable.abort(error);
     },
   );
+  const signal = AbortSignal.any([unreadable.signal, ...(options.signal ? [options.signal] : [])]);
+  await dockerStream(args, { timeout: transferTimeout, signal, stdin });
 }
 
-async function explained(source: string, work: () => Promise<Copy>): Promise<Copy> {
-  try {
-    return await work();
-  } catch (error) {
-    if (!isError(error) || error instanceof NoEngineError) throw error;
-    if (!(error instanceof DockerError) && !("syscall" in error)) throw error;
-    throw new PreconditionError(`${source} cannot be copied to the machine: ${error.message}`, {
-      cause: error,
-    });
+const blockSize = 256 * 1024;
+
+/** Joins small parts, because each call of the compressor costs more than a small file's content. */
+async function* inBlocks(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+  let block: Uint8Array[] = [];
+  let length = 0;
+  for await (const part of parts) {
+    block.push(part);
+    length += part.length;
+    if (length < blockSize) continue;
+    yield Buffer.concat(block);
+    [block, length] = [[], 0];
   }
+  yield Buffer.concat(block);
+}
+
+/** Words a failure of the engine or of the user's files. */
+export function explained(top: string, error: unknown): unknown {
+  if (!isError(error) || error instanceof NoEngineError) return error;
+  if (!(error instanceof DockerError) && !("syscall" in error)) return error;
+  return new PreconditionError(`${top} cannot be copied to the machine: ${error.message}`, { cause: error });
 }

@@ -60,7 +60,7 @@ export function pullFor(
       failure = await download(inPlace ? undefined : platform);
       if (failure === undefined && !inPlace) await copy(reference, platform);
     } finally {
-      if (!inPlace) await restore(reference, before?.id);
+      if (!inPlace) await restoreTag(reference, before?.id);
     }
     if (failure === undefined && (await findFor(reference, platform)) !== undefined) return undefined;
     // An image that was built on this engine is in no registry, so its platform is the more useful reason.
@@ -100,7 +100,7 @@ async function copy(reference: string, platform: string): Promise<void> {
 }
 
 /** Points a tag at the image that it had before, or removes it if it is new. */
-async function restore(reference: string, before: string | undefined): Promise<void> {
+export async function restoreTag(reference: string, before: string | undefined): Promise<void> {
   const now = (await findImage(reference))?.id;
   if (now === undefined || now === before || reference.includes("@")) return;
   await docker(before === undefined ? ["image", "rm", reference] : ["image", "tag", before, reference]);

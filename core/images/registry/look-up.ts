@@ -10,7 +10,7 @@ import { isFailedDownload, pull, type PullFailure, type PullOptions } from "./pu
 import { convert } from "./schema-1/convert";
 import { isConverted, originalDigest } from "./schema-1/converted-name";
 import { splitRepository, repositoryOf } from "./tags";
-import { shareLocalImages } from "../from-this-machine";
+import { sharedImage } from "../from-this-machine";
 
 /** Options for finding an image that may come from a registry. */
 export interface ImageOptions extends PullOptions {
@@ -43,7 +43,8 @@ export async function lookUp(
   references: readonly string[],
   options: ImageOptions,
 ): Promise<FoundImage | readonly PullFailure[]> {
-  await shareLocalImages(references, options);
+  const shared = await sharedImage(references, options);
+  if (shared !== undefined) return found(shared.reference, shared, "engine");
   const local = options.refresh ? undefined : await onEngine(references, options);
   if (local !== undefined) return local;
   const failures: PullFailure[] = [];
@@ -136,7 +137,8 @@ export async function publishedOrBuilt(
   fallback: Fallback | undefined,
   options: ImageOptions,
 ): Promise<FoundImage | readonly PullFailure[]> {
-  await shareLocalImages(references, options);
+  const shared = await sharedImage(references, options);
+  if (shared !== undefined) return found(shared.reference, shared, "engine");
   const present = (await onEngine(references, options)) ?? (await fallback?.before());
   if (present !== undefined && !options.refresh) return present;
   const answer = await lookUp(references, options);

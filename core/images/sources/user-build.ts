@@ -12,7 +12,10 @@ import { baseImage } from "../debian-base";
 import { allFiles } from "./build-context";
 import { currentImage, markCurrent } from "./build-inputs";
 import { imagesIn } from "./dockerfile";
-import { shareLocalImages } from "../from-this-machine";
+import { onLocalEngine, sendImage } from "../from-this-machine";
+import { withBuildLock } from "../one-builder";
+import { engineVersion, inspectImages } from "../../engine/docker-queries";
+import { onThisMachine, selectedMachine } from "../../system/machine-selection";
 
 type Build = Extract<OwnImage, { kind: "build" }>;
 type ListFiles = (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]>;
@@ -41,10 +44,11 @@ export function userBuild(
 
 async function buildFrom(
   file: string,
-  { context, dockerfile = "Dockerfile", args, target }: Build,
+  source: Build,
   options: ImageOptions,
   listFiles: ListFiles,
 ): Promise<FoundImage> {
+  const { context, dockerfile = "Dockerfile", args, target } = source;
   if ((await stat(context).catch(() => undefined))?.isDirectory() !== true)
     throw new PreconditionError(
       `build: there is no folder ${path.resolve(context)}\ncorrect the path of context:`,
@@ -80,10 +84,13 @@ async function buildFrom(
     stats,
     images: imagesIn(recipe, { ...(base && { [baseArgument]: base }), ...args }),
   };
-  await shareLocalImages(
-    (inputs.images ?? []).filter((name) => name !== base),
-    options,
-  );
+  if (await needsLocalImages(inputs.images?.filter((name) => name !== base))) {
+    const here = { ...options, platform: options.platform ?? (await enginePlatform()) };
+    const built = await onThisMachine(() =>
+      withBuildLock(`the image of ${context}`, options, () => buildFrom(file, source, here, listFiles)),
+    );
+    return found(built.reference, await sendImage(built, options), "build");
+  }
   const present = options.refresh ? undefined : await currentImage(inputs);
   if (present !== undefined) return found(reference, present, "build");
   options.onProgress(`building ${reference} of ${context}`);
@@ -106,6 +113,19 @@ async function buildFrom(
   );
   await markCurrent(built.id, inputs);
   return found(reference, built, "build");
+}
+
+/**
+ * Whether a build for another machine must run on this one. A Dockerfile names its images by tag, and the other machine's
+ * tags may be anyone's.
+ * @param images undefined if only Docker can tell
+ */
+async function needsLocalImages(images: readonly string[] | undefined): Promise<boolean> {
+  if (selectedMachine() === undefined) return false;
+  const found = await onLocalEngine<readonly object[]>(async () =>
+    images === undefined ? [await engineVersion()] : inspectImages(images),
+  );
+  return found !== undefined && found.length > 0;
 }
 
 /** A promise for each file of a large context would cost more than hashing it. */

@@ -10,6 +10,10 @@ import { docker, DockerError, dockerStream, NoEngineError, type WorkOptions } fr
 import { PreconditionError } from "../../base/errors";
 import { contentHash } from "../content-hash";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";
+import { selectedMachine } from "../../system/machine-selection";
+import { buildPrefix } from "../build/docker-build";
+import { restoreTag } from "../registry/for-platform";
+import { listedName, tagStamps, userTags } from "../tags";
 import { measured, megabytes } from "../transfer-progress";
 
 /** An image source of any kind. It has a path if the source is a local file or folder. */
@@ -74,8 +78,12 @@ export async function archiveImage(file: string, options: WorkOptions): Promise<
   const present = await findImage(reference);
   if (present !== undefined) return found(reference, present, "archive");
   options.onProgress(`loading ${file} (${megabytes(size)} MB)`);
-  const id = await load(file, size, options);
+  // The archive's names would replace those on another machine, on which others may rely.
+  const before = selectedMachine() && (await tagStamps(await userTags()));
+  const { id, names } = await load(file, size, options);
   await docker(["image", "tag", id, reference]);
+  for (const name of before === undefined ? [] : names.filter((one) => !one.startsWith(buildPrefix)))
+    await restoreTag(name, before?.get(listedName(name))?.split(" ")[0]);
   const image = await findImage(reference);
   if (image === undefined) throw new Error(`docker loaded ${file}, but the engine does not have its image`);
   return found(reference, image, "archive");
@@ -93,7 +101,11 @@ async function sizeOf(file: string): Promise<number> {
   return stats.size;
 }
 
-async function load(file: string, size: number, options: WorkOptions): Promise<string> {
+async function load(
+  file: string,
+  size: number,
+  options: WorkOptions,
+): Promise<{ readonly id: string; readonly names: readonly string[] }> {
   let text: string;
   try {
     text = await withLoadRetry(() => {
@@ -111,7 +123,8 @@ async function load(file: string, size: number, options: WorkOptions): Promise<s
   const ids = new Set<string>();
   for (const name of loaded) ids.add((await findImage(name))?.id ?? name);
   const [id, ...others] = ids;
-  if (id !== undefined && others.length === 0) return id;
+  if (id !== undefined && others.length === 0)
+    return { id, names: loaded.filter((name) => !name.startsWith("sha256:")) };
   throw new PreconditionError(
     ids.size === 0
       ? `archive: ${file} contains no image\ncreate one with docker save`

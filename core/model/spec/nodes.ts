@@ -106,6 +106,10 @@ export function usesDocker(spec: ClusterSpec, group: AgentGroupSpec): boolean {
   return containerizers.some((name) => name.trim() === "docker");
 }
 
+export function hasDockerTasks(spec: ClusterSpec): boolean {
+  return spec.agents.some((group) => usesDocker(spec, group));
+}
+
 /** Returns the cgroup directory mount that the user configured, if any. Such a mount replaces the default one. */
 export function cgroupMountOf({ mounts = [] }: AgentGroupSpec): MountSpec | undefined {
   return mounts.find(({ target }) => posix.normalize(`${target}/`) === `${cgroupFolder}/`);

@@ -20,6 +20,8 @@ export interface ProxyHooks {
   readonly newestApi: string | undefined;
   /** Rewrites the body of a request to create a container. */
   create(body: string): Promise<string>;
+  /** Returns the name or id under which the engine has the image that an agent asks for. */
+  imageOf(name: string): Promise<string>;
   /** Called before a container starts. Throws to prevent the start. */
   beforeStart(container: string): Promise<void>;
   /** Called after the engine has refused to start a container. */
@@ -119,12 +121,15 @@ async function handleRequest(
   const text = await readBody(incoming);
   const body = kind === "create" ? await hooks.create(text) : text;
   if (kind === "start") await hooks.beforeStart(container);
+  const [, before, image, after] = /^(.*?\/images\/)([^?]+)(\/json(?:\?.*)?)$/.exec(url) ?? [];
+  const path =
+    kind === "image" && image !== undefined ? `${before}${await hooks.imageOf(image)}${after}` : url;
   const forwardedHeaders = Object.fromEntries(
     Object.entries(headers).filter(([name]) => !unforwardedHeaders.has(name)),
   );
   const upstream = await new Promise<IncomingMessage>((resolve, reject) => {
     const call = request(
-      { socketPath: engine, method, path: url, headers: forwardedHeaders, agent: false },
+      { socketPath: engine, method, path, headers: forwardedHeaders, agent: false },
       resolve,
     );
     call.once("error", reject);

@@ -3,6 +3,13 @@ import { request, type IncomingMessage } from "node:http";
 /** An error response from the engine. */
 export class EngineError extends Error {
   override readonly name = "EngineError";
+
+  constructor(
+    message: string,
+    readonly status: number,
+  ) {
+    super(message);
+  }
 }
 
 /** An entry in the engine's event stream. */
@@ -26,7 +33,8 @@ export class Engine {
     const response = await this.#call(method, path);
     const body = await readBody(response);
     const { statusCode = 0 } = response;
-    if (statusCode >= 400) throw new EngineError(`${method} ${path}: ${statusCode} ${body.trim()}`);
+    if (statusCode >= 400)
+      throw new EngineError(`${method} ${path}: ${statusCode} ${body.trim()}`, statusCode);
     return body === "" ? undefined : (JSON.parse(body) as unknown);
   }
 

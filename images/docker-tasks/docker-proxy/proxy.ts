@@ -8,6 +8,7 @@ import type { Container, CreateRequest, Image, PortName } from "./engine-types";
 import { withLegacyContainerFields, withLegacyImageFields } from "./older-answers";
 import type { ProxySettings } from "./settings";
 import { TaskAddresses } from "./task-addresses";
+import { imageLabel, pinnedImage } from "./task-images";
 import { TaskPorts } from "./task-ports";
 import {
   agentLabel,
@@ -61,13 +62,17 @@ export class DockerProxy implements ProxyHooks {
   }
 
   async create(body: string): Promise<string> {
-    const original = JSON.parse(body) as CreateRequest;
+    const original = await this.#withPinnedImage(JSON.parse(body) as CreateRequest);
     const exposed = original.HostConfig?.PublishAllPorts === true ? await this.#exposedPorts(original) : [];
     const { request, files } = taskRequest(original, this.settings, exposed);
     if (wantsBridge(request)) return JSON.stringify(await this.#attached(request));
     if (files.length === 0) return JSON.stringify(request);
     const Binds = [...(request.HostConfig?.Binds ?? []), ...files.map((file) => this.#bind(file))];
     return JSON.stringify({ ...request, HostConfig: { ...request.HostConfig, Binds } });
+  }
+
+  async imageOf(name: string): Promise<string> {
+    return (await pinnedImage(this.#engine, this.agent, name)) ?? name;
   }
 
   async beforeStart(container: string): Promise<void> {
@@ -95,6 +100,12 @@ export class DockerProxy implements ProxyHooks {
   /** Resolves once the events that have arrived are handled. */
   settled(): Promise<void> {
     return this.#queue;
+  }
+
+  async #withPinnedImage(request: CreateRequest): Promise<CreateRequest> {
+    const { Image: name = "", Labels } = request;
+    const Image = await this.imageOf(name);
+    return Image === name ? request : { ...request, Image, Labels: { ...Labels, [imageLabel]: name } };
   }
 
   async #attached(request: CreateRequest): Promise<CreateRequest> {

@@ -61,11 +61,12 @@ const folders = {
   "core/records": `cluster-record expiry fault-log holds/hold holds/purpose host-addresses host-record
     login-files program-record record-kinds warm-record`,
   "core/inventory": `advised-cluster all-engines applied-plan damaged-state declarations deployed
-    engine-labels find-cluster find-stack known-clusters list-clusters name-reservation namesakes own-engine
+    engine-labels find-cluster find-stack known-clusters labelled-clusters list-clusters name-reservation namesakes own-engine
     program-stack project-stack reconcile resource-history resource-ids sighting stack-remains stored-plans
     unseen-stack`,
-  "core/images": `build/build-once build/package-functions content-hash copies/mounts copies/send
-    copies/volumes debian-base deliver emulation from-this-machine libmesos/load-check
+  "core/images": `build/build-once build/package-functions content-hash copies/cluster-copy
+    copies/differences copies/leftovers copies/mounts copies/send copies/volumes copies/watch debian-base
+    deliver emulation libmesos/load-check tags task-images
     libmesos/portable-copy on-hosts one-builder platform proxy/download registry/login registry/look-up
     registry/pull resolve sources/container-image sources/helper-images sources/install-tree/pack
     sources/preload sources/user-image unused-images`,

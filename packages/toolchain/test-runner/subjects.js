@@ -51,7 +51,7 @@ const subjects = {
   "automation/runs/machines/": [named("run-on spread-hosts pool")],
   "core/system/machine-selection": [named("run-on")],
   "core/hosts/machines/": [named("run-on")],
-  "core/images/copies/": [named("run-on")],
+  "core/images/copies/": [named("run-on copies")],
   "automation/cli/": [named("bad-input check")],
   "automation/cli/cluster/": [named("up\\. owner robust housekeeping kill")],
   "automation/cli/info/build-tools/": [named("build-tools"), "build-tools"],

@@ -1,26 +1,76 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync } from "node:fs";
-import * as path from "node:path";
+import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync } from "node:fs";
+import { entries } from "tar";
+import { needsCopy } from "../../../core/config/containers/shared-folders";
 import { rangesIn, sampleIn } from "../../../core/hosts/machines/connection";
-import { manifestChanges, readLocalFiles } from "../../../core/images/copies/manifest";
-import { needsCopy } from "../../../core/images/copies/mounts";
-import { outdatedCopies } from "../../../core/images/copies/volumes";
-import { Scratch } from "../../helpers/harness";
+import { outermost, pathInCopies, planCopies } from "../../../core/images/copies/cluster-copy";
+import { type Differences, differencesOf } from "../../../core/images/copies/differences";
+import { judgeEarlier, judgeSent } from "../../../core/images/copies/leftovers";
+import {
+  type Manifest,
+  manifestChanges,
+  manifestText,
+  namesBelow,
+  openEntry,
+  parseManifest,
+  readManifest,
+} from "../../../core/images/copies/manifest";
+import { packWithManifest } from "../../../core/images/copies/pack";
+import { parseUse } from "../../../core/images/copies/watch";
+import { useScratch } from "../../helpers/scratch";
+
+const manifestOf = async (top: string): Promise<Manifest> => readManifest(top, await namesBelow(top));
 
 describe("a copy on another machine", () => {
+  const project = useScratch();
+
   it("changes with a file's content or mode, but not with its time or a run's output", async () => {
-    using project = new Scratch();
-    const digest = async (): Promise<string> => (await readLocalFiles(project.path)).digest;
+    const digest = async (): Promise<string> => manifestText(await manifestOf(project.path));
     const file = project.file("a", "one");
     const first = await digest();
     project.file("a", "one");
-    mkdirSync(path.join(project.path, ".mesos-matrix"));
+    mkdirSync(project.at(".mesos-matrix"));
     assert.equal(await digest(), first);
     chmodSync(file, 0o600);
     const second = await digest();
-    project.file("a", "owt!");
+    project.file("a", "owt");
     assert.equal(new Set([first, second, await digest()]).size, 3);
   });
+
+  it("has the output of runs if that is mounted", async () => {
+    project.file(".mesos-matrix/data/a", "");
+    assert.ok(
+      (await namesBelow(project.path, [project.at(".mesos-matrix/data")])).includes(".mesos-matrix/data/a"),
+    );
+  });
+
+  it("is known by the bytes that were packed, whatever has happened since the files were listed", async () => {
+    for (const name of ["edited", "gone", "folder/gone"]) project.file(name, "before");
+    symlinkSync("edited", project.at("link"));
+    const names = await namesBelow(project.path);
+    project.file("edited", "afterwards");
+    rmSync(project.at("gone"));
+    rmSync(project.at("folder"), { recursive: true });
+    const packed = new Map<string, string>();
+    for await (const entry of entries(packWithManifest(project.path, names, new Map())))
+      packed.set(entry.path, Buffer.from(await entry.bytes()).toString());
+    assert.deepEqual([...packed.keys()].sort(), ["copy/", "copy/edited", "copy/link", "manifest"]);
+    assert.equal(packed.get("copy/edited"), "afterwards");
+    assert.deepEqual(parseManifest(packed.get("manifest")!), await manifestOf(project.path));
+  });
+
+  for (const [what, change, content] of [
+    ["grows", (file: string) => appendFileSync(file, "more"), "four"],
+    ["shrinks", (file: string) => truncateSync(file, 2), "fo\0\0"],
+  ] as const)
+    it(`keeps the size of a file that ${what} while it is read`, async () => {
+      const file = project.file("log", "four");
+      using entry = openEntry(file)!;
+      change(file);
+      assert.equal(Buffer.concat([...entry.content()]).toString(), content);
+      project.file("log", content);
+      assert.equal(entry.fingerprint(), (await manifestOf(file)).get(""));
+    });
 
   for (const [what, after, toDelete, toSend] of [
     ["nothing if nothing changed", {}, [], []],
@@ -31,42 +81,141 @@ describe("a copy on another machine", () => {
   ] as const)
     it(`gets ${what}`, () => {
       const before = { "": "folder", a: "1", d: "folder", "d/b": "1" };
-      assert.deepEqual(manifestChanges(before, { ...before, ...after }), { toDelete, toSend });
+      assert.deepEqual(
+        manifestChanges(new Map(Object.entries(before)), new Map(Object.entries({ ...before, ...after }))),
+        { toDelete, toSend },
+      );
     });
 
-  it("is not made of the kernel's files, unless they are a secret", () => {
+  it("is not made of the kernel's files, unless they are a secret or in the project", () => {
     const mounts = [
       { source: "/sys/fs" },
       { source: "/system" },
       { source: "/run/key", isSecret: true as const },
+      { source: "/run/media/project/conf" },
     ];
     assert.deepEqual(
-      mounts.map((one) => needsCopy({ ...one, target: "/t", readOnly: true })),
-      [false, true, true],
+      mounts.map((one) => needsCopy({ ...one, target: "/t", readOnly: true }, "/run/media/project")),
+      [false, true, true, true],
     );
   });
 
-  it("is removed an hour after its last use if it is replaced, and otherwise after a week", () => {
-    const now = Date.parse("2026-01-31T12:00:00Z");
-    const volumes = Object.entries({
-      "own 50": 50,
-      "own 70": 70,
-      "other 70": 70,
-      "other 11000": 11_000,
-      "other 11000-used-1": 11_000,
-      "other old": 11_000,
-      "other old-used-1": 9000,
-    }).map(([Name, minutes]) => ({
+  it("is made of each outermost folder, in which the other mounts are paths", () => {
+    for (const name of ["data/logs/a", "data2/a"]) project.file(name, "");
+    symlinkSync("data/logs", project.at("link"));
+    const tops = outermost(["link", "data/logs", "data2", "data"].map((name) => project.at(name)));
+    assert.deepEqual(tops, [project.at("data"), project.at("data2")]);
+    const copies = tops.map((top, i) => ({ top, volume: "", path: `/copy${i}` }));
+    assert.deepEqual(
+      ["link/a", "data", "data2/a", "other"].map((name) => pathInCopies(project.at(name), copies)),
+      ["/copy0/logs/a", "/copy0", "/copy1/a", undefined],
+    );
+  });
+
+  it("keeps its path unless what the nodes mount has changed", async () => {
+    const pathNow = async (): Promise<string> => {
+      const manifest = [...(await manifestOf(project.path))];
+      const agents = [{ mounts: [{ source: project.at("etc/conf"), target: "/conf", readOnly: true }] }];
+      const cluster = { name: "c", masters: {}, agents } as unknown as Parameters<typeof planCopies>[0];
+      return planCopies(cluster, [
+        { top: project.path, volume: "sent", mountpoint: "/v/sent/_data", manifest },
+      ])[0]!.path;
+    };
+    project.file("etc/conf/a", "1");
+    const first = await pathNow();
+    assert.match(first, /^\/v\/c-copy-\w+\/_data\/copy$/);
+    project.file("etc/other", "1");
+    assert.equal(await pathNow(), first);
+    project.file("etc/conf/a", "2");
+    const second = await pathNow();
+    chmodSync(project.at("etc"), 0o700);
+    assert.equal(new Set([first, second, await pathNow()]).size, 3);
+  });
+});
+
+describe("the differences between a test's files and its cluster's copy", () => {
+  const project = useScratch();
+  const edit = (name: string) => (): void => void project.file(name, "new");
+  const remove = (name: string) => (): void => rmSync(project.at(name), { recursive: true });
+  const relink = (): void => {
+    rmSync(project.at("current"));
+    symlinkSync("other", project.at("current"));
+  };
+  const nothing = (): void => undefined;
+  const table: readonly (readonly [string, () => void, string, Partial<Differences>])[] = [
+    ["an edited file that the cluster read", edit("jobs/a.sh"), "Rjobs/a.sh", { outdated: ["jobs/a.sh"] }],
+    ["a deleted file that it read", remove("jobs/a.sh"), "Rjobs/a.sh", { outdated: ["jobs/a.sh"] }],
+    ["a deleted folder in one that it listed", remove("jobs"), "L", { outdated: ["jobs"] }],
+    [
+      "a new file in a folder that it listed",
+      edit("jobs/b.sh"),
+      "Ljobs",
+      { outdated: ["jobs/b.sh"], unsent: ["jobs/b.sh"] },
+    ],
+    ["a new folder elsewhere as merely unsent", edit("dist/b.sh"), "Ljobs", { unsent: ["dist"] }],
+    ["a link with another target", relink, "", { outdated: ["current"] }],
+    ["any edit if events were lost", edit("test.log"), "?", { outdated: ["test.log"] }],
+    ["a file that the cluster wrote", nothing, "F Wtest.log Wnew", { unseen: ["new", "test.log"] }],
+    ["a folder that it created", nothing, "F Fnew", { unseen: ["new"] }],
+    ["a file that it deleted", nothing, "Djobs/a.sh Dtemporary", { unseen: ["jobs/a.sh"] }],
+    [
+      "no file that was written again as it was",
+      () => void project.file("jobs/a.sh", "old"),
+      "Rjobs/a.sh",
+      {},
+    ],
+    ["no log that only the test wrote", edit("test.log"), "Rjobs/a.sh L", {}],
+    ["no new cache", edit(".pytest_cache/a"), "L", {}],
+    ["no new log", edit("jobs/run.log"), "Ljobs", {}],
+    ["no bytecode", edit("__pycache__/a.pyc"), "R__pycache__/a.pyc W__pycache__/b.pyc", {}],
+    ["no mount point", nothing, "Fvendor Fvendor/modules Wkey", {}],
+  ];
+  for (const [what, change, records, expected] of table)
+    it(`include ${what}`, async () => {
+      for (const name of ["jobs/a.sh", "test.log", "__pycache__/a.pyc"]) project.file(name, "old");
+      symlinkSync("jobs", project.at("current"));
+      const sent = { top: project.path, manifest: [...(await manifestOf(project.path))] };
+      change();
+      const use = parseUse(`ready ${records} `.replaceAll(" ", "\0"));
+      assert.deepEqual(await differencesOf(sent, use, ["vendor/modules", "key"]), {
+        ...{ outdated: [], unsent: [], unseen: [] },
+        ...expected,
+      });
+    });
+});
+
+describe("the files that a run has left on another machine", () => {
+  const now = Date.parse("2026-01-31T12:00:00Z");
+  const inMinutes = (minutes: number): string => new Date(now + minutes * 60_000).toISOString();
+
+  for (const [life, minutes, remove] of [
+    ["lives", -1, undefined],
+    ["dead", 1, true],
+    ["elsewhere", 1, false],
+    ["elsewhere", -1, true],
+  ] as const)
+    it(`are ${remove === true ? "removed" : "left"} if its process is ${life}, and they expire in ${minutes} minutes`, () => {
+      const Labels = { "mesos-matrix.owner": "7.1@a", "mesos-matrix.expires": inMinutes(minutes) };
+      assert.equal(judgeSent({ Name: "v", Mountpoint: "", Labels }, now, () => life)?.remove, remove);
+    });
+
+  it("are removed if release 0.10 made them, unless they are mounted or were used within the hour", () => {
+    const ages = {
+      old: 90,
+      "old-used-1": 70,
+      recent: 90,
+      "recent-used-1": 50,
+      mounted: 90,
+      "mounted-used-1": 90,
+    };
+    const volumes = Object.entries(ages).map(([Name, age]) => ({
       Name,
       Mountpoint: "",
-      Labels: {
-        "mesos-matrix.copy-of": Name.split(" ")[0]!,
-        "mesos-matrix.copied": new Date(now - minutes * 60_000).toISOString(),
-      },
+      Labels: { "mesos-matrix.copied": inMinutes(-age) },
     }));
     assert.deepEqual(
-      outdatedCopies(volumes, "own", now).map(({ Name }) => Name),
-      ["own 70", "other 11000", "other 11000-used-1"],
+      judgeEarlier(volumes, ["/volumes/mounted/_data/copy"], now).map(({ name }) => name),
+      ["old-used-1", "old"],
     );
   });
 });

@@ -67,6 +67,7 @@ describe("Docker proxy API server", () => {
     oldestApi: "1.44",
     newestApi: "1.52",
     create: (body) => Promise.resolve(body.toUpperCase()),
+    imageOf: (name) => Promise.resolve(name === "my/pinned:1" ? "sha256:1" : name),
     beforeStart: (container) => {
       seen.push(`before ${container}`);
       return refusal === undefined ? Promise.resolve() : Promise.reject(new Error(refusal));
@@ -116,6 +117,11 @@ describe("Docker proxy API server", () => {
     assert.deepEqual(await ask("GET", "/images/my/web:1/json"), [200, "nothing left out"]);
     assert.deepEqual(await ask("GET", "/containers/wrong/json"), [404, "nothing"]);
     assert.deepEqual(await ask("POST", "/images/create", "as it is"), [200, "as it is"]);
+  });
+
+  it("inspects the image that the cluster has pinned for a name", async () => {
+    await ask("GET", "/v1.44/images/my/pinned:1/json");
+    assert.deepEqual(seen, ["GET /v1.44/images/sha256:1/json"]);
   });
 
   it("uses an API version that the engine supports", async () => {

@@ -24,9 +24,12 @@ describe("containerd image store support", () => {
   const options = { onProgress: () => undefined, signal: undefined, registry: undefined };
   const image = { id: classic.Id, reference: "my/mesos:1" };
   const host = { key: "h1", engine: "ssh://h1" };
-  const loaded = { stdout: "Loaded image: my/mesos:1\n" };
+  const loaded = { stdout: "Loaded image ID: sha256:d0\n" };
 
-  beforeEach(() => machine.on(/^docker save my\/mesos:1/, { stdout: "tar;" }));
+  beforeEach(() => {
+    machine.on(/^docker save sha256:c0/, { stdout: "tar;" });
+    machine.on(/docker tag /, {});
+  });
 
   it("falls back to the engine's platform if the store reports no image details", async () => {
     const bare = (Id: string): object => ({ Id, Os: "", Architecture: "", RootFS: {}, Config: {} });
@@ -50,21 +53,23 @@ describe("containerd image store support", () => {
   it("returns an image's new id after copying it from the classic store to a containerd store", async () => {
     machine.on(/^docker image inspect/, json([classic]));
     machine.on(/^h1: docker load/, loaded);
-    // Until the image is loaded, the host has a different image with the same name.
-    machine.on(/^h1: docker image inspect my\/mesos:1/, () =>
-      json([machine.changes.length > 0 ? containerd : other]),
+    // The host has a different image with the same name.
+    machine.on(/^h1: docker image inspect my\/mesos:1/, json([other]));
+    machine.on(/^h1: docker image inspect (?:sha256:d0|mesos-matrix\/sent:c0)/, () =>
+      json(machine.changes.length > 0 ? [containerd] : []),
     );
     assert.deepEqual(await deliver(image, host, options), { how: "sent", id: "sha256:d0" });
     assert.deepEqual(await deliver(image, host, options), { how: "present", id: "sha256:d0" });
+    assert.equal(machine.changes.at(-1), "h1: docker tag sha256:d0 mesos-matrix/sent:c0");
   });
 
   it("removes an image that the host has loaded but could not unpack", async () => {
     machine.on(/^docker image inspect/, json([classic]));
     machine.on(/^h1: docker load/, {
-      stdout: `${loaded.stdout}Error unpacking image my/mesos:1: no space left\n`,
+      stdout: `${loaded.stdout}Error unpacking image sha256:d0: no space left\n`,
     });
     await assert.rejects(deliver(image, host, options), /no space left/);
-    assert.equal(machine.changes.at(-1), "h1: docker image rm my/mesos:1");
+    assert.equal(machine.changes.at(-1), "h1: docker image rm sha256:d0");
   });
 
   describe("if another load creates the same image at the same moment", () => {

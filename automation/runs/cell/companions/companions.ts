@@ -20,7 +20,11 @@ export async function companionsOf(cell: Cell, recorder: Companion): Promise<Com
   // Most cells have no drill and no upgrade, whose code takes long to load.
   const drill = job.drill && (await import("./drill.js")).drillDuringTest(cell, job.drill, status);
   const upgrade = job.upgrade && (await import("./upgrade.js")).upgradeDuringTest(cell, job.upgrade, status);
+  const { copies = [], taskImages, test } = job;
+  const isApart = copies.length > 0 && test.image === undefined && test.service === undefined;
   return new Companions([
+    isApart ? (await import("./copies.js")).copiesBesideTest(cell, copies) : undefined,
+    taskImages && (await import("./task-images.js")).imagesOfTasks(cell, taskImages),
     // It ends after the recorder, which delivers the last updates only then.
     ownCrashWatch(cell),
     recorder,

@@ -1,0 +1,39 @@
+import { advise } from "../../../core/base/advice";
+import { errorMessage } from "../../../core/base/errors";
+import { list } from "../../../core/base/text";
+import { leftCopies } from "../../../core/images/copies/leftovers";
+import { removeVolumes } from "../../../core/images/copies/volumes";
+import { labelledClusters } from "../../../core/inventory/labelled-clusters";
+import { loginText } from "../../../core/ssh/login";
+import type { RemoteMachine } from "../../../core/system/machine-selection";
+import { livenessOf } from "../../../core/system/process-name";
+
+/**
+ * Removes the files that killed runs have sent to the selected machine, and names their clusters. Removing a cluster
+ * takes its stack, which may be another user's, so that is left to `gc`.
+ */
+export async function noteLeftovers(machine: RemoteMachine, note: (text: string) => void): Promise<void> {
+  const [copies, clusters] = await Promise.all([leftCopies(), labelledClusters()]);
+  const abandoned = clusters.filter(
+    ({ owner, kept, extended, expires }) =>
+      owner !== undefined &&
+      (livenessOf(owner) === "elsewhere" || kept || extended
+        ? Date.parse(expires ?? "") <= Date.now()
+        : livenessOf(owner) === "dead"),
+  );
+  if (abandoned.length > 0)
+    note(
+      `earlier runs have left ${list(abandoned.map(({ name }) => name))} on ${machine.name}${gcAdvice(machine)}`,
+    );
+  await removeVolumes(copies.flatMap(({ name, remove }) => (remove ? name : []))).catch((error: unknown) =>
+    note(unremoved(machine, error)),
+  );
+}
+
+export function unremoved(machine: RemoteMachine, error: unknown): string {
+  return `${machine.name} may still have files that a run has sent: ${errorMessage(error).split("\n")[0] ?? ""}${gcAdvice(machine)}`;
+}
+
+function gcAdvice({ login }: RemoteMachine): string {
+  return `\nto remove them, run: ${advise("gc", "--on", loginText(login))}`;
+}

@@ -1,0 +1,71 @@
+// A test on this machine sees the original of a folder, while its cluster on another machine sees a copy. This file
+// decides which differences between the two can have changed the test's result.
+import { posix } from "node:path";
+import { isInside } from "../../base/paths";
+import { isLink, type Manifest, namesBelow, readManifest } from "./manifest";
+import type { SentFolder } from "./send";
+import type { CopyUse } from "./watch";
+
+/** The paths are relative to the folder's top. */
+export interface Differences {
+  /** What has changed here, although the cluster used its older version. */
+  readonly outdated: readonly string[];
+  /** What is new here. The cluster may have looked for it by name, which leaves no trace. */
+  readonly unsent: readonly string[];
+  /** What the cluster has changed, which the test could not see. */
+  readonly unseen: readonly string[];
+}
+
+/** @param mountPoints the paths in the copy that Docker creates, if they are missing */
+export async function differencesOf(
+  { top, manifest }: Pick<SentFolder, "top" | "manifest">,
+  { seen, written, changedFolders, deleted }: CopyUse,
+  mountPoints: readonly string[],
+): Promise<Differences> {
+  const sent = new Map(manifest);
+  const here = new Set(await namesBelow(top));
+  const wasListed = (name: string): boolean => seen?.listed.has(parentOf(name)) ?? true;
+  // Following a link leaves no trace either.
+  const used = [...sent].flatMap(([name, was]) =>
+    (seen?.read.has(name) ?? true) || isLink(was) ? name : [],
+  );
+  const now = await readManifest(top, used);
+  const added = topmost(here, sent).filter((name) => !isByProduct(name));
+  const removed = topmost(sent.keys(), here);
+  const isMountPoint = (name: string): boolean => mountPoints.some((point) => isInside(point, name));
+  const relevant = (names: readonly string[]): string[] =>
+    [...new Set(names)].filter((name) => !isBytecode(name)).sort();
+  return {
+    outdated: relevant([
+      ...used.filter((name) => now.get(name) !== sent.get(name)),
+      ...[...added, ...removed.filter((name) => !isByProduct(name))].filter(wasListed),
+    ]),
+    unsent: relevant(added),
+    unseen: relevant([
+      ...written.filter((name) => sent.has(name) || !isMountPoint(name)),
+      ...changedFolders.filter((name) => !sent.has(name) && !isMountPoint(name)),
+      ...deleted.filter((name) => sent.has(name)),
+    ]),
+  };
+}
+
+/** Lists the names that `others` lacks, without those whose folder it lacks too. */
+function topmost(names: Iterable<string>, others: Manifest | ReadonlySet<string>): string[] {
+  return [...names].filter((name) => !others.has(name) && others.has(parentOf(name)));
+}
+
+function parentOf(name: string): string {
+  return name.slice(0, Math.max(0, name.lastIndexOf("/")));
+}
+
+/** Python rewrites these whenever it likes, and checks them against their sources. */
+function isBytecode(name: string): boolean {
+  return name.split("/").includes("__pycache__");
+}
+
+/** Test tools leave caches and logs in the folders that they run in, which interpreters list for their imports. */
+function isByProduct(name: string): boolean {
+  return /^\.|\.(?:log|out|tmp|pid)$|^(?:logs?|tmp|.*cache.*|.*coverage.*|htmlcov)$/i.test(
+    posix.basename(name),
+  );
+}

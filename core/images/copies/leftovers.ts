@@ -1,0 +1,67 @@
+// Finds the files that a killed run, or an earlier release, has left on the selected machine outside any cluster.
+import { inspectContainers, listContainers, listVolumes } from "../../engine/docker-queries";
+import type { DockerVolume } from "../../engine/docker-types";
+import { LABEL } from "../../model/labels";
+import { type Liveness, livenessOf, pidOf } from "../../system/process-name";
+import { copyLabel } from "./volumes";
+
+export interface LeftCopy {
+  readonly name: string;
+  /** The run that sent it, if that is known. */
+  readonly run?: string | undefined;
+  /** Whether it is certain that no run needs the volume. */
+  readonly remove: boolean;
+  readonly why: string;
+}
+
+/** Release 0.10 kept each copy for a week, with empty volumes beside it whose names add this text and its time of use. */
+const earlier = { label: "mesos-matrix.copy", used: "mesos-matrix.copied", marker: "-used-" } as const;
+/** A run of that release may be about to mount a copy that it has used this recently. */
+const earlierGrace = 3_600_000;
+
+/** Lists the copies whose runs are not known to be alive. */
+export async function leftCopies(): Promise<LeftCopy[]> {
+  const [sent, old] = await Promise.all([
+    listVolumes({ label: [copyLabel.run] }),
+    listVolumes({ label: [earlier.label] }),
+  ]);
+  // Docker does not count a mount by path as a use of the volume.
+  const all = old.length === 0 ? [] : await inspectContainers((await listContainers({})).map(({ id }) => id));
+  const mounted = all.flatMap(({ Mounts }) => Mounts.map(({ Source = "" }) => Source));
+  const now = Date.now();
+  return [...sent.flatMap((volume) => judgeSent(volume, now) ?? []), ...judgeEarlier(old, mounted, now)];
+}
+
+/** Returns undefined if the volume's run is alive. */
+export function judgeSent(
+  { Name: name, Labels: labels }: DockerVolume,
+  now: number,
+  life: (process: string) => Liveness = livenessOf,
+): LeftCopy | undefined {
+  const { [LABEL.owner]: owner = "", [LABEL.expires]: expires = "" } = labels ?? {};
+  const run = labels?.[copyLabel.run];
+  const lives = life(owner);
+  if (lives === "lives") return undefined;
+  if (lives === "dead")
+    return { name, run, remove: true, why: `its runner, process ${pidOf(owner)}, is dead` };
+  return Date.parse(expires) <= now
+    ? { name, run, remove: true, why: `it expired at ${expires}` }
+    : { name, run, remove: false, why: `a run on another machine may use it until ${expires}` };
+}
+
+/** @param mounted the paths that the machine's containers mount */
+export function judgeEarlier(
+  volumes: readonly DockerVolume[],
+  mounted: readonly string[],
+  now: number,
+): LeftCopy[] {
+  const byCopy = Map.groupBy(volumes, ({ Name }) => Name.split(earlier.marker)[0] ?? Name);
+  return [...byCopy].flatMap(([copy, group]) => {
+    const isInUse =
+      mounted.some((source) => source.includes(`/${copy}/`)) ||
+      group.some(({ Labels }) => now - Date.parse(Labels?.[earlier.used] ?? "") < earlierGrace);
+    const why = "an earlier release left it, and no run uses it";
+    // The markers go first, because they say that the copy is complete.
+    return isInUse ? [] : group.map(({ Name: name }) => ({ name, remove: true, why })).reverse();
+  });
+}
