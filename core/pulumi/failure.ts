@@ -11,6 +11,8 @@ interface CommandResult {
 
 const maxLines = 12;
 
+export const unfinishedText = "the Pulumi program stopped before its end; run the command again";
+
 /** Remedies for errors that users can cause. The first match wins. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
@@ -83,9 +85,9 @@ function errorLines(output: string): string[] {
   return [...new Set(informative.length > 0 ? informative : lines)].slice(0, maxLines);
 }
 
-/** Whether the text is the generic error, such as "update failed", that Pulumi prints after every failed operation. */
+/** Whether the text is a generic error, such as "update failed", that only matters if there is no other. */
 export function isSummary(text: string): boolean {
-  return /^(?:update|preview|destroy|refresh) failed$/.test(text);
+  return /^(?:update|preview|destroy|refresh) failed$/.test(text) || text.includes(unfinishedText);
 }
 
 /** Strips the wrapping that Pulumi and the Terraform bridge put around a provider's error. */

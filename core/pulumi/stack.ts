@@ -13,9 +13,9 @@ import {
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../model/inputs";
 import { typeAndName } from "../model/logical-names";
-import { separateEngineConnections } from "./engine-connections";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
+import { requireFinishedPrograms, withCheckedAnswer } from "./finished-program";
 import { PreconditionError } from "../base/errors";
 import { noPulumi } from "./plugins";
 import { helperVariables } from "../system/helper-command";
@@ -51,7 +51,6 @@ const commands = new Map<string | undefined, Promise<PulumiCommand>>();
 function pulumiCommand(): Promise<PulumiCommand> {
   const root = environment().MESOS_MATRIX_PULUMI_ROOT;
   prepareState();
-  separateEngineConnections();
   const command =
     commands.get(root) ??
     PulumiCommand.get(root === undefined ? {} : { root }).then(withShortErrors, (error: unknown) => {
@@ -68,7 +67,7 @@ function pulumiCommand(): Promise<PulumiCommand> {
 function withShortErrors(found: PulumiCommand): PulumiCommand {
   const cli = found as PulumiCommand & Runner;
   const run = cli.run.bind(cli);
-  cli.run = (args, cwd, env, ...rest) => {
+  const locking: Runner["run"] = (args, cwd, env, ...rest) => {
     const start = (): Promise<unknown> => run(args, cwd, env, ...rest);
     const name = path.basename(cwd);
     const cancel = (): Promise<unknown> => run(["cancel", "--yes", "--stack", nameInPulumi(name)], cwd, env);
@@ -77,6 +76,7 @@ function withShortErrors(found: PulumiCommand): PulumiCommand {
       throw takeRefusal(args) ?? shortened(error, args);
     });
   };
+  cli.run = (args, ...rest) => withCheckedAnswer(args, (checked) => locking(checked, ...rest));
   return cli;
 }
 
@@ -95,9 +95,9 @@ async function workspaceOf(
 }
 
 /** Saves the start of the CLI that selects a stack. The stack is known to exist, and every command names it. */
-function existing(inPulumi: string, workspace: LocalWorkspace): Promise<Stack> {
+async function existing(inPulumi: string, workspace: LocalWorkspace): Promise<Stack> {
   workspace.selectStack = () => Promise.resolve();
-  return Stack.select(inPulumi, workspace);
+  return requireFinishedPrograms(await Stack.select(inPulumi, workspace));
 }
 
 async function read(name: string): Promise<Read> {

@@ -3,10 +3,7 @@ import "../../core/system/patches";
 // These tests cover the Pulumi internals that mesos-matrix uses (see docs/contributing/outside-services.md). They fail if
 // a new Pulumi release changes those internals.
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { createServer, type ServerHttp2Stream } from "node:http2";
-import type { AddressInfo } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 import * as command from "@pulumi/command";
@@ -20,7 +17,6 @@ import { tryReadText } from "../../core/system/try-read";
 import { forgetStack } from "../helpers/forget-stack";
 import type { StackState } from "../../core/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
-import { withLocalStorage } from "../helpers/resource-graph";
 import { useScratch } from "../helpers/scratch";
 import { withEnv } from "../helpers/with-env";
 import { uniqueName } from "../helpers/harness";
@@ -120,28 +116,6 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
 
   it("runs every command through `PulumiCommand.run`", async () => {
     await assert.rejects(stack.getConfig("absent"), { message: /^pulumi config failed: [^\n]*absent/ });
-  });
-
-  it("connects anew to an engine that has got the port of a dead one", async () => {
-    // This engine answers every call with gRPC's UNIMPLEMENTED, which the SDK accepts from an old CLI.
-    const answer = { "content-type": "application/grpc", "grpc-status": "12" };
-    const engine = createServer()
-      .on("stream", (stream: ServerHttp2Stream) => stream.resume().respond(answer, { endStream: true }))
-      .on("session", (session) => session.unref());
-    await once(engine.listen(0, "127.0.0.1").unref(), "listening");
-    const { port } = engine.address() as AddressInfo;
-    await new Promise((closed) => engine.close(closed));
-    const { awaitFeatureSupport } = pulumi.runtime as unknown as {
-      awaitFeatureSupport: () => Promise<void>;
-    };
-    const firstCall = (): Promise<void> =>
-      withLocalStorage(() => {
-        pulumi.runtime.resetOptions("project", "stack", 1, "", `127.0.0.1:${port}`, false, "organization");
-        return awaitFeatureSupport();
-      });
-    await assert.rejects(firstCall(), /UNAVAILABLE/);
-    await once(engine.listen(port, "127.0.0.1"), "listening");
-    await firstCall().finally(() => engine.close());
   });
 
   it("leaves no files behind after mesos-matrix removes a stack", async () => {
