@@ -73,6 +73,8 @@ function shownFlags(flags: Flags): Record<string, string> {
 }
 
 function targetOf(target: TargetSpec): object {
+  if (target.kind === "gcp" && target.isDefaultTtl === true)
+    return { ...target, ttl: undefined, isDefaultTtl: undefined };
   if (target.kind !== "ssh") return target;
   const { kind, hosts, hostsFrom, prepare, firewall, strictFirewall, spread } = target;
   return {

@@ -22,7 +22,7 @@ const groups: Readonly<
     logs: ["print the logs of a cluster's containers", "logs try master-1"],
     wait: ["wait until a cluster is ready again", "wait try --timeout 1m"],
     kill: ["kill a node, to see what your framework does", "kill try leader"],
-    drill: ["cause a fault, undo it, and check that your framework recovers", "drill try agent-partitioned"],
+    drill: ["cause a fault, end it, and check that your framework recovers", "drill try agent-partitioned"],
     start: ["start the nodes that are down", "start try agent-1"],
     connect: ["open tunnels to a cluster on other machines", "connect try -- npm test"],
     "forget-host": ["go on without a host that is gone for good", "forget-host try 192.0.2.10"],

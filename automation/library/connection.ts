@@ -5,7 +5,7 @@ import { visiblePlan } from "../../core/inventory/deployed";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { manualTest } from "../operations/manual-test";
 import { checkArgument, objectOf } from "../../core/system/argument-checks";
-import { lastingName } from "./lasting-cluster";
+import { lastingName, requireOwnCluster } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSource } from "./spec-from-argument";
@@ -46,6 +46,7 @@ export async function connectCluster(
   const caller = scriptCaller(options);
   caller.signal.throwIfAborted();
   setPulumiEnvironment();
+  await requireOwnCluster(cluster);
   const { value, close } = await keepOpen<ClusterAccess>((use) =>
     onMachineOf(name, async () => {
       const plan = await visiblePlan(name);

@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { buildDrill, drillInput, drillSchema } from "../../core/drills/drill-schema";
 import type { DrillName, DrillSpec } from "../../core/model/spec/drill-spec";
+import { PreconditionError } from "../../core/base/errors";
+import { erasureRefusal } from "../../core/lifetime/ownership";
 import { ConfigError } from "../../core/validation/problem";
 import { checkSchema } from "../../core/validation/schema-check";
 import { readSource } from "../../core/config/yaml/source";
@@ -24,6 +26,11 @@ export interface DrillOptions {
    * @default true
    */
   readonly strict?: boolean;
+  /**
+   * Whether `agent-lost` may erase an agent's data on a lasting cluster, like `mesos-matrix drill --yes`.
+   * @default false
+   */
+  readonly yes?: boolean;
 }
 
 /** Thrown if a drill (a fault injection) was never triggered, or one of its claims failed or could not be checked. */
@@ -46,9 +53,12 @@ export class DrillError extends Error {
 export async function drillInProgram(
   plan: ClusterPlan,
   words: DrillConfig,
-  { isSilent, ...options }: SiteOptions & Pick<ScriptCaller, "isSilent">,
+  { isSilent, yes, ...options }: SiteOptions & Pick<DrillOptions, "yes"> & Pick<ScriptCaller, "isSilent">,
 ): Promise<DrillResult> {
   const drill = withoutLines("drill", () => checked(words));
+  const refusal = yes === true ? undefined : erasureRefusal(plan, drill);
+  if (refusal !== undefined)
+    throw new PreconditionError(`${refusal}\nto go ahead, pass the option { yes: true }`);
   using waits = longWaits(`drill ${drill.name}`);
   const onWaiting = isSilent ? waits.begin : options.onProgress;
   const forTask = `waiting until ${momentTexts.task.awaited}`;

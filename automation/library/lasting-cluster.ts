@@ -4,9 +4,11 @@ import { existsSync } from "node:fs";
 import { show } from "../../core/validation/fault";
 import * as path from "node:path";
 import { rethrowForThisShell, forThisShell } from "../../core/system/invocation";
-import { parseCluster, stemOf } from "../../core/config/cluster/cluster-file";
+import { isClusterSpec } from "../../core/config/cluster/settings";
+import { findCluster } from "../../core/inventory/find-cluster";
+import { requireOwnProject } from "../../core/inventory/origin";
 import { nameRule } from "../../core/validation/name";
-import { loadClusterFile, readConfigText, stackOfFile } from "../../core/config/files/load";
+import { loadClusterFile, parseClusterFile, stackOfFile } from "../../core/config/files/load";
 import { ConfigError } from "../../core/validation/problem";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
@@ -223,6 +225,7 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
   const { signal, giveUp, warn, working } = scriptCaller(options);
   signal.throwIfAborted();
   setPulumiEnvironment();
+  await requireOwnCluster(cluster);
   const { forgetHosts, removeAttached } = options;
   const { existed, left, note } = await down(
     name,
@@ -237,8 +240,7 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
 
 /** Finds the name that `upCluster` gave a cluster. Its mounts and secrets are not read, because they may be gone by now. */
 export function lastingName(call: string, cluster: ClusterSource): string {
-  const isPath = typeof cluster === "string" && /[./]/.test(cluster);
-  const name = isPath ? nameInFile(cluster) : isMapping(cluster) ? cluster.name : cluster;
+  const name = isPath(cluster) ? parseClusterFile(cluster).name : isMapping(cluster) ? cluster.name : cluster;
   const fault = typeof name === "string" && name !== "" ? nameRule(name) : undefined;
   if (fault !== undefined)
     throw new ConfigError([argumentProblem(call, ["name"], fault.message, fault.remedy)]);
@@ -249,8 +251,19 @@ export function lastingName(call: string, cluster: ClusterSource): string {
   return name as string;
 }
 
-function nameInFile(file: string): string {
-  return parseCluster(readConfigText(file), file, { defaultName: stemOf(file) }).name;
+/** @throws PreconditionError if a file, or its spec, leads to another project's cluster of that name */
+export async function requireOwnCluster(cluster: ClusterSource): Promise<void> {
+  const spec = isPath(cluster) ? parseClusterFile(cluster) : cluster;
+  if (!isClusterSpec(spec) || spec.nameFrom === undefined) return;
+  const found = await findCluster(spec.name);
+  if (found.kind !== "absent")
+    await requireOwnProject(spec, found.kind === "found" ? found.stored.plan?.origin : undefined).catch(
+      rethrowForThisShell,
+    );
+}
+
+function isPath(cluster: ClusterSource): cluster is string {
+  return typeof cluster === "string" && /[./]/.test(cluster);
 }
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {

@@ -118,7 +118,7 @@ export interface KillResult {
 }
 
 const drillOptions = objectOf<DrillOptions>(
-  { strict: flag },
+  { strict: flag, yes: flag },
   Object.fromEntries(
     ["when", "after", "for"].map((key) => [
       key,
@@ -228,6 +228,7 @@ export function startedCluster(
           onProgress,
           isSilent,
           registry: loan.registry(),
+          yes: options.yes === true,
         }).finally(followLeader);
       }),
     saveEvidence: (parent) =>

@@ -1,5 +1,4 @@
 // Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
-import { advise } from "../../core/base/advice";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import type { TestLibmesos } from "../../core/model/test-libmesos";
 import type { ClusterChange, PreparedCluster } from "../../core/model/cluster-change";
@@ -13,14 +12,17 @@ import type { StageOptions } from "../clusters/update/in-stages";
 import { proveAgain } from "../clusters/update/prove-again";
 import { changeRecord } from "../../core/records/cluster-record";
 import { unchangedStack, localPlan } from "../../core/inventory/deployed";
+import { originOf, requireOwnProject } from "../../core/inventory/origin";
+import type { Ownership } from "../../core/model/inputs";
 import { same } from "../../core/base/same";
-import { clusterNotes } from "../../core/change/notes";
+import { clusterNotes, ttlNotes } from "../../core/change/notes";
 import { PreconditionError } from "../../core/base/errors";
 import { guardCluster } from "../../core/hosts/restore-firewalls";
 import { installPlugins } from "../../core/pulumi/plugins";
 import { requireEndpoints } from "../clusters/access/connect";
 import { requireNeverWarm } from "../clusters/warm/blueprint";
 import { newOwnership } from "../../core/lifetime/ownership";
+import { updatedOwnership } from "../../core/lifetime/planned-expiry";
 import { after } from "../../core/records/expiry";
 import { extendCluster } from "../../core/lifetime/lease";
 import { holdCluster, requireHoldable } from "../../core/records/holds/hold";
@@ -31,7 +33,6 @@ import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import type { Endpoints } from "../clusters/access/endpoints";
 import type { Caller } from "./caller";
-import type { Ownership } from "../../core/model/inputs";
 import type { GivenCluster } from "../../core/records/record-kinds";
 
 export interface UpRequest {
@@ -82,21 +83,34 @@ export async function planUp(written: ClusterSpec, request: UpRequest, caller: C
   const isToStay = !hasTest || request.keep === true;
   const deployed = await deployedUnlessAbandoned(spec, isToStay, caller);
   const existing = deployed?.ownership;
-  if (ttl !== undefined) requireExtendable(spec.name, existing);
+  if (existing !== undefined) await requireOwnProject(spec, existing.origin);
   // Never remove a cluster that existed before this command.
   const keep = existing !== undefined || request.keep === true;
   const isTemporary = !keep && !isToStay;
   const change = await planChange(spec, {
     deployed,
-    ownership: existing ?? newOwnership(spec, isTemporary ? { kind: "process" } : undefined),
+    ownership:
+      existing === undefined
+        ? await firstOwnership(spec, request, isTemporary)
+        : await updatedOwnership(spec, existing),
     refresh: request.refreshImages === true,
     fixedPorts: request.fixedPorts,
     inStages: request.isUpgrade === true,
-    onReview: (review) => clusterNotes(spec, review).forEach(onProgress),
+    onReview: (review) => clusterNotes(spec, review, !isTemporary).forEach(onProgress),
     onProgress,
     signal,
   });
   return { spec, request, change, keep, isTemporary, libmesos };
+}
+
+async function firstOwnership(
+  spec: ClusterSpec,
+  { given }: UpRequest,
+  isTemporary: boolean,
+): Promise<Ownership> {
+  if (isTemporary) return newOwnership(spec, { kind: "process" });
+  const file = given?.file ?? spec.nameFrom;
+  return { ...newOwnership(spec), ...(file === undefined ? {} : { origin: await originOf(file) }) };
 }
 
 /** Applies the change, whatever its dangers, and waits until the cluster is ready. It deletes nothing beyond its losses. */
@@ -156,13 +170,6 @@ export function lostLeader(name: string): Error {
   return new PreconditionError(`${name} lost its leading master right after it became ready\nrun this again`);
 }
 
-function requireExtendable(name: string, existing: Ownership | undefined): void {
-  if (existing === undefined || existing.expires !== undefined) return;
-  throw new PreconditionError(
-    `${name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: ${advise("down", { name, kind: "lasting" })}`,
-  );
-}
-
 /** Stores the parts of the request that outlast it: the cluster's file, and an existing cluster's new lifetime. */
 async function recordRequest(
   { spec, request, change }: PlannedUp,
@@ -172,7 +179,12 @@ async function recordRequest(
   // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
   if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan)))
     changeRecord(spec.name, { given: request.given });
-  if (up.kind !== "ready" || request.ttl === undefined || change.before?.ownership === undefined) return;
+  if (up.kind !== "ready" || change.before?.ownership === undefined) return;
+  // An upgrade only repeats the `--ttl` with which the cluster was last started.
+  if (request.ttl === undefined || request.isUpgrade === true) {
+    ttlNotes(change).forEach(onProgress);
+    return;
+  }
   const expires = await extendCluster(spec.name, after(new Date(), request.ttl));
   if (expires !== undefined) onProgress(`${spec.name} lives until ${expires}`);
 }

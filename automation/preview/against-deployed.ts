@@ -17,10 +17,11 @@ import { planChange } from "../../core/change/change";
 import { refreshVariable } from "../../components/program/plan-in-program";
 import { readDeployed, readSnapshotIn } from "../../core/inventory/deployed";
 import { newOwnership } from "../../core/lifetime/ownership";
-import { followsConfig } from "../../core/lifetime/planned-expiry";
+import { ownershipInStack, updatedOwnership } from "../../core/lifetime/planned-expiry";
 import { located } from "../../core/records/host-addresses";
 import { catchRefusal } from "../../core/pulumi/program-refusal";
 import { configuredOwnership, findStack } from "../../core/pulumi/stack";
+import { requireOwnProject } from "../../core/inventory/origin";
 import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
@@ -66,6 +67,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
   const source = own ? "cli" : await projectStack(named);
   const deployed =
     source === undefined ? undefined : await readDeployed(spec.name, source, { toCreate: false });
+  if (own && deployed?.ownership !== undefined) await requireOwnProject(spec, deployed.ownership.origin);
   // Open the CLI's stack only now that its backend is known.
   const stack = source === "cli" ? await findStack(spec.name) : source;
   const renamed = own || deployed?.plan?.cluster === spec.name ? undefined : deployed?.plan;
@@ -75,7 +77,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
     return { against: deployedLabel, doubts: [], changes, steps: [], review, remarks: [], pulumi: undefined };
   }
   const ownership = own
-    ? (deployed?.ownership ?? newOwnership(spec))
+    ? ((deployed?.ownership && (await updatedOwnership(spec, deployed.ownership))) ?? newOwnership(spec))
     : await ownershipInProject(spec, stack, deployed);
   // Without a stack, no program runs that would notice a namesake.
   const inProject =
@@ -128,19 +130,13 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
 
 /** Returns the ownership labels for a cluster that is deployed with `pulumi up`, using the same logic as index.ts. */
 async function ownershipInProject(
-  { name, ttl }: ClusterSpec,
+  spec: ClusterSpec,
   stack: Stack | undefined,
   deployed: Deployed | undefined,
 ): Promise<Ownership> {
-  const existing = deployed?.ownership;
-  const usual = {
-    run: `stack-${name}`,
-    cell: name,
-    expires: ttl === undefined ? undefined : existing?.expires,
-  };
+  const usual = { run: `stack-${spec.name}`, cell: spec.name, expires: undefined };
   const configured = stack === undefined ? usual : await configuredOwnership(stack, usual);
-  const { run, cell } = existing ?? configured;
-  return { run, cell, expires: (followsConfig({ ttl }, existing) ? configured : usual).expires };
+  return ownershipInStack(spec, deployed?.ownership, configured);
 }
 
 /** Compares the predicted operations with Pulumi's, given the containers' present states. */

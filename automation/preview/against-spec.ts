@@ -18,7 +18,6 @@ import { unresolvedInputs } from "../../core/plan/sample-inputs";
 import { withEarlierUploads } from "../../core/kept/stored-contents";
 import { withRuleDangers } from "../../core/update/changes/dangers";
 import { overlaps } from "../../core/model/subnet-choice";
-import { ttlNote } from "../../core/change/notes";
 import type { ClusterComparison } from "./against-deployed";
 import type { FileChange } from "./file-changes";
 import { usesOfCluster } from "./named-files";
@@ -42,18 +41,16 @@ export function againstSpec(
   const moves = was !== undefined && is !== undefined && !overlaps(was, is);
   const earlier =
     before && before.target.kind !== "local" ? planCluster(before, unresolvedInputs(before)) : undefined;
-  const inputs = unresolvedInputs(after, before, earlier);
+  const inputs = withTtl(unresolvedInputs(after, before, earlier), after);
   // A running cluster keeps its addresses, unless it has to be recreated in another subnet.
   const network = moves || before?.target.kind !== after.target.kind ? {} : { subnet: inputs.subnet };
-  // Pulumi recreates a stack's cluster whose `ttl` is removed, because its expiry is a label.
-  const expires = isStack && before?.ttl !== undefined && after.ttl === undefined ? "by its ttl" : undefined;
   const deployed =
     before &&
     planCluster(
       { ...before, name: after.name },
       {
         ...unresolvedInputs(before),
-        ownership: { ...inputs.ownership, expires },
+        ownership: withTtl(inputs, before).ownership,
         images: earlierImages(before, after, files),
         ...network,
       },
@@ -81,11 +78,7 @@ export function againstSpec(
           `the cluster was named ${before.name}: what is deployed under that name stays, and ${after.name} is another cluster`,
         ]
       : [];
-  const cautions = [
-    ...renamed,
-    ...subnetRemarks,
-    ...(isRenamed || expires !== undefined ? [] : ttlRemarks(before, after)),
-  ];
+  const cautions = [...renamed, ...subnetRemarks];
   return {
     changes: isRenamed
       ? [renaming(before, after.name, isStack)]
@@ -110,6 +103,11 @@ export function againstSpec(
       "this compares two configs only: moved tags, secrets in variables and the deployed cluster are not checked",
     ],
   };
+}
+
+/** The time of the update is not known, so the lifetime has no expiry. */
+function withTtl(inputs: PlanInputs, { ttl }: ClusterSpec): PlanInputs {
+  return { ...inputs, ownership: { ...inputs.ownership, lifetime: ttl === undefined ? undefined : { ttl } } };
 }
 
 function editsInMarathon(isStack: boolean): string {
@@ -187,12 +185,6 @@ function renaming(before: ClusterSpec, name: string, isStack: boolean): Change {
     { about: "endpoints", text: "a second cluster is created, with its own addresses" } as const,
   ];
   return withImpact({ subject: "name", reasons, touched: [], consequences, dangers: [] });
-}
-
-function ttlRemarks(before: ClusterSpec | undefined, after: ClusterSpec): string[] {
-  return before === undefined || before.ttl === after.ttl
-    ? []
-    : [ttlNote(after.name, before.ttl !== undefined)];
 }
 
 /**

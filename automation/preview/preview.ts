@@ -8,6 +8,7 @@ import {
   readConfigText,
   stackOfFile,
   withFiles,
+  withNameSource,
 } from "../../core/config/files/load";
 import { stemOf } from "../../core/config/cluster/cluster-file";
 import { ConfigError, fileError, formatProblem } from "../../core/validation/problem";
@@ -93,7 +94,8 @@ async function previewExisting(request: PreviewRequest): Promise<PreviewReport> 
     base = baseOf(request, written.kind);
     if (written.kind !== "Cluster" || base !== deployed)
       return annotated(await previewEarlier(written, base, request), file);
-    const report = await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request);
+    const spec = withNameSource(written.cluster, text, file);
+    const report = await previewDeployed(withFiles(spec, diskFiles(file), file), request);
     const notRun = `the program was not run, so this shows only the config; create its stack: ${advise("pulumi", "stack", "init", stack ?? "STACK")}`;
     return annotated(
       project === undefined ? report : { ...report, doubts: [notRun, ...report.doubts] },

@@ -28,7 +28,7 @@ export interface MadeHost {
   readonly hostKey: pulumi.Output<string>;
   /** The address that the other machines use to reach this machine. */
   readonly privateAddress: string;
-  /** The time at which Google Cloud deletes the machine, in ISO format. */
+  /** The time at which Google Cloud deletes the machine, in ISO format, or `never`. */
   readonly until: pulumi.Output<string>;
   /** The Pulumi options that cause a resource to be deleted or replaced together with this machine. */
   readonly onMachine: OnMachine;
@@ -169,9 +169,11 @@ export class GcpHosts extends pulumi.ComponentResource {
       hostKey: publicKey(key),
       privateAddress: machine.ip,
       until: pulumi
-        .all<string | undefined, number>([made.creationTimestamp, ttl])
+        .all<string | undefined, number | undefined>([made.creationTimestamp, ttl])
         .apply(([at, seconds]) =>
-          new Date((at === undefined ? 0 : Date.parse(at)) + seconds * 1000).toISOString(),
+          seconds === undefined
+            ? "never"
+            : new Date((at === undefined ? 0 : Date.parse(at)) + seconds * 1000).toISOString(),
         ),
       // Pulumi ignores `deletedWith` if it points at a machine that is being replaced, and deletes that machine's
       // resources one by one in arbitrary order. To avoid this, point it at `prepared`, the command that waits for the

@@ -21,7 +21,7 @@ export interface GcpMachineArgs {
   readonly hostKey: pulumi.Output<string>;
 }
 
-/** Declares one machine with its disk and service account. Google Cloud deletes the machine when its lifetime ends. */
+/** Declares one machine with its disk and service account. If it has a time limit, Google Cloud then deletes it. */
 export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulumi.Resource): Instance {
   const { plan, machine, value } = args;
   const own = machineValue(value, machine);
@@ -31,6 +31,8 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
     {
       project: projectOf(value),
       name: args.name,
+      // core/inventory/stored-machines.ts tells the machines of earlier releases by their lack of a description.
+      description: `machine ${machine.key} of ${plan.network}`,
       zone: own(["region", "zones"], ({ zone }) => zone),
       machineType: own(["machineType"], ({ machineType }) => machineType),
       labels,
@@ -55,11 +57,12 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       scheduling: own(["spot", "ttl"], ({ spot, ttl }) => ({
         provisioningModel: spot ? "SPOT" : "STANDARD",
         preemptible: spot,
-        // Disable automatic restarts, because a restart would reset the machine's time limit.
-        automaticRestart: false,
+        // A restart would reset the machine's time limit.
+        automaticRestart: ttl === undefined && !spot,
         onHostMaintenance: spot ? "TERMINATE" : "MIGRATE",
-        maxRunDuration: { seconds: ttl },
-        instanceTerminationAction: "DELETE",
+        ...(ttl !== undefined && { maxRunDuration: { seconds: ttl } }),
+        // Google accepts this only for a machine that it may end.
+        ...((ttl !== undefined || spot) && { instanceTerminationAction: "DELETE" }),
       })),
       metadata: {
         "ssh-keys": pulumi.interpolate`${gcpUser}:${args.loginKey} ${gcpUser}`,
@@ -76,8 +79,8 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       additionalSecretOutputs: ["metadata"],
       // Ignore changes to the disk's labels, because they cannot be updated. New labels are therefore applied to
       // the machine but not to its disk. Secure Boot can only be turned on in a stopped machine, so one from an
-      // earlier release goes without.
-      ignoreChanges: ["bootDisk.initializeParams.labels", "shieldedInstanceConfig"],
+      // earlier release goes without, as it does without a description.
+      ignoreChanges: ["bootDisk.initializeParams.labels", "shieldedInstanceConfig", "description"],
       // Replace the machine if its type or disk size changes, because an in-place update does not work well.
       // Changing the type would stop the machine and give it a new address. A disk cannot shrink, and the file
       // system on an enlarged disk is not extended until the next boot.

@@ -16,9 +16,11 @@ interface Declared {
 
 /** A cluster that the stack has, and that the program may yet declare. */
 export interface Displaced {
+  /** The resource name of its component. */
+  readonly name: string;
   readonly plan: ClusterPlan;
-  /** Resolves only at the end of the program, which may be waiting for the new cluster. */
-  readonly isDeleted: Promise<boolean>;
+  /** Resolves only at the end of the program, which may be waiting for a cluster. */
+  readonly isDeleted: () => Promise<boolean>;
 }
 
 /** Separate for each connection to Pulumi's engine, because one process may run the programs of several stacks. */
@@ -43,9 +45,9 @@ export function declareName(name: string): void {
 }
 
 /**
- * Returns the plans of the stack's clusters that a new one takes the place of: its component's earlier cluster, and
- * those whose components the program has not constructed so far.
- * @param component the resource name of the new cluster's component
+ * Returns the stack's clusters that the program may leave out: the earlier cluster of this component, if that had another
+ * name, and those whose components the program has not constructed so far.
+ * @param component the resource name of a cluster's component
  */
 export async function displacedClusters(component: string): Promise<Displaced[]> {
   const { components, clusters, planned } = declared();
@@ -53,7 +55,11 @@ export async function displacedClusters(component: string): Promise<Displaced[]>
     !clusters.has(cluster) && !planned.has(cluster) && (name === component || !components.has(name));
   return (await readComponents())
     .filter(({ name, plan }) => isLeftOut(name, plan))
-    .map(({ name, plan }) => ({ plan, isDeleted: programEnd().then(() => isLeftOut(name, plan)) }));
+    .map(({ name, plan }) => ({
+      name,
+      plan,
+      isDeleted: () => programEnd().then(() => isLeftOut(name, plan)),
+    }));
 }
 
 /** Resolves when the program's function has returned, which the stack's outputs wait for. */

@@ -5,6 +5,12 @@ import { isMapping } from "../../core/base/json";
 import { ConfigError } from "../../core/validation/problem";
 import { parseSettings } from "../../core/config/cluster/settings";
 import type { GcpTargetSpec } from "../../core/model/spec/spec";
+import { readMachines } from "../../core/inventory/deployed";
+import { confirmOnce } from "../../core/change/danger-text";
+import { missingCode } from "../../core/update/losses/consent";
+import { list } from "../../core/base/text";
+import { forThisShell } from "../../core/system/invocation";
+import { oldMachines, oldMachineTtl, replacedMachines } from "../../core/inventory/stored-machines";
 import { isPrecondition } from "../../core/connection/failure";
 import { newestRelease } from "../../core/mesos/versions";
 import { type GcpPlan, planGcp } from "../../core/placement/gcp";
@@ -25,7 +31,33 @@ function isPlanned(args: unknown): args is GcpHostsArgs {
 export function plannedHosts(name: string, given: object): GcpHostsArgs {
   if (isPlanned(given)) return given;
   const args = given as GcpMachinesArgs;
-  if (checkShape({ kind: "GcpHosts", name }, args).hasInputs) return withInputs(name, args);
+  const { hasInputs } = checkShape({ kind: "GcpHosts", name }, args);
+  return keepingOldLimit(name, hasInputs ? withInputs(name, args) : withoutInputs(name, args));
+}
+
+/** Lifting the default time limit of an earlier release would replace the machines. */
+function keepingOldLimit(name: string, planned: GcpHostsArgs): GcpHostsArgs {
+  if (isMocked()) return planned;
+  const { plan, value = (_, pick) => pick(plan) } = planned;
+  const isKept = pulumi.output(
+    readMachines(physicalName(name)).then(
+      (state) => "oldMachinesEnd" in oldMachines(physicalName(name), state),
+    ),
+  );
+  const limited = ({ machines, ...rest }: GcpPlan): GcpPlan => ({
+    ...rest,
+    machines: machines.map((one) => ({ ...one, ttl: one.ttl ?? oldMachineTtl })),
+  });
+  const keeping: GcpValue = <Value>(keys: Parameters<GcpValue>[0], pick: (plan: GcpPlan) => Value) =>
+    keys.includes("ttl")
+      ? (isKept.apply((kept) =>
+          value(keys, (known) => pick(kept ? limited(known) : known)),
+        ) as pulumi.Input<Value>)
+      : value(keys, pick);
+  return { ...planned, value: keeping };
+}
+
+function withoutInputs(name: string, args: GcpMachinesArgs): GcpHostsArgs {
   const target = targetOf(name, { value: args, secrets: [] });
   return {
     plan: planOf(name, target),
@@ -81,12 +113,29 @@ async function rangesOf(target: GcpTargetSpec): Promise<string[]> {
 
 async function check(name: string, target: GcpTargetSpec, hosts: pulumi.Resource): Promise<void> {
   if (isMocked()) return;
+  await requireConsent(name, planOf(name, target), hosts);
   await checkProject(planOf(name, target), target, hosts).catch(async (error: unknown) => {
     if (!isPrecondition(error)) throw error;
     // Log the error separately, because the SDK buries the message of a rejected input in its own stack trace.
     await pulumi.log.error(error.message, hosts);
     throw refusal("the project refuses these machines", hosts);
   });
+}
+
+/** Pulumi replaces the machines before a cluster on them is planned, so that cluster could not refuse in time. */
+async function requireConsent(name: string, { machines }: GcpPlan, hosts: pulumi.Resource): Promise<void> {
+  const pool = physicalName(name);
+  const replaced = replacedMachines(pool, await readMachines(pool), machines);
+  const consent =
+    replaced.length === 0
+      ? undefined
+      : missingCode(pool, replaced, new pulumi.Config("mesos-matrix").get("confirm"));
+  if (consent === undefined) return;
+  const loss = `this change replaces ${list(replaced.map(({ key }) => key))} of ${name}, and deletes all data there`;
+  const text = forThisShell(`${loss}\n${confirmOnce(consent)}`);
+  if (pulumi.runtime.isDryRun()) return pulumi.log.warn(text, hosts);
+  await pulumi.log.error(text, hosts);
+  throw refusal("the update was refused", hosts);
 }
 
 /** Validates the settings as the target of a minimal cluster, because they have the keys of `target: gcp`. */

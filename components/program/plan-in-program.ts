@@ -1,36 +1,35 @@
-// Calls `planChange` from a Pulumi program, which reads its own stack and only warns about dangers that the CLI would refuse.
+// Calls `planChange` from a Pulumi program, which reads its own stack. It refuses to delete stored data, and warns of other dangers.
 import * as pulumi from "@pulumi/pulumi";
 import { forThisShell } from "../../core/system/invocation";
 import { warningOfDrift } from "./warn-of-drift";
 import { refuseWith } from "../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../core/change/change";
-import { changeSummary, dangerWarning } from "../../core/change/danger-text";
+import { changeSummary } from "../../core/change/danger-text";
 import { killUntrackedProcesses } from "../../core/change/forgotten-processes";
 import { restoreImages } from "../../core/change/restore-images";
 import { failingNodes } from "../../core/checks/failing-nodes";
-import { inspectRemoval } from "../../core/checks/holdings";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { openPortsOf } from "../../core/hosts/open-ports";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { readDeclarations } from "../../core/inventory/declarations";
 import { readApps, readDeployed, readIdentity, readSnapshot } from "../../core/inventory/deployed";
 import { newIdentity } from "../../core/lifetime/ownership";
-import { followsConfig, plannedExpiry } from "../../core/lifetime/planned-expiry";
+import { ownershipInStack, wasCollected } from "../../core/lifetime/planned-expiry";
 import { recordProgramPlan, recordProgramRegistry } from "../../core/records/program-record";
 import { recordOwnPlace } from "../../core/inventory/program-stack";
-import { unconfirmedDangers } from "../../core/update/changes/dangers";
-import { renamingInStack } from "../../core/update/changes/cluster-removal";
 import type { ClusterChange, Deployed, Snapshot } from "../../core/model/cluster-change";
 import { clusterInputs } from "../cluster-inputs";
 import { crowdingNotes } from "../../core/placement/crowding";
-import { LABEL } from "../../core/model/labels";
+import { ownershipIn } from "../../core/model/identity";
+import type { Ownership } from "../../core/model/inputs";
 import { recovered, recoveryRefusal } from "./plan-recovery";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/change/notes";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
 import type { ProgramUpdate } from "../update-start";
-import { displacedClusters, noteCluster } from "./declared-clusters";
+import { requireConsent, requireConsentToRemovals } from "./consent";
+import { noteCluster } from "./declared-clusters";
 import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
 import { noteLine } from "../../core/model/spec/rule";
@@ -55,10 +54,10 @@ interface ProgramOwner {
 }
 
 /**
- * Plans one of a program's clusters, logs the changes, and warns if data or tasks could be lost.
+ * Plans one of a program's clusters, logs the changes, and warns of their dangers.
  * @param component the cluster's component and its resource name. Its labels and its machines' URNs stay as they are,
  * whichever form of the component has created them.
- * @throws PreconditionError if the change cannot begin
+ * @throws PreconditionError if the change cannot begin, or deletes stored data without consent
  */
 export async function planInProgram(
   spec: ClusterSpec,
@@ -66,7 +65,8 @@ export async function planInProgram(
   component?: { readonly name: string; readonly cluster: pulumi.Resource },
 ): Promise<ResourceArgs> {
   noteCluster(spec.name);
-  const owner = component === undefined ? configured : await ownerInStack(spec, configured);
+  const { run = `stack-${spec.name}`, cell = spec.name, expires } = configured;
+  const labels = { ...newIdentity(ownStack()), run, cell, expires };
   const { change, update } = await inTurn(async () => {
     if (spec.target.kind === "gcp") {
       await refuseDeadAgent();
@@ -75,8 +75,9 @@ export async function planInProgram(
       ).applySshFromInProgram(spec.name, spec.target, component?.cluster, info);
     }
     const deployed = await readDeployed(spec.name, "program");
-    const change = await planFromStack(spec, owner, deployed);
-    await reportChange(change, owner, component?.name);
+    const ownership = component === undefined ? labels : await ownerInStack(spec, labels, deployed);
+    const change = await planFromStack(spec, ownership, deployed);
+    await reportChange(change, component?.name);
     const update = await programUpdate(change, info);
     if (!pulumi.runtime.isDryRun()) await prepareUpdate(change, update, deployed);
     return { change, update };
@@ -97,31 +98,31 @@ export async function planInProgram(
 }
 
 /** Prefers the labels that the cluster has to those in the stack's config. */
-async function ownerInStack(spec: ClusterSpec, configured: ProgramOwner): Promise<ProgramOwner> {
+async function ownerInStack(
+  spec: ClusterSpec,
+  configured: Ownership,
+  deployed: Deployed | undefined,
+): Promise<Ownership> {
   const labels = (await readSnapshot(spec.name))?.labels;
-  const wished = followsConfig(spec, labels && { expires: labels[LABEL.expires] })
-    ? configured.expires
-    : undefined;
-  return {
-    run: labels?.[LABEL.run] ?? configured.run,
-    cell: labels?.[LABEL.cell],
-    expires: wished ?? (await plannedExpiry(spec)),
-  };
+  if (labels === undefined) return ownershipInStack(spec, undefined, configured);
+  const { run, cell, expires } = ownershipIn({ cluster: spec.name, labels });
+  const kept = { ...configured, run: run || configured.run, cell };
+  const existing = { ...kept, expires, lifetime: deployed?.plan?.lifetime };
+  return ownershipInStack(spec, (await wasCollected(spec)) ? undefined : existing, kept);
 }
 
 async function planFromStack(
   spec: ClusterSpec,
-  owner: ProgramOwner,
+  ownership: Ownership,
   deployed: Deployed | undefined,
 ): Promise<ClusterChange> {
-  const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
   const snapshot = await readSnapshot(spec.name);
   const options = {
     deployed,
     snapshot,
     // A program cannot tell whether Pulumi refreshes the stack, but `mesos-matrix preview` always does.
     skipsRefresh: !isObserved(),
-    ownership: { ...newIdentity(ownStack()), run, cell, expires },
+    ownership,
     stored: await readIdentity(spec.name, deployed?.plan),
     refresh: wantsRefresh(),
     onProgress: info,
@@ -156,39 +157,16 @@ async function planFromSnapshot(
   return change;
 }
 
-async function reportChange(
-  change: ClusterChange,
-  { expires }: ProgramOwner,
-  component: string | undefined,
-): Promise<void> {
+async function reportChange(change: ClusterChange, component: string | undefined): Promise<void> {
   const { spec, plan } = change.after;
-  [...buildNotes(spec), ...billingNotes(spec), ...(expires === undefined ? ttlNotes(change) : [])].forEach(
-    info,
-  );
+  [...buildNotes(spec), ...billingNotes(spec), ...ttlNotes(change)].forEach(info);
   const { lines: open } = openPortsOf(plan);
   if (open.length > 0) info(open.join("\n"));
   const summary = changeSummary(change);
   if (summary !== undefined) await pulumi.log.info(summary);
-  const warning = dangerWarning(change);
-  if (warning !== undefined) await warn(warning);
-  if (component !== undefined && change.before?.applied === undefined)
-    await warnOfRenaming(change, component);
+  await requireConsent(change, change.before?.plan ?? plan);
+  if (component !== undefined) await requireConsentToRemovals(change, component);
   for (const note of crowdingNotes(plan)) await warn(note);
-}
-
-/** The earlier cluster's resources are no longer declared, so no plan of this program would mention them. */
-async function warnOfRenaming(change: ClusterChange, component: string): Promise<void> {
-  const { spec } = change.after;
-  const displaced = await displacedClusters(component);
-  const all = await Promise.all(
-    displaced.map(({ plan }) => inspectRemoval(plan, renamingInStack(plan, spec.name))),
-  );
-  void Promise.all(displaced.map(({ isDeleted }) => isDeleted)).then(async (areDeleted) => {
-    const changes = all.filter((_, i) => areDeleted[i]);
-    const dangers = unconfirmedDangers(spec, changes);
-    const warning = dangerWarning({ ...change, diff: { ...change.diff, changes }, dangers });
-    if (warning !== undefined) await warn(warning);
-  });
 }
 
 /** Records the cluster on this machine, and repairs what Pulumi would not notice. */

@@ -41,17 +41,35 @@ export function acceptedLosses({ after, diff }: Pick<ClusterChange, "after" | "d
 /**
  * Returns the warning that `pulumi preview` and `pulumi up` print for a dangerous change, or undefined if the
  * stack config has accepted every risk.
+ * @param consent from `missingConsent`
  */
-export function dangerWarning(change: Risks): string | undefined {
+export function dangerWarning(change: Risks, consent?: string): string | undefined {
   if (change.dangers.length === 0) return undefined;
   const { lines, ids } = unconfirmed(change);
   return [
     `this change to ${change.after.spec.name} is dangerous:`,
     ...lines,
-    `if that is intended, write confirm: [${ids}] to hide this warning`,
+    consent === undefined
+      ? `if that is intended, write confirm: [${ids}] to hide this warning`
+      : `the update will refuse to delete stored data; ${confirmOnce(consent)}`,
   ]
     .map(printableLines)
     .join("\n");
+}
+
+/** Returns the error with which `pulumi up` refuses to delete stored data. @param consent from `missingConsent` */
+export function dataRefusal(change: Risks, consent: string): string {
+  return [
+    `this change to ${change.after.spec.name} deletes stored data, so it was refused:`,
+    ...unconfirmed(change).lines,
+    confirmOnce(consent),
+  ]
+    .map(printableLines)
+    .join("\n");
+}
+
+export function confirmOnce(consent: string): string {
+  return `to confirm this one update: ${advise("pulumi", "up", "--config", `mesos-matrix:confirm=${consent}`)}`;
 }
 
 /**

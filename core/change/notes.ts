@@ -1,5 +1,5 @@
 // Pure.
-import { advise } from "../base/advice";
+import { same } from "../base/same";
 import { reviewCluster } from "../config/compatibility/review";
 import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../model/spec/spec";
@@ -27,8 +27,8 @@ import { certificateNotes } from "../kept/certificate-names";
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
  * costs.
  */
-export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec)): string[] {
-  return [...review.warnings.map(warning), ...buildNotes(spec), ...billingNotes(spec)];
+export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec), isLasting = true): string[] {
+  return [...review.warnings.map(warning), ...buildNotes(spec), ...billingNotes(spec, isLasting)];
 }
 
 /** Lists whose rules and library an unlisted build gets, a simulated Marathon, and the flags and the keys of containers that are left out. */
@@ -42,8 +42,8 @@ export function buildNotes(spec: ClusterSpec, ofContainers = containerNotes): st
 }
 
 /** Returns a note about cloud costs, if the cluster creates machines. */
-export function billingNotes({ target }: ClusterSpec): string[] {
-  return target.kind === "gcp" ? [billingNote(target)] : [];
+export function billingNotes({ target }: ClusterSpec, isLasting = true): string[] {
+  return target.kind === "gcp" ? [billingNote(target, isLasting)] : [];
 }
 
 /** Lists the notes to show for a matrix: skipped versions, followed by the notes for its cells. */
@@ -105,23 +105,19 @@ function warning(note: RuleNote): string {
   return note.allowed ? line : `${note.verdict === "unknown" ? "not known to work" : "warning"}: ${line}`;
 }
 
-/** Explains why another `ttl` does nothing to a cluster that exists. */
-export function ttlNote(cluster: string, expires: boolean): string {
-  const remedy = expires
-    ? `to keep it longer, run ${advise("extend", cluster, "--ttl", "48h")}`
-    : `${cluster} does not expire`;
-  return `a new ttl has no effect on a cluster that exists; ${remedy}`;
-}
-
-/** Explains the `ttl` of a cluster that exists. If the cluster expires, no plan shows whether the `ttl` is the original one. */
-export function ttlNotes({
-  before,
-  after: { spec, ownership },
-}: Pick<ClusterChange, "before" | "after">): string[] {
-  if (before?.applied === undefined || spec.ttl === undefined) return [];
-  if (ownership.expires === undefined) return [ttlNote(spec.name, false)];
+/** Says when a cluster will expire, if the change gives it another lifetime, and warns of a limit that it cannot lift. */
+export function ttlNotes({ before, after: { plan } }: Pick<ClusterChange, "before" | "after">): string[] {
+  if (before?.applied === undefined) return [];
+  const { expires } = plan.lifetime ?? {};
+  const end = `${plan.cluster} ${expires === undefined ? "no longer expires" : `lives until at least ${expires}`}`;
+  const { oldMachinesEnd } = before;
   return [
-    `${spec.name} expires by the ttl that it was created with; to keep it longer, run ${advise("extend", spec.name, "--ttl", "48h")}`,
+    ...(same(before.applied.lifetime, plan.lifetime) ? [] : [end]),
+    ...(oldMachinesEnd === undefined
+      ? []
+      : [
+          `Google deletes the machines of ${plan.cluster} with their data at ${oldMachinesEnd}, because they were created with that limit`,
+        ]),
   ];
 }
 

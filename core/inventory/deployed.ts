@@ -10,7 +10,7 @@ import type { Deployed, Snapshot } from "../model/cluster-change";
 import { generatedType } from "../plan/generated";
 import { unseenText } from "./unseen-stack";
 import { onlyOn, sshHostsOf } from "../model/host-moves";
-import { ownershipIn, withIdentity } from "../model/identity";
+import { ownershipIn, unlabelled, withIdentity } from "../model/identity";
 import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../model/logical-names";
 import type { ClusterPlan } from "../model/plan";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
@@ -23,6 +23,7 @@ import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack"
 import { requireRestorable } from "./damaged-state";
 import { located } from "../records/host-addresses";
 import { noteStoredHosts } from "../records/host-record";
+import { machinesOf, oldMachines } from "./stored-machines";
 import { snapshotIn } from "./remains";
 import { snapshotInState } from "./stack-remains";
 import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
@@ -86,10 +87,15 @@ export async function readWithStack(
 /** A cluster keeps the ownership that its objects have. It has none once they are all gone. */
 export function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
   const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
+  const inPlan = stored.plan && unlabelled(stored.plan);
   // If a host does not answer, assume that the cluster is still there.
-  if (own === undefined) return { ...stored, ownership: unreachable.length > 0 ? planned : undefined };
+  if (own === undefined)
+    return {
+      ...stored,
+      ownership: unreachable.length > 0 ? planned && { ...planned, ...inPlan } : undefined,
+    };
   const { run, cell, owner, plannedExpiry: expires } = own;
-  return { ...stored, ownership: withIdentity({ run, cell, owner, expires }, own) };
+  return { ...stored, ownership: withIdentity({ run, cell, owner, expires, ...inPlan }, own) };
 }
 
 async function inStack(name: string, stack: Stack): Promise<Stored> {
@@ -144,6 +150,11 @@ export async function readSnapshot(name: string): Promise<Snapshot | undefined> 
 /** Reads a cluster's apps as the running program's stack has deployed them. */
 export async function readApps(name: string): Promise<ClusterPlan["apps"]> {
   return deployedApps(await ownState(), name);
+}
+
+/** Reads the Google Cloud machines of a pool in the running program's stack. */
+export async function readMachines(name: string): Promise<OwnResource[]> {
+  return machinesOf(name, await ownState());
 }
 
 /** Reads the keys, certificates and passwords that the running program's stack has generated for a cluster. */
@@ -294,6 +305,7 @@ export function storedInProgram(resources: readonly OwnResource[], name: string)
     ...untrackedApps(plan, resources),
     ...inheritedApps(resources, name),
     ...hostsWithResources(name, resources),
+    ...oldMachines(name, resources),
     plan,
     applied: plan && { ...plan, containers, apps: deployedApps(resources, name) },
     attempted: undefined,

@@ -6,8 +6,10 @@ import { readRecord } from "../records/cluster-record";
 import { localPlan } from "./deployed";
 import { holdersOf } from "../records/holds/hold";
 import type { FoundCluster } from "./find-cluster";
-import { identityOf, ownershipIn } from "../model/identity";
-import type { Identity } from "../model/inputs";
+import { expiryIn, identityIn, identityOf, ownershipIn } from "../model/identity";
+import type { Identity, Lifetime } from "../model/inputs";
+import type { ClusterPlan } from "../model/plan";
+import { programPlan } from "../records/program-record";
 import { groupBy } from "../base/collections";
 import type { Holder } from "../records/holds/purpose";
 import { warmStatus, type WarmStatus } from "../records/warm-record";
@@ -97,14 +99,17 @@ function unlessOnlyRemote(error: unknown): [] {
 
 /** Describes a cluster by its stack and all of its engines, which know more than this machine's record. */
 export function knownOf({ name, own, record, stored: { plan } }: FoundCluster): KnownCluster {
-  const cluster = known(name, own, record, record !== undefined);
+  const cluster = known(name, own, record, record !== undefined, plan);
   const hosts = plan?.hosts.filter((host) => host.kind === "ssh") ?? [];
   const mesos = plan?.readiness.nodes.find(({ role }) => role === "master")?.version ?? cluster.mesos;
   if (plan === undefined || hosts.length === 0) return { ...cluster, mesos };
+  const { lifetime, origin: _, ...inPlan } = ownershipIn(plan);
   return {
     ...cluster,
     // No host may have answered.
-    ...(own === undefined && record === undefined ? ownershipIn(plan) : {}),
+    ...(own === undefined && record === undefined
+      ? { ...inPlan, expires: expiryIn({ ...inPlan, lifetime }) }
+      : {}),
     target: hosts.some(({ machine }) => machine !== undefined) ? "gcp" : "ssh",
     mesos,
     kind: mesosKind(plan.containers),
@@ -118,8 +123,14 @@ function known(
   seen: LabelledCluster | undefined,
   record: ClusterRecord | undefined,
   stack: boolean,
+  inStack?: ClusterPlan,
 ): KnownCluster {
   const plan = record === undefined ? undefined : localPlan(name);
+  // Of the plans that may be this cluster's, the stack's is the newest.
+  const newest = [inStack, plan, programPlan(name)].find(
+    (one) =>
+      one?.lifetime !== undefined && (seen === undefined || identityIn(one.labels) === identityOf(seen)),
+  );
   const containers = plan?.containers.length ?? 0;
   const elsewhere = record !== undefined && record.target !== "local";
   const warm = warmStatus(name);
@@ -138,7 +149,7 @@ function known(
     kept: (seen?.kept ?? false) || (record?.kept ?? false),
     extended: (seen?.extended ?? false) || record?.extended !== undefined,
     created: record?.made ?? seen?.created ?? "",
-    expires: expiryOf(seen, record, warm),
+    expires: expiryOf(seen, record, warm, newest?.lifetime),
     // Use the planned container count for a remote cluster, because querying its hosts would be too slow.
     containers: elsewhere ? containers : (seen?.containers ?? 0),
     running: seen?.running ?? 0,
@@ -150,13 +161,21 @@ function known(
   };
 }
 
-/** An idle warm cluster ends with its idle time instead of its planned expiry. An extension counts for any cluster. */
+/**
+ * An idle warm cluster ends with its idle time instead of its planned expiry. An extension counts for any cluster that expires.
+ * @param lifetime from the cluster's newest plan
+ */
 export function expiryOf(
-  seen: Pick<LabelledCluster, "expires"> | undefined,
+  seen: Pick<LabelledCluster, "expires" | "extendedUntil"> | undefined,
   record: ClusterRecord | undefined,
   warm: WarmStatus | undefined,
+  lifetime?: Lifetime,
 ): string | undefined {
+  if (lifetime !== undefined && lifetime.expires === undefined) return undefined;
+  const lasting = lifetime
+    ? [lifetime.expires, seen?.extendedUntil]
+    : [seen?.expires, record?.ownership.expires];
   const isIdle = warm !== undefined && warm.state !== "in-use";
-  const planned = isIdle ? [warm.idleUntil] : [seen?.expires, record?.ownership.expires];
+  const planned = isIdle ? [warm.idleUntil] : lasting;
   return [...planned, record?.extended].filter(Boolean).sort().at(-1);
 }

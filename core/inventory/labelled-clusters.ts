@@ -20,6 +20,8 @@ export interface LabelledCluster {
   readonly expires: string | undefined;
   /** The expiry that was set at creation. Container labels are immutable, so it never changes. */
   readonly plannedExpiry: string | undefined;
+  /** The latest time until which a user has extended it. */
+  readonly extendedUntil?: string | undefined;
   /** Whether a run deliberately left the cluster running. */
   readonly kept: boolean;
   /** Whether a user has extended the cluster's lifetime. */
@@ -68,6 +70,10 @@ export function describeCluster(objects: readonly ClusterObject[]): LabelledClus
     owner: values(LABEL.owner)[0],
     expires: values(LABEL.expires).at(-1),
     plannedExpiry: values(LABEL.expires, planned)[0],
+    extendedUntil: values(
+      LABEL.expires,
+      objects.filter(({ labels }) => LABEL.lease in labels),
+    ).at(-1),
     kept: values(LABEL.lease).includes("kept"),
     extended: values(LABEL.lease).includes("extended"),
     created:

@@ -7,6 +7,7 @@ import { COMMAND, ownerOf, typeAndName } from "../model/logical-names";
 import type { ClusterPlan } from "../model/plan";
 import { hostsWithResources, type StackState, type StateResource } from "../pulumi/state";
 import type { RecordedPlan } from "../records/cluster-record";
+import { oldMachines } from "./stored-machines";
 import { checkState, withRecreated } from "./state-check";
 import { inheritedApps, plansIn } from "./stored-plans";
 
@@ -40,6 +41,7 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
     ...untrackedApps(plan, state?.resources ?? []),
     ...inheritedApps(state?.resources ?? [], plan?.cluster),
     ...hostsWithResources(plan?.cluster, state?.resources),
+    ...oldMachines(plan?.cluster, state?.resources),
     plan,
     attempted,
     doubts: isAhead

@@ -108,6 +108,6 @@ function machinesExpiry(name: string): string | undefined {
   const hosts = new Set(localPlan(stack)?.hosts.map(({ key }) => key));
   return recordedHosts(stack)
     .filter(({ key }) => hosts.has(key))
-    .flatMap(({ until = [] }) => until)
+    .flatMap(({ until = "never" }) => (until === "never" ? [] : until))
     .sort()[0];
 }

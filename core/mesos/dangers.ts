@@ -77,6 +77,11 @@ export function dangers(): readonly Danger[] {
   return Object.entries(table).map(([id, danger]) => ({ id: id as DangerId, ...danger }));
 }
 
+/** Whether a danger is the loss of stored data, rather than of tasks, of a container's scratch files or of service. */
+export function deletesData(id: DangerId): boolean {
+  return ["data-deleted", "registry-loss", "zookeeper-data-loss", "marathon-state-loss"].includes(id);
+}
+
 export function findDanger(id: string): Danger | undefined {
   return dangers().find((danger) => danger.id === id);
 }

@@ -42,12 +42,28 @@ export function isUnique(identity: string): boolean {
 }
 
 /** Reads the owner from a plan's labels. */
-export function ownershipIn({ cluster, labels }: Pick<ClusterPlan, "cluster" | "labels">): Ownership {
+export function ownershipIn(
+  plan: Pick<ClusterPlan, "cluster" | "labels" | "lifetime" | "origin">,
+): Ownership {
+  const { cluster, labels } = plan;
   const { [LABEL.run]: run = "", [LABEL.cell]: cell = cluster } = labels;
   return withIdentity(
-    { run, cell, owner: labels[LABEL.owner], expires: labels[LABEL.expires] },
+    { run, cell, owner: labels[LABEL.owner], expires: labels[LABEL.expires], ...unlabelled(plan) },
     { id: labels[LABEL.id], creator: labels[LABEL.creator] },
   );
+}
+
+/** Picks the parts of an ownership that only the plan stores. */
+export function unlabelled({
+  lifetime,
+  origin,
+}: Pick<Ownership, "lifetime" | "origin">): Pick<ClusterPlan, "lifetime" | "origin"> {
+  return { ...(lifetime && { lifetime }), ...(origin === undefined ? {} : { origin }) };
+}
+
+/** Returns the ISO time after which a cluster may be removed, apart from extensions, or undefined if it never expires. */
+export function expiryIn({ expires, lifetime }: Pick<Ownership, "expires" | "lifetime">): string | undefined {
+  return lifetime === undefined ? expires : lifetime.expires;
 }
 
 export function withIdentity(ownership: Ownership, { id, creator }: Identity): Ownership {

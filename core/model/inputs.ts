@@ -171,10 +171,22 @@ export interface Identity {
 export interface Ownership extends Identity {
   readonly run: string;
   readonly cell: string;
-  /** The ISO time after which the cluster may be removed. Undefined if it never expires. */
+  /** The expiry in the cluster's labels, as an ISO time. Undefined if the cluster was created without one. */
   readonly expires: string | undefined;
+  /** Overrides `expires`, because a label cannot change without replacing the containers and volumes. */
+  readonly lifetime?: Lifetime | undefined;
+  /** The file from which the cluster was created, in a form that colleagues share (core/inventory/origin.ts). */
+  readonly origin?: string | undefined;
   /** The process that is responsible for removing the cluster. Undefined if the user has to remove it. */
   readonly owner?: string | undefined;
+}
+
+/** How long a lasting cluster lives. */
+export interface Lifetime {
+  /** The `ttl` in seconds from which `expires` was computed. */
+  readonly ttl?: number;
+  /** The ISO time after which the cluster may be removed. Absent if it never expires. */
+  readonly expires?: string;
 }
 
 /** The image of a config section such as `masters` or `agents[0]`. */

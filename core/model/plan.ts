@@ -1,5 +1,5 @@
 import type { JsonObject, SshLogin } from "./spec/spec";
-import type { BarredHost, ResolvedImage } from "./inputs";
+import type { BarredHost, Lifetime, ResolvedImage } from "./inputs";
 import type { ContainerSettings } from "../config/inferred.generated";
 import type { LogLimits } from "./spec/container-logging";
 import type { Condition, HealthcheckSpec } from "./spec/container-spec";
@@ -15,6 +15,10 @@ export interface ClusterPlan {
   readonly cluster: string;
   /** The labels for the cluster's network and volumes. Containers also get others, such as `mesos-matrix.role`. */
   readonly labels: Readonly<Record<string, string>>;
+  /** Overrides the expiry in the labels. Absent if the cluster is temporary, or has never had a `ttl`. */
+  readonly lifetime?: Lifetime;
+  /** The file from which `mesos-matrix up` created a lasting cluster, such as `acme/shop:deploy/cluster.yaml`. */
+  readonly origin?: string;
   /** The resolved images, keyed by config section. They are saved with the plan so that the next run can reuse them. */
   readonly images: Readonly<Record<string, ResolvedImage>>;
   /** The machines that run the containers: either the local machine or SSH hosts. */

@@ -51,8 +51,8 @@ export interface GcpMachinePlan {
   readonly image: string;
   readonly disk: GcpTargetSpec["disk"];
   readonly spot: boolean;
-  /** The machine's lifetime in seconds. */
-  readonly ttl: number;
+  /** The machine's lifetime in seconds. Undefined if it has no limit. */
+  readonly ttl: number | undefined;
 }
 
 /** The keys of the firewall rules, which end their names. */
@@ -99,7 +99,8 @@ export function planGcp(
   ownership: Ownership,
   cgroupV1 = true,
 ): GcpPlan {
-  const { project, region, count, machineType, image, disk, spot, ttl } = target;
+  const { project, region, count, machineType, image, disk, spot } = target;
+  const ttl = ownership.owner === undefined ? lastingLimit(target) : target.ttl;
   const prefix = `${namePrefix}${name}`;
   return {
     project,
@@ -167,20 +168,33 @@ export function nameOn(network: string, plan: GcpPlan, planned: string): string 
 }
 
 /** Summarises what Google will charge for, in one line for previews. */
-export function billingNote({ count, machineType, spot, disk, ttl }: GcpTargetSpec): string {
+export function billingNote(target: GcpTargetSpec, isLasting = false): string {
+  const { count, machineType, spot, disk } = target;
+  const ttl = isLasting ? lastingLimit(target) : target.ttl;
   const hours = (seconds: number): number => Math.round(seconds / 360) / 10;
   const machines = `${count} ${machineType}${spot ? " spot" : ""} ${plural(count, "machine")}`;
   const parts = `a ${disk.size} GB ${disk.type} disk and an external address`;
-  const time = `for at most ${hours(ttl)} h (ttl)`;
+  const time = ttl === undefined ? "until you remove the cluster" : `for at most ${hours(ttl)} h (ttl)`;
   return `Google bills ${machines}${count === 1 ? "" : ", each"} with ${parts}, ${time}`;
 }
 
 /** Describes the immutable settings of the nth machine, counting from 1. */
 export function machineDescription(target: GcpTargetSpec, n: number): string {
-  const { project, region, machineType, image, disk, spot, ttl } = target;
+  const { project, region, machineType, image, disk, spot } = target;
+  const ttl = lastingLimit(target);
   const place = [zoneOf(target, n), region, ...(project === undefined ? [] : [project])];
   const kind = [machineType, image, `${disk.size} GB ${disk.type}`, ...(spot ? ["spot"] : [])];
-  return [`${ttl} s`, ...kind, ...place].join(", ");
+  return [ttl === undefined ? "no time limit" : `${ttl} s`, ...kind, ...place].join(", ");
+}
+
+function lastingLimit({ ttl, isDefaultTtl }: GcpTargetSpec): number | undefined {
+  return isDefaultTtl === true ? undefined : ttl;
+}
+
+/** Makes the default time limit apply to a target's machines, as if the user had given it. */
+export function withTimeLimit(target: GcpTargetSpec): GcpTargetSpec {
+  const { isDefaultTtl: _, ...limited } = target;
+  return limited;
 }
 
 /** Returns the usual zone of the nth machine, counting from 1. */

@@ -24,6 +24,7 @@ import { planMarathons } from "./containers/marathon";
 import { namesOfRole, withServiceNames } from "./containers/node-names";
 import { planResolvers, resolverAddress, usingResolver } from "./containers/resolver";
 import { secured } from "./containers/security";
+import { unlabelled } from "../model/identity";
 import { machineDescription } from "../placement/gcp";
 import { localHost, sshHostPlan } from "../placement/host-choice";
 import { hostSetups } from "../placement/host-setups";
@@ -78,6 +79,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     schema: 1,
     cluster: spec.name,
     labels,
+    ...unlabelled(inputs.ownership),
     images: inputs.images,
     hosts,
     setups: hostSetups(spec, hosts, containers, inputs.ownership.id, inputs.barred),

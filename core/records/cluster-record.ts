@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import type { RegistrySpec } from "../model/spec/spec";
 import { nameRule } from "../validation/name";
-import { identityOf } from "../model/identity";
+import { expiryIn, identityOf } from "../model/identity";
 import type { Ownership } from "../model/inputs";
 import type { PreparedCluster } from "../model/cluster-change";
 import type { ClusterPlan } from "../model/plan";
@@ -67,7 +67,7 @@ export function recordCluster(
     kept: before?.kept ?? false,
     testEnv: before?.testEnv,
     // A permanent cluster must not inherit the expiry of an earlier one whose containers were removed by hand.
-    extended: ownership.expires === undefined ? undefined : before?.extended,
+    extended: expiryIn(ownership) === undefined ? undefined : before?.extended,
     plan,
     applied: false,
     base,

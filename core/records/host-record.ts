@@ -12,7 +12,7 @@ import { sshHostsOf } from "../model/host-moves";
 export interface RecordedHost extends SshHostPlan {
   /** Set if the cluster's own stack created the host, and will delete it. */
   readonly made?: true;
-  /** The ISO time at which Google deletes the host. */
+  /** The ISO time at which Google deletes the host, or `never`. */
   readonly until?: string;
 }
 

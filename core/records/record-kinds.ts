@@ -57,6 +57,8 @@ export interface GivenCluster {
   /** The master and agent counts from the command line. They are set only if no cluster file was given. */
   readonly masters?: number | undefined;
   readonly agents?: number | undefined;
+  /** The value of `--ttl` in seconds. */
+  readonly ttl?: number;
 }
 
 /** Whether the record describes a pool of machines. */

@@ -5,6 +5,7 @@ import type { ClusterSpec } from "../model/spec/spec";
 import type { HeldBack } from "./changes/stages";
 import type { Deployed, Snapshot } from "../model/cluster-change";
 import { existingCluster } from "./existing/existing";
+import { withTimeLimit } from "../placement/gcp";
 import { withDeployedHosts } from "../placement/placed-nodes";
 import { type OwnIds, ownIdsWith, withIdentity } from "../model/identity";
 import type { Ownership } from "../model/inputs";
@@ -52,7 +53,10 @@ export interface ChangeRequest extends RequestOptions {
 export function requestFor(wanted: ClusterSpec, options: RequestOptions): ChangeRequest {
   const { deployed, stored } = options;
   const before = deployed?.plan;
-  const withHosts = withDeployedHosts(wanted, before);
+  const { target } = wanted;
+  const isLimited = options.ownership.owner !== undefined || deployed?.oldMachinesEnd !== undefined;
+  const limited = target.kind === "gcp" && isLimited ? { ...wanted, target: withTimeLimit(target) } : wanted;
+  const withHosts = withDeployedHosts(limited, before);
   const { identity = options.ownership, ownIds = { identities: [] } } = stored ?? deployed ?? {};
   const ownership = withIdentity(options.ownership, identity);
   return {

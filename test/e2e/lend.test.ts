@@ -126,15 +126,15 @@ describe("the lifetime of a cluster from up", function () {
     }
   });
 
-  it("cannot be limited later if the cluster has no ttl @soak", async () => {
+  it("can be limited later if the cluster has no ttl @soak", async () => {
     await using project = new Project();
     const name = uniqueName("ttl");
     const file = clusterFile(project, { mesos }, name);
     try {
       assert.equal((await project.cli("up", file)).code, 0);
       const { code, stderr } = await project.cli("up", file, "--ttl", "1h");
-      assert.equal(code, 3, stderr);
-      assert.match(stderr, /was created without a ttl, and cannot get one later/);
+      assert.equal(code, 0, stderr);
+      assert.match(stderr, / lives until /);
     } finally {
       await project.cli("down", name);
     }

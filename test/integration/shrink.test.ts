@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { labelled, vendorMesos } from "../helpers/harness";
 import { addressOf, leadingState } from "../helpers/mesos";
+import { consentIn } from "../helpers/consent";
 import { TestStack } from "../helpers/stack";
 
 const cluster = async (masters: number, agents: number): Promise<Record<string, unknown>> => ({
@@ -21,9 +22,13 @@ describe("pulumi up with fewer masters and agents", function () {
     await stack[Symbol.asyncDispose]();
   });
 
-  it("stops the surplus nodes before replacing the remaining nodes", async () => {
+  it("needs consent, and then stops the surplus nodes before replacing the remaining nodes", async () => {
     stack.configure(await cluster(1, 1));
-    await stack.must("up", "--yes", "--skip-preview");
+    const refused = await stack.pulumi("up", "--yes", "--skip-preview");
+    assert.match(refused.stdout, /deletes stored data, so it was refused[^]*explain registry-loss/);
+    assert.notEqual(refused.code, 0);
+    const consent = `mesos-matrix:confirm=${consentIn(refused.stdout) ?? ""}`;
+    await stack.must("up", "--yes", "--skip-preview", "--config", consent);
     const state = await leadingState([await addressOf(`${stack.name}-master-1`, 5050)]);
     assert.deepEqual(
       state?.slaves.filter((slave) => slave.active).map((slave) => slave.hostname),

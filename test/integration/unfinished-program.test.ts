@@ -41,15 +41,29 @@ describe("an update of an inline program", function () {
     await work().finally(() => handlers.forEach((handler) => process.on("unhandledRejection", handler)));
   };
 
+  /** The ports of all engines so far, because gRPC may go on dialling an earlier test's. */
+  const ports = new Set<number>();
+  /** The position among them of the port that cannot be reached. */
+  let deadPort: number | undefined;
+
   before(() => {
+    const connect = net.connect.bind(net);
+    mock.method(net, "connect", (options: net.TcpNetConnectOpts, connected?: () => void) => {
+      if (String(new Error().stack).includes("grpc-js")) ports.add(options.port);
+      if (deadPort === undefined || options.port !== [...ports][deadPort]) return connect(options, connected);
+      const socket = new net.Socket();
+      setImmediate(() => socket.destroy(new Error("connect EADDRNOTAVAIL")));
+      return socket;
+    });
     environment = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: undefined });
     process.env.PULUMI_BACKEND_URL = localBackend();
   });
   beforeEach(async () => {
     if (!hasData()) await up(declare);
   });
-  afterEach(() => mock.restoreAll());
+  afterEach(() => (deadPort = undefined));
   after(async () => {
+    mock.restoreAll();
     await forgetStack(name);
     environment[Symbol.dispose]();
   });
@@ -62,15 +76,7 @@ describe("an update of an inline program", function () {
   // The SDK connects once for the log, and once for the resources.
   for (const failing of [1, 2])
     it(`deletes nothing if connection ${failing} to the engine fails`, () => {
-      const connect = net.connect.bind(net);
-      let count = 0;
-      mock.method(net, "connect", (options: net.NetConnectOpts, connected?: () => void) => {
-        if (!String(new Error().stack).includes("grpc-js") || ++count !== failing)
-          return connect(options, connected);
-        const socket = new net.Socket();
-        setImmediate(() => socket.destroy(new Error("connect EADDRNOTAVAIL")));
-        return socket;
-      });
+      deadPort = ports.size + failing - 1;
       return withoutMochasHandlers(() => failsAndKeepsData(declare));
     });
 

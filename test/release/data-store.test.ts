@@ -94,7 +94,7 @@ describe("a MOUNT disk of an agent with Docker tasks", function () {
     assert.notEqual(refused.code, 0);
     assert.match(refused.stderr, /This deletes the persistent volume rows of agent-1[^]*data-deleted/);
 
-    await succeeds(cluster.run("drill", "agent-lost", "--when", "now"));
+    await succeeds(cluster.run("drill", "agent-lost", "--when", "now", "--yes"));
     assert.equal(await files(), "");
 
     await succeeds(cluster.run("down"));

@@ -29,6 +29,7 @@ describe("a Pulumi program that scales from three masters down to one", () => {
         {
           mesos: { version: "1.11.0", image: "apache" },
           timings: "fast",
+          confirm: ["registry-loss", "zookeeper-data-loss"],
           masters: { count, flags: patient },
         },
         name,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { docker } from "../../core/engine/docker";
-import { Scratch } from "../helpers/harness";
+import { withConsent } from "../helpers/consent";
+import { Scratch, succeeds } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";
 import { addressOf, eventually } from "../helpers/mesos";
 import { TestStack } from "../helpers/stack";
@@ -53,7 +54,7 @@ describe("a Marathon that is replaced or removed", function () {
   const apps = [{ id: "/job", cmd: "exec sleep 9999", cpus: 3, mem: 32 }];
   const up = (cluster: object) => {
     stack.configure({ ...mesos, ...cluster });
-    return stack.must("up", "--yes", "--skip-preview");
+    return succeeds(withConsent((...consent) => stack.pulumi("up", "--yes", "--skip-preview", ...consent)));
   };
   const frameworks = async () =>
     (

@@ -248,7 +248,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     );
   root
     .command("drill")
-    .description("cause a fault in a running cluster, undo it, and check that its frameworks recovered")
+    .description("cause a fault in a running cluster, end it, and check that its frameworks recovered")
     .argument("<name>", "name of the cluster")
     .addArgument(
       new Argument("<drill>", "the fault").choices(drillNames.filter((name) => name !== "message-lost")),
@@ -266,6 +266,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .addOption(
       new Option("--strict", "has no effect: a claim that could not be checked always fails").hideHelp(),
     )
+    .option("--yes", "let agent-lost erase the data of a lasting cluster's agent")
     .addOption(json)
     .action((name: string, drill: string, options: DrillCommandOptions) =>
       actOn(name, async (i) =>

@@ -5,12 +5,14 @@ import { drillDoubt, drillProblem } from "../../drills/problem";
 import { recordedRegistry } from "../../drills/registry";
 import { drillCluster, momentSeconds } from "../../drills/running-cluster";
 import { deployedPlan } from "../../../core/inventory/deployed";
+import { erasureRefusal } from "../../../core/lifetime/ownership";
 import { claimCounts, claimLines, drillSummary } from "../../report/claims";
 import type { Interruption } from "../../terminal/interruption";
 import { answer, rest, info, warn, working } from "../messages";
 
 export interface DrillCommandOptions extends Omit<DrillInput, "name"> {
   readonly json?: boolean;
+  readonly yes?: boolean;
 }
 
 /**
@@ -26,6 +28,11 @@ export async function drillCommand(
 ): Promise<number> {
   const drill = buildDrill(name, options);
   const plan = await deployedPlan(cluster);
+  const refusal = options.yes === true ? undefined : erasureRefusal(plan, drill);
+  if (refusal !== undefined) {
+    warn(`${refusal}\nto go ahead, pass --yes`);
+    return 2;
+  }
   const awaited = `waiting until ${momentTexts.task.awaited}`;
   const outcome = await drillCluster(plan, drill, {
     signal: interruption.signal,

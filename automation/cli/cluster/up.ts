@@ -36,12 +36,12 @@ export async function upCommand(
 ): Promise<number> {
   const spec = clusterOf(given.file, options);
   const caller = commandCaller(interruption);
-  const { image, masters, agents } = options;
+  const { image, masters, agents, ttl } = options;
   const file = given.file === undefined ? undefined : path.resolve(given.file);
   const hasTest = given.command.length > 0;
   const planned = await planUp(
     spec,
-    { ...options, given: { file, image, masters, agents }, hasTest },
+    { ...options, given: { file, image, masters, agents, ...(ttl === undefined ? {} : { ttl }) }, hasTest },
     caller,
   );
 

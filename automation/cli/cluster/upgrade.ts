@@ -49,7 +49,8 @@ export async function upgradeCommand(
   requireNeverWarm(name);
   if (!plan) requireHoldable(name, "update");
   const before = await deployedPlan(name, { toUpgrade: true });
-  const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
+  const recorded = readRecord(name)?.given;
+  const given = file === undefined ? recorded : { file, image: undefined };
   if (given === undefined) {
     throw new PreconditionError(
       `cannot find the file from which ${name} was created\npass it: ${advise("upgrade", { name, kind: "lasting" }, "--to", typed, "--file", "FILE")}`,
@@ -64,6 +65,7 @@ export async function upgradeCommand(
     ...(given.image === undefined ? {} : { image: given.image }),
     ...(given.masters === undefined ? {} : { masters: given.masters }),
     ...(given.agents === undefined ? {} : { agents: given.agents }),
+    ...(recorded?.ttl === undefined ? {} : { ttl: recorded.ttl }),
   };
   const spec = clusterOf(given.file, options);
   const left = nodesLeft(spec, version);

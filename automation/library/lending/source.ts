@@ -105,7 +105,7 @@ function planner(
         deployed: undefined,
         ownership,
         onReview: (review) => {
-          if (!noted) clusterNotes(spec, review).forEach(onProgress);
+          if (!noted) clusterNotes(spec, review, false).forEach(onProgress);
           noted = true;
         },
         onProgress,

@@ -1,4 +1,5 @@
 // What the terminal and the comment say around the rows. Each text may contain user input.
+import { deletesData } from "../../../core/mesos/dangers";
 import { advise } from "../../../core/base/advice";
 import { clip, count } from "../../../core/base/text";
 import { stackOfFile } from "../../../core/config/files/load";
@@ -106,9 +107,11 @@ function behindNote({ branch, commits, showsOwnChanges }: NonNullable<PreviewRep
 export function dangerRemedies({ cluster, isStack }: PreviewReport): string[] {
   const open = (cluster?.dangers ?? []).filter(({ confirmed }) => !confirmed).map(({ id }) => id);
   if (open.length === 0) return [];
-  return isStack === true
-    ? [`\`${advise("pulumi", "up")}\` warns of these dangers, but does not refuse them.`]
-    : [`To apply it, pass \`--yes\` or write \`confirm: [${open.join(", ")}]\``];
+  if (isStack !== true) return [`To apply it, pass \`--yes\` or write \`confirm: [${open.join(", ")}]\``];
+  const answer = open.some(deletesData)
+    ? "refuses to delete stored data, and prints how to confirm it"
+    : "warns of these dangers, but does not refuse them";
+  return [`\`${advise("pulumi", "up")}\` ${answer}.`];
 }
 
 function matrixSummary(changes: readonly string[]): string {

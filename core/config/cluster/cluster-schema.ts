@@ -411,7 +411,7 @@ export const clusterSchema = field(
     }),
     ttl: optional(ttlSchema, {
       about:
-        "The cluster's lifetime, from `1m` to `720h`. That long after its creation, `mesos-matrix gc` may remove it.",
+        "The cluster's lifetime, from `1m` to `720h`. That long after the update that sets it, `mesos-matrix gc` may remove the cluster.",
       otherwise: "unlimited",
       see: "clusters.md#how-long-a-cluster-lives",
     }),

@@ -88,8 +88,21 @@ export function withDiskFiles(written: MatrixSpec, path: string): MatrixSpec {
 
 /** Reads and validates a `kind: Cluster` file. Throws a ConfigError that lists every problem. */
 export function loadClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
-  const spec = parseCluster(readText(path), path, { defaultName: stemOf(path), overrides });
-  return withFiles(spec, diskFiles(path), path);
+  return withFiles(parseClusterFile(path, overrides), diskFiles(path), path);
+}
+
+/** Like `loadClusterFile`, but reads none of the files that the cluster names. */
+export function parseClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
+  const text = readText(path);
+  const spec = parseCluster(text, path, { defaultName: stemOf(path), overrides });
+  return overrides?.name === undefined ? withNameSource(spec, text, path) : spec;
+}
+
+/** Notes in the spec of a cluster file whether its name was derived from the file's. */
+export function withNameSource(spec: ClusterSpec, text: string, path: string): ClusterSpec {
+  const { value } = readSource(text, path);
+  const written = valueAt(value, ["name"]) ?? valueAt(value, ["cluster", "name"]);
+  return written === undefined ? { ...spec, nameFrom: resolve(path) } : spec;
 }
 
 /** A parsed config file, which describes either a cluster or a matrix. */

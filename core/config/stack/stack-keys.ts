@@ -60,7 +60,7 @@ export function outdentedSettings(document: unknown, key: string): string[] {
 export function strayKeys(document: unknown, key: string): Fault[] {
   const config = valueAt(document, ["config"]);
   const [namespace = "", short = ""] = key.split(":");
-  const known = [short, ...INTERNAL_KEYS];
+  const known = [short, "confirm", ...INTERNAL_KEYS];
   return Object.keys(isMapping(config) ? config : {}).flatMap((name) => {
     const own = name.slice(namespace.length + 1);
     const isStray = name.startsWith(`${namespace}:`) && !known.includes(own);

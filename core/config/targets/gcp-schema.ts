@@ -119,7 +119,7 @@ export const gcpFields = {
   ),
   ttl: optional(withRule(z.string(), machineTtlRule), {
     about: "The time after which Google deletes the machines.",
-    default: "8h",
+    otherwise: "no limit for a lasting cluster, and `8h` for a run or a temporary cluster",
     type: "Duration",
     wanted: "the time until Google deletes the machines, with its unit",
     example: "8h",
@@ -157,6 +157,7 @@ export function buildGcp(
     ...(input.firewall === "strict" && { strictFirewall: true }),
     ...(input.spread === true && { spread: true }),
     ttl: parseDuration(input.ttl ?? "") ?? 8 * HOURS,
+    ...(input.ttl === undefined && { isDefaultTtl: true }),
   };
 }
 

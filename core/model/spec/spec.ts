@@ -412,8 +412,10 @@ export interface ClusterSpec {
   readonly readyTimeout: number;
   /** Whether a task must have run on every agent before the cluster is ready. */
   readonly readyTask?: true;
-  /** Seconds from creation until the cluster may be removed. If undefined, the cluster never expires. */
+  /** Seconds from the update that sets it until the cluster may be removed. If undefined, the cluster never expires. */
   readonly ttl: number | undefined;
+  /** The absolute path of the cluster's file, if `name` was derived from it. */
+  readonly nameFrom?: string;
 }
 
 export interface TestSpec {
@@ -550,4 +552,6 @@ export interface GcpTargetSpec {
   readonly spread?: true;
   /** The machines' lifetime in seconds. Google deletes them after this time, even if mesos-matrix has crashed. */
   readonly ttl: number;
+  /** Set if `ttl` is only the default, which does not apply to the machines of a lasting cluster. */
+  readonly isDefaultTtl?: true;
 }

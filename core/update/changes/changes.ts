@@ -29,6 +29,8 @@ import type {
   Reason,
   ResourceOperation,
 } from "../../model/changes";
+import type { Lifetime } from "../../model/inputs";
+import { LABEL } from "../../model/labels";
 import { hostChanges, vacatedHosts } from "./hosts";
 import { appIds } from "../../model/spec/app-definition";
 import { count, list } from "../../base/text";
@@ -65,6 +67,7 @@ export function changesBetween(
       ? []
       : readinessChange(before, after, operations)),
     ...appChanges(before, after, operations, filter),
+    ...lifetimeChange(before, after),
   ];
   const changes = [
     ...networkChange(before, after, operations).map((change) => withImpact(change)),
@@ -290,6 +293,42 @@ function networkChange(
       ? []
       : [{ about: "endpoints", text: "the network and every container on it are recreated" }];
   return [{ subject: "network", reasons, touched: [], consequences, dangers: [] }];
+}
+
+/** Describes another lifetime, which only the stored plan has. */
+function lifetimeChange(before: ClusterPlan, after: ClusterPlan): Described[] {
+  const lifetimeOf = ({ labels, lifetime }: ClusterPlan): Lifetime => {
+    const expires = labels[LABEL.expires];
+    return lifetime ?? (expires === undefined ? {} : { expires });
+  };
+  const was = lifetimeOf(before);
+  const is = lifetimeOf(after);
+  // With other labels, everything is replaced anyway.
+  if (before.containers.length === 0 || same(was, is) || !same(before.labels, after.labels)) return [];
+  const [from, to] = [was, is].map(({ ttl }) => (ttl === undefined ? undefined : durationText(ttl)));
+  const expiry =
+    is.ttl === undefined
+      ? "Change the cluster's expiry"
+      : `Let the cluster expire ${to ?? ""} after this update`;
+  const action = (is.ttl ?? is.expires) === undefined ? "Keep the cluster until it is removed" : expiry;
+  // An earlier release has not stored the ttl from which the expiry came.
+  const isKnown = from !== to && (from !== undefined || was.expires === undefined);
+  const edit = { action, settings: isKnown ? changedKeysOf("ttl", from, to) : [] };
+  const reasons = [
+    {
+      what: `lifetime ${from ?? was.expires ?? "unlimited"} -> ${to ?? is.expires ?? "unlimited"}`,
+      key: "ttl",
+      edit,
+    },
+  ];
+  return [{ subject: "lifetime", reasons, touched: [], consequences: [], dangers: [] }];
+}
+
+function durationText(seconds: number): string {
+  const parts = { h: Math.floor(seconds / 3600), m: Math.floor(seconds / 60) % 60, s: seconds % 60 };
+  return Object.entries(parts)
+    .map(([unit, amount]) => (amount === 0 ? "" : `${amount}${unit}`))
+    .join("");
 }
 
 /**

@@ -1,4 +1,3 @@
-import { advise } from "../../base/advice";
 import { isIdReset } from "../../plan/agent-identity";
 import { SecretFilter } from "../../redaction/filter";
 import { redactFlag } from "../../redaction/in-cluster";
@@ -142,7 +141,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
     case "address":
       return [{ what: `address ${change(from, to)}`, key: "the cluster's network" }];
     case "label":
-      return [labelReason(difference, owner)];
+      return [labelReason(difference)];
     case "setting":
       // An agent's volumes follow from its resources, mounts and containerizers, which have their own reasons.
       if (name === "mounts" && owner.role === "agent" && all.length > 1) return [];
@@ -158,8 +157,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
   }
 }
 
-function labelReason({ name, from, to }: Difference, { before }: Owner): Reason {
-  const cluster = before[0]?.labels[LABEL.cluster] ?? "";
+function labelReason({ name, from, to }: Difference): Reason {
   const reason = { what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own };
   if (name === LABEL.run)
     return {
@@ -167,8 +165,7 @@ function labelReason({ name, from, to }: Difference, { before }: Owner): Reason 
       edit: { action: "Relabel the cluster", settings: changedKeysOf(reason.key, from, to) },
     };
   if (name !== LABEL.expires) return reason;
-  const note = `To keep the data, use this instead: ${advise("extend", cluster, "--ttl", "48h")}`;
-  return { ...reason, edit: { action: `${to === undefined ? "Remove" : "Change"} the cluster's ttl`, note } };
+  return { ...reason, edit: { action: "Relabel the cluster with another expiry" } };
 }
 
 function flagReason({ name, from, to }: Difference, all: readonly Difference[], owner: Owner): Reason[] {

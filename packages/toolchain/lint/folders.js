@@ -41,8 +41,8 @@ const folders = {
     withheld-features`,
   "core/update": `assessment changes/changed-values changes/changes changes/cluster-removal changes/dangers
     changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
-    existing/recovered-plan losses/deletions losses/findings losses/impacts losses/live-apps losses/nodes
-    losses/text losses/unseen request rows/edits/values rows/harm rows/rows rows/text work-dirs`,
+    existing/recovered-plan losses/consent losses/deletions losses/findings losses/impacts losses/live-apps
+    losses/nodes losses/text losses/unseen request rows/edits/values rows/harm rows/rows rows/text work-dirs`,
   "core/system": open,
   "core/engine": open,
   "core/ssh": `closed-ports control datagrams forwarding helpers host-error link login own-address script-main
@@ -61,9 +61,9 @@ const folders = {
   "core/records": `cluster-record expiry fault-log holds/hold holds/purpose host-addresses host-record
     login-files program-record record-kinds warm-record`,
   "core/inventory": `advised-cluster all-engines applied-plan damaged-state declarations deployed
-    engine-labels find-cluster find-stack known-clusters labelled-clusters list-clusters name-reservation namesakes own-engine
-    program-stack project-stack reconcile resource-history resource-ids sighting stack-remains stored-plans
-    unseen-stack`,
+    engine-labels find-cluster find-stack known-clusters labelled-clusters list-clusters name-reservation
+    namesakes origin own-engine program-stack project-stack reconcile resource-history resource-ids sighting
+    stack-remains stored-machines stored-plans unseen-stack`,
   "core/images": `build/build-once build/package-functions content-hash copies/cluster-copy
     copies/differences copies/leftovers copies/mounts copies/send copies/volumes copies/watch debian-base
     deliver emulation libmesos/load-check tags task-images

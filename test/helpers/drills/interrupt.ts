@@ -25,7 +25,17 @@ export function patientCluster(zookeepers: number): object {
 
 /** Starts a long drill, and resolves once its fault is visible. */
 export async function inEffect(cluster: string, drill: Drill): Promise<Running> {
-  const running = start(["bin/mesos-matrix", "drill", cluster, drill, "--when", "now", "--for", "5m"]);
+  const running = start([
+    "bin/mesos-matrix",
+    "drill",
+    cluster,
+    drill,
+    "--when",
+    "now",
+    "--for",
+    "5m",
+    "--yes",
+  ]);
   try {
     await running.sees(/until the fault is undone/);
     assert.match((await marksOn(cluster, drill === "connection-cut")).join(), faultMarks[drill]);

@@ -87,7 +87,7 @@ export async function passesDrill(cluster: string, name: ClusterDrill): Promise<
   const framework = start(["bin/mesos-matrix", "connect", cluster, "--", ...command], { seconds: 400 });
   try {
     const before = await withTwoTasks(cluster);
-    const drill = await cli(["drill", cluster, name, "--json"], { seconds: 300 });
+    const drill = await cli(["drill", cluster, name, "--json", "--yes"], { seconds: 300 });
     assert.equal(drill.code, 0, `${drill.stdout}\n${drill.stderr}`);
     const { claims } = (JSON.parse(drill.stdout) as { drill: DrillResult }).drill;
     assert.deepEqual(

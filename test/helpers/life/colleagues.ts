@@ -1,4 +1,5 @@
 // Two colleagues who take turns with one cluster and one state. They do what the messages tell them, and nothing else.
+import { withConsent } from "../consent";
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -51,7 +52,7 @@ export class Colleagues implements AsyncDisposable {
   up(...flags: string[]): Promise<Ended> {
     return this.tool === "cli"
       ? this.cli("up", "cluster.yaml", ...flags)
-      : this.#user.pulumi(["up", ...now, ...flags]);
+      : withConsent((...consent) => this.#user.pulumi(["up", ...now, ...flags, ...consent]));
   }
 
   destroy(): Promise<Ended> {

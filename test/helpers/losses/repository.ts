@@ -1,4 +1,5 @@
 // A user's git repository with one cluster, which is either a cluster file or a stack of their own program.
+import { consentIn, withConsent } from "../consent";
 import assert from "node:assert/strict";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
@@ -87,16 +88,20 @@ export class Repository implements Disposable {
     return this.#cli("preview", ...this.#subject(), "--json", "--detailed-exitcode");
   }
 
-  /** @param flags for `mesos-matrix up` */
+  /** @param flags for `mesos-matrix up`. `pulumi up` gets the consent that it asks for. */
   up(...flags: string[]): Promise<Ended> {
     return this.tool === "pulumi up"
-      ? this.#pulumi("up", ...now)
+      ? withConsent((...consent) => this.#pulumi("up", ...now, ...consent))
       : this.#cli("up", this.#file, "--quiet", ...flags);
   }
 
   async upWithSavedPlan(): Promise<Ended> {
     const file = this.#backend.at("plan.json");
-    await succeeds(this.#pulumi("preview", "--save-plan", file));
+    const consent = consentIn(await succeeds(this.#pulumi("preview", "--save-plan", file)));
+    if (consent !== undefined) {
+      await succeeds(this.#pulumi("config", "set", "mesos-matrix:confirm", consent));
+      await succeeds(this.#pulumi("preview", "--save-plan", file));
+    }
     return this.#pulumi("up", ...now, "--plan", file);
   }
 

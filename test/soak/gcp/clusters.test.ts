@@ -66,7 +66,7 @@ describe("pulumi up with target: gcp", function () {
   it("shows the billable resources in the preview without creating anything", async () => {
     assert.match(
       await pulumi(0, "preview"),
-      /Google bills 3 e2-standard-2 machines, each with a 30 GB pd-balanced disk and an external address, for at most 8 h/,
+      /Google bills 3 e2-standard-2 machines, each with a 30 GB pd-balanced disk and an external address, until you remove the cluster/,
     );
     assert.deepEqual(rig.api.writes, []);
   });

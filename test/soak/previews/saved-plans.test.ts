@@ -29,6 +29,7 @@ describe("pulumi up applies the saved plan of an update that", function () {
   let settings: Settings = {
     mesos: { version: "1.10.0", image: "apache" },
     agents: [{ count: 1, resources: "cpus:1;mem:128" }],
+    confirm: ["marathon-state-loss"],
   };
   const write = (): void => {
     project.write(settings);

@@ -6,7 +6,7 @@ import * as path from "node:path";
 import fc from "fast-check";
 import { downCommand } from "../../../automation/cli/cluster/down";
 import { CommandInterruption } from "../../../automation/cli/interruption";
-import { cellExpiry, clusterExpiry, extendedExpiry } from "../../../core/records/expiry";
+import { cellExpiry, extendedExpiry } from "../../../core/records/expiry";
 import { judgeConfirmed, judgeGarbage } from "../../../core/lifetime/garbage";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
 import { LockedError, lockHolderOf, takeLock } from "../../../core/system/lock-file";
@@ -181,8 +181,6 @@ describe("garbage collection of clusters", () => {
     assert.equal(cellExpiry(cluster, { timeout: 600 }, now), "2026-02-01T12:00:00.000Z");
     assert.equal(cellExpiry(cluster, { timeout: 24 * 3600 }, now), "2026-02-02T12:04:00.000Z");
     assert.equal(cellExpiry({ ...cluster, ttl: 3600 }, { timeout: 600 }, now), "2026-01-31T13:00:00.000Z");
-    assert.equal(clusterExpiry({ ttl: undefined }, now), undefined);
-    assert.equal(clusterExpiry({ ttl: 60 }, now), "2026-01-31T12:01:00.000Z");
   });
 });
 

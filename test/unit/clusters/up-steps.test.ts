@@ -185,8 +185,16 @@ describe("mesos-matrix up", () => {
     assert.deepEqual([plain.refresh, plain.inStages], [false, false]);
   });
 
-  it("refuses --ttl for a cluster that never expires", async () => {
-    await assert.rejects(up({ ttl: 60 }, { deployed }), /was created without a ttl/);
+  it("gives --ttl to a cluster that never expired, and keeps its labels", async () => {
+    const { before, after } = (await up({ ttl: 60 }, { deployed })).planned.change;
+    assert.deepEqual([after.plan.lifetime?.ttl, after.plan.labels], [60, before?.plan?.labels]);
+  });
+
+  it("updates a cluster whose ttl is removed, and says so", async () => {
+    const { job, lines } = await up({}, { deployed: { ttl: "1m" } });
+    const { before, after } = job!.change;
+    assert.deepEqual([after.plan.lifetime, after.plan.labels], [{}, before?.plan?.labels]);
+    assert.equal(lines.at(-1), "say test no longer expires");
   });
 
   for (const [title, request, world, expected] of [

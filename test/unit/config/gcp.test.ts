@@ -163,6 +163,7 @@ describe("gcp target config", () => {
       labels: {},
       sshFrom: undefined,
       firewall: true,
+      isDefaultTtl: true,
       ttl: 28_800,
     });
   });

@@ -3,7 +3,6 @@ import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { followsConfig } from "../../../core/lifetime/planned-expiry";
 import { root, Scratch } from "../../helpers/harness";
 
 const cluster = `
@@ -78,12 +77,5 @@ describe("readStackSettings", () => {
     const forms = ["settings", "{ ...settings, configFile: process.env.MESOS_MATRIX_CONFIG_FILE }"];
     const { clusters } = await declare(scratch, "Pulumi.dev.yaml", forms);
     assert.equal(clusters[1], clusters[0]);
-  });
-
-  it("has its expiry applied only to a new cluster, or to one that took its expiry from the config", () => {
-    assert.ok(followsConfig({ ttl: 60 }, undefined));
-    assert.ok(followsConfig({ ttl: undefined }, { expires }));
-    assert.ok(!followsConfig({ ttl: undefined }, {}));
-    assert.ok(!followsConfig({ ttl: 60 }, { expires }));
   });
 });

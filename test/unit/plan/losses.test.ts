@@ -182,15 +182,17 @@ describe("the losses between two files", () => {
     assert.ok(changes.some(({ dangers }) => dangers.includes("tasks-lost")));
   });
 
-  it("are none for another ttl, which has no effect", () => {
-    const { changes, remarks } = against({ ttl: "1h" }, { ttl: "8h" }, true);
-    assert.deepEqual(changes, []);
-    assert.match(remarks.join("\n"), /ttl has no effect on a cluster that exists; .* extend test/);
-  });
-
-  it("include the volumes of a stack that drops its ttl", () => {
-    const volumes = db({ volumes: ["rows:/data"] });
-    const { changes } = against({ ...volumes, ttl: "1h" }, volumes, true);
-    assert.ok(changes.some(({ dangers }) => dangers.includes("data-deleted")));
-  });
+  for (const [from, to] of [
+    [undefined, "1h"],
+    ["1h", "8h30m"],
+    ["1h", undefined],
+  ])
+    it(`are none if the ttl goes from ${from ?? "none"} to ${to ?? "none"}`, () => {
+      const containers = { db: { image: "postgres", volumes: ["rows:/data"] } };
+      const { changes } = against({ containers, ttl: from }, { containers, ttl: to }, true);
+      assert.deepEqual(
+        changes.map(({ reasons, losses, touched }) => [reasons[0]?.edit?.settings, losses, touched]),
+        [[[{ key: "ttl", ...(from && { from }), ...(to && { to }) }], [], []]],
+      );
+    });
 });

@@ -175,6 +175,7 @@ describe("GcpHosts", () => {
       assert.deepEqual(custom(machine).ignoreChanges, [
         "bootDisk.initializeParams.labels",
         "shieldedInstanceConfig",
+        "description",
       ]);
       assert.deepEqual(custom(machine).replaceOnChanges, ["machineType", "bootDisk.initializeParams.size"]);
     }

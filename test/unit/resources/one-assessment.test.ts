@@ -199,7 +199,12 @@ describe("the preview, its exit code, the refusal of `up` and Pulumi's warning",
         const ids = toConfirm(shown);
         assert.equal(previewExitCode(report, true) === 11, ids !== "");
         assert.equal(toConfirm(refusal), ids);
-        assert.equal(toConfirm(warnings.find((line) => line.includes("is dangerous"))), ids);
+        const warning = warnings.find((line) => line.includes("is dangerous")) ?? "";
+        assert.equal(warning.match(/(?<= explain )\S+$/gm)?.join(", ") ?? "", ids);
+        assert.equal(
+          warning.includes("will refuse"),
+          /data-deleted|(?:registry|keeper-data|state)-loss/.test(ids),
+        );
         const rows = rowLines(previewRows(report));
         assert.ok(shown.includes(rows.join("\n")));
         if (refusal !== undefined) {

@@ -8,12 +8,14 @@ import * as clusterArgs from "../../../components/cluster-args";
 import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
 import { notesVariable, readNotes } from "../../../components/program/preview-notes";
 import * as wait from "../../../core/base/wait";
-import { ownershipIn } from "../../../core/model/identity";
+import * as emptyVolumes from "../../../core/checks/empty-volumes";
+import { expiryIn, ownershipIn } from "../../../core/model/identity";
 import { LABEL } from "../../../core/model/labels";
 import { clusterType } from "../../../core/model/logical-names";
 import type { ClusterPlan } from "../../../core/model/plan";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { programPlace, programPlan, programRegistry } from "../../../core/records/program-record";
+import { consentIn } from "../../helpers/consent";
 import { replace } from "../../helpers/replace";
 import { graphOf, type MockStack, type Registered } from "../../helpers/resource-graph";
 import { withEnv } from "../../helpers/with-env";
@@ -26,6 +28,9 @@ interface Program extends MockStack {
   /** The labels in the stack's config. */
   readonly configured?: object;
   readonly hasComponent?: boolean;
+  /** The resource name of the component. */
+  readonly component?: string;
+  readonly first?: () => void;
   /** The rest of the program. */
   readonly next?: () => Promise<unknown>;
 }
@@ -42,13 +47,17 @@ const onHost = { target: { kind: "ssh", hosts: ["192.0.2.1"] }, marathon: "1.8.2
 const logs: string[] = [];
 
 /** Plans in a program, and returns the result and the log. */
-async function inProgram(settings: object, { configured = {}, hasComponent, next, ...stack }: Program = {}) {
+async function inProgram(
+  settings: object,
+  { configured = {}, hasComponent, component: name = "mesos", first, next, ...stack }: Program = {},
+) {
   logs.length = 0;
   let args!: clusterArgs.ResourceArgs;
   let cluster!: pulumi.Resource;
   const program = async (): Promise<void> => {
-    cluster = new pulumi.ComponentResource(clusterType, "mesos");
-    const component = hasComponent === false ? undefined : { name: "mesos", cluster };
+    first?.();
+    cluster = new pulumi.ComponentResource(clusterType, name);
+    const component = hasComponent === false ? undefined : { name, cluster };
     args = await planInProgram(specOf(settings), configured, component);
     await args.warnOfDrift?.({}, pulumi.output("master-1"));
     await next?.();
@@ -117,16 +126,14 @@ describe("planning in a Pulumi program", () => {
     it(`labels ${title}`, async () => {
       mock.timers.enable({ apis: ["Date"], now: Date.parse("2030-01-01T00:00:00Z") });
       const stack = labels && (await create({}, labels));
-      const { run, cell, expires } = ownershipIn(
-        (await inProgram(settings, { ...stack, configured })).args.plan,
-      );
-      assert.deepEqual([run, cell, expires], expected);
+      const ownership = ownershipIn((await inProgram(settings, { ...stack, configured })).args.plan);
+      assert.deepEqual([ownership.run, ownership.cell, expiryIn(ownership)], expected);
     });
 
   it("gives a cluster without a component the labels that the program names", async () => {
     const { args } = await inProgram(
       {},
-      { ...(await create({}, old)), configured: config, hasComponent: false },
+      { ...(await create({}, old)), configured: config, hasComponent: false, isPreview: true },
     );
     const { run, expires } = ownershipIn(args.plan);
     assert.deepEqual({ run, expires }, config);
@@ -141,14 +148,42 @@ describe("planning in a Pulumi program", () => {
     );
   });
 
+  const withRows = { containers: { db: { image: "postgres:16", volumes: ["rows:/data"] } } };
+  const confirming = (code: string) => () => pulumi.runtime.setAllConfig({ "mesos-matrix:confirm": code });
+
+  it("refuses to delete stored data, unless the config has the code of this update or lists the danger", async () => {
+    const stack = await create(withRows);
+    replace(emptyVolumes, "emptyAmong", () => []);
+    const { log } = await inProgram({}, { ...stack, isPreview: true });
+    assert.match(log, /^warn: this change to test is dangerous:[^]*will refuse to delete stored data/m);
+    const code = consentIn(log)!;
+    const refused = (error: Error): boolean =>
+      error.message.startsWith("this change to test deletes stored data, so it was refused:\n") &&
+      consentIn(error.message) === code;
+    await assert.rejects(inProgram({}, stack), refused);
+    await assert.rejects(inProgram({ confirm: ["container-data-loss"] }, stack), refused);
+    await assert.rejects(inProgram({}, { ...stack, first: confirming("test.00000000") }), refused);
+    await inProgram({}, { ...stack, first: confirming(code) });
+    await inProgram({ confirm: ["data-deleted"] }, stack);
+  });
+
+  it("refuses a new name for its component's cluster before it creates the new one", async () => {
+    const { resources } = await create({}, {}, "old");
+    await assert.rejects(
+      inProgram({}, { resources, component: "old" }),
+      /deletes stored data[^]*to keep it, set name: old/,
+    );
+  });
+
   for (const isDeleted of [true, false])
-    it(`${isDeleted ? "warns if" : "does not warn unless"} a new cluster takes the place of another`, async () => {
+    it(`${isDeleted ? "warns if" : "does not warn unless"} the program leaves out another cluster`, async () => {
       const { resources } = await create({}, {}, "old");
       const next = async () => isDeleted || planInProgram({ ...specOf({}), name: "old" }, {});
-      const { log } = await inProgram({}, { resources, next });
-      assert.equal(log.includes("to keep it, set name: old"), isDeleted);
+      const { log } = await inProgram({}, { resources, next, isPreview: true });
+      assert.equal(/to keep it, set name: old[^]*will refuse/.test(log), isDeleted);
       const both = [...resources, ...(await create({})).resources];
-      assert.doesNotMatch((await inProgram({}, { resources: both, next })).log, /set name: old/);
+      const later = await inProgram({}, { resources: both, next, isPreview: true });
+      assert.equal(/Remove the cluster old[^]*will refuse/.test(later.log), isDeleted);
     });
 
   /** Gives the host something to repair, and returns a function that lists the records and repairs so far, in order. */
@@ -279,10 +314,17 @@ describe("planning in a Pulumi program", () => {
     );
   });
 
-  it("says that a new ttl has no effect on a cluster that never expires", async () => {
-    assert.match((await inProgram({ ttl: "1h" }, await create({}))).log, /a new ttl has no effect/);
+  it("gives a cluster the ttl of its settings, and replaces nothing", async () => {
+    const added = await inProgram({ ttl: "1h" }, await create({}));
+    assert.match(
+      added.log,
+      /^info: test lives until at least 2[^]*\* Let the cluster expire 1h after this update/m,
+    );
     machine.engines = {};
-    assert.doesNotMatch((await inProgram({ ttl: "1h" }, await create({}, config))).log, /ttl/);
+    const stack = await create({}, config);
+    const removed = await inProgram({}, stack);
+    assert.match(removed.log, /^info: test no longer expires[^]*\* Keep the cluster until it is removed$/m);
+    assert.deepEqual([removed.args.plan.lifetime, removed.args.plan.labels], [{}, stack.plan.labels]);
   });
 
   it("takes a cluster for new if its remains are no cluster", async () => {

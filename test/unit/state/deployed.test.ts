@@ -6,7 +6,7 @@ import * as deployed from "../../../core/inventory/deployed";
 import type { FoundCluster } from "../../../core/inventory/find-cluster";
 import { describeStack, type StackOfCluster } from "../../../core/inventory/find-stack";
 import { recordedHosts, recordHosts } from "../../../core/records/host-record";
-import { plannedExpiry } from "../../../core/lifetime/planned-expiry";
+import { wasCollected } from "../../../core/lifetime/planned-expiry";
 import { recordProgramPlan } from "../../../core/records/program-record";
 import { planDigest, reconcile, untrackedApps } from "../../../core/inventory/reconcile";
 import { checkState } from "../../../core/inventory/state-check";
@@ -459,10 +459,9 @@ describe("what a program reads of its own stack", () => {
     );
   });
 
-  it("is the expiry that its own objects have, or else a new one", async () => {
+  it("is taken for collected if this engine has none of its own objects", async () => {
     const expired = c.planOf({ expires: c.past });
     const spec = { ...c.specOf(), ttl: 60 };
-    const isNew = async (): Promise<boolean> => Date.parse((await plannedExpiry(spec))!) > Date.now();
     inStack(...c.stateOf(expired).resources);
     const lease = {
       kind: "volume",
@@ -471,11 +470,10 @@ describe("what a program reads of its own stack", () => {
       labels: { ...expired.labels, [LABEL.lease]: "kept" },
     } as const;
     machines.engines.local = [lease, ...c.objectsOf(c.planOf({ id: c.theirId, expires: c.past }))];
-    assert.ok(await isNew());
-    assert.equal(await plannedExpiry({ ...spec, ...c.onHostsSpec() }), c.past);
+    assert.ok(await wasCollected(spec));
+    assert.ok(!(await wasCollected({ ...spec, target: c.onHostsSpec().target! })));
     machines.engines.local = c.objectsOf(expired);
-    assert.equal(await plannedExpiry(spec), c.past);
-    assert.equal(await plannedExpiry(c.specOf()), undefined);
+    assert.ok(!(await wasCollected(spec)));
   });
 });
 

@@ -63,7 +63,9 @@ async function disturbance() {
   if (settings.upgrade) await until(() => fs.existsSync(`${out}/upgraded`));
   else if (settings.drill && settings.isMatrix) await until(() => fs.existsSync(`${out}/drilled`));
   else if (settings.drill) {
-    const drill = spawn("mesos-matrix", ["drill", variable("CLUSTER"), settings.drill], { stdio: "inherit" });
+    const drill = spawn("mesos-matrix", ["drill", variable("CLUSTER"), settings.drill, "--yes"], {
+      stdio: "inherit",
+    });
     assert.deepEqual(await once(drill, "exit"), [0, null], "the drill failed");
   }
 }

@@ -1,0 +1,128 @@
+import assert from "node:assert/strict";
+import { expiryOf } from "../../../core/inventory/known-clusters";
+import { oldMachines, replacedMachines } from "../../../core/inventory/stored-machines";
+import type { Lifetime, Ownership } from "../../../core/model/inputs";
+import { billingNote, machineDescription, planGcp } from "../../../core/placement/gcp";
+import { cameFrom, withLifetime } from "../../../core/records/expiry";
+import { requestFor } from "../../../core/update/request";
+import type { Deployed } from "../../../core/model/cluster-change";
+import type { GcpTargetSpec } from "../../../core/model/spec/spec";
+import { erasureRefusal } from "../../../core/lifetime/ownership";
+import { useStateFolder } from "../../helpers/scratch";
+import { specOf } from "../plan/edits";
+import { planOf } from "./fixtures";
+
+const at = (hour: number): string => new Date(Date.UTC(2030, 0, 1, hour)).toISOString();
+const now = new Date(at(10));
+const lasting: Ownership = { run: "r", cell: "c", expires: undefined };
+
+describe("the lifetime of an existing cluster", () => {
+  const stored: Lifetime = { ttl: 3600, expires: at(1) };
+  const expiring = { ...lasting, expires: at(1), lifetime: stored };
+  for (const [title, before, ttl, expected] of [
+    ["stays absent without a ttl", lasting, undefined, undefined],
+    ["begins now if a ttl is added", lasting, 3600, { ttl: 3600, expires: at(11) }],
+    ["stays if the ttl does", expiring, 3600, stored],
+    ["begins anew if the ttl changes", expiring, 7200, { ttl: 7200, expires: at(12) }],
+    ["is unlimited if the ttl is removed", expiring, undefined, {}],
+    ["stays unlimited then", { ...lasting, lifetime: {} }, undefined, {}],
+    ["is unlimited for a cluster of 0.10 without a ttl", { ...lasting, expires: at(1) }, undefined, {}],
+    ["is not set for a temporary cluster", { ...lasting, expires: at(1), owner: "p" }, undefined, undefined],
+  ] as const)
+    it(title, () => {
+      const { lifetime, expires } = withLifetime(before, ttl, now);
+      assert.deepEqual([lifetime, expires], [expected, before.expires]);
+    });
+
+  it("stays for a cluster of 0.10 only if its expiry fits its ttl", () => {
+    const created = "2030-01-01T00:05:00Z";
+    assert.deepEqual(
+      [7, 8, 9].map((hours) => cameFrom(at(8), hours * 3600, created)),
+      [false, true, false],
+    );
+  });
+
+  it("overrides the labels for ls and gc, but shortens no extension", () => {
+    const expiry = (lifetime: Lifetime, extendedUntil?: string): string | undefined =>
+      expiryOf({ expires: at(9), extendedUntil }, undefined, undefined, lifetime);
+    assert.deepEqual([expiry(stored), expiry(stored, at(5)), expiry({}, at(5))], [at(1), at(5), undefined]);
+  });
+});
+
+describe("the time limit of Google's machines", () => {
+  const specWith = (ttl?: string) => specOf({ target: { kind: "gcp", region: "europe-west1", ttl } });
+  const limitOf = (ttl: string | undefined, ownership: Ownership, deployed?: Partial<Deployed>) => {
+    const { spec } = requestFor(specWith(ttl), { ownership, deployed: deployed as Deployed | undefined });
+    const target = spec.target as GcpTargetSpec;
+    return [
+      planGcp("c", target, [], ownership).machines[0]?.ttl,
+      machineDescription(target, 1).split(",")[0],
+    ];
+  };
+
+  it("applies to a lasting cluster only if the user gives one, and always to a temporary one", () => {
+    assert.deepEqual(limitOf(undefined, lasting), [undefined, "no time limit"]);
+    assert.deepEqual(limitOf("2h", lasting), [7200, "7200 s"]);
+    assert.deepEqual(limitOf(undefined, { ...lasting, owner: "p" }), [28800, "28800 s"]);
+  });
+
+  it("is in the note about the bill", () => {
+    const target = specWith().target as GcpTargetSpec;
+    assert.match(billingNote(target, true), /, until you remove the cluster$/);
+    assert.match(billingNote(target), /, for at most 8 h/);
+  });
+
+  it("is among the settings whose change replaces a pool's machine", () => {
+    const [machine] = planGcp("c", specWith().target as GcpTargetSpec, [], lasting).machines;
+    const { machineType, zone, disk } = machine!;
+    const labels = { "mesos-matrix-cluster": "c" };
+    const outputs = { labels, machineType, zone, bootDisk: { initializeParams: disk }, instanceId: "7" };
+    const type = "gcp:compute/instance:Instance";
+    const replaced = (change: object) =>
+      replacedMachines(
+        "c",
+        [{ type, urn: `urn:pulumi:dev::p::${type}::mesos-c/h1`, outputs }],
+        [{ ...machine!, ...change }],
+      );
+    assert.deepEqual(replaced({}), []);
+    for (const change of [
+      { ttl: 600 },
+      { spot: true },
+      { zone: "z" },
+      { machineType: "big" },
+      { disk: { size: 99 } },
+    ])
+      assert.deepEqual(replaced(change), [{ key: "h1", id: "7" }]);
+  });
+
+  it("stays on the machines of 0.10 for as long as they live, so that they are not replaced", () => {
+    const outputs = {
+      labels: { "mesos-matrix-cluster": "c" },
+      creationTimestamp: at(4),
+      scheduling: { maxRunDuration: { seconds: 28800 } },
+    };
+    const found = (change: object, time = now) =>
+      oldMachines(
+        "c",
+        [{ type: "gcp:compute/instance:Instance", urn: "", outputs: { ...outputs, ...change } }],
+        time,
+      );
+    assert.deepEqual(found({}), { oldMachinesEnd: at(12) });
+    assert.deepEqual(limitOf(undefined, lasting, found({})), [28800, "28800 s"]);
+    assert.deepEqual(
+      [found({}, new Date(at(13))), found({ description: "machine h1" }), found({ labels: {} })],
+      [{}, {}, {}],
+    );
+  });
+});
+
+describe("a drill that erases an agent", () => {
+  useStateFolder();
+
+  it("needs consent on a lasting cluster, unlike other drills, and none on a temporary one", () => {
+    const plan = planOf();
+    assert.match(erasureRefusal(plan, { name: "agent-lost" }) ?? "", /erases an agent's persistent volumes/);
+    assert.equal(erasureRefusal(plan, { name: "agent-partitioned" }), undefined);
+    assert.equal(erasureRefusal(planOf({ owner: "p" }), { name: "agent-lost" }), undefined);
+  });
+});
