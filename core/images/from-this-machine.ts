@@ -16,7 +16,7 @@ const state = perEngine(() => ({
 }));
 
 /**
- * Gives the selected machine this machine's image of the first of some names, and describes it as it is there. Returns
+ * Delivers the first of these images that this machine has to the selected machine, and returns its copy there. Returns
  * undefined if no machine is selected, or if this one has none of the names.
  * @throws PreconditionError if the image is for another processor, and no registry has a variant for that machine
  */

@@ -110,6 +110,17 @@ needsLab.describe("the files and images of a cell on another machine", function 
     assert.deepEqual(await leftovers(), []);
   });
 
+  it("are removed if the run is interrupted while a cell gets its copy @soak", async () => {
+    for (let i = 0; i < 5000; i++) project.file(`many/${i}`, "");
+    const args = argsFor({ command: ["true"], test: { image: localBase, framework: false } });
+    const running = start(["bin/mesos-matrix", ...args], { cwd: project.path, seconds: 500 });
+    await running.sees(/create on lab1$/m);
+    await until("the cell's copy", async () => (await leftovers()).find((name) => name.includes("-copy-")));
+    running.child.kill("SIGINT");
+    const { code, stderr } = await running.ended;
+    assert.deepEqual([code, await leftovers()], [130, []], stderr);
+  });
+
   it("are removed or named by the next run after a kill, and removed by gc @soak", async () => {
     const change = {
       command: ["sh", "-c", "[ -e next ] || sleep 170"],

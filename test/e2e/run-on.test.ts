@@ -159,7 +159,10 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     mkdirSync(project.at("out"));
     const cluster = { agents: [{ mounts: [{ source: "out", target: "/out", readOnly: false }] }] };
     const test = { image: localBase, framework: false };
-    const args = [...argsFor({ cluster, command: ["mkdir", "out/once"], test }), "--reuse"];
+    const args = [
+      ...argsFor({ cluster, command: ["mkdir", "out/once"], test }, lab.hosts.slice(0, 1)),
+      "--reuse",
+    ];
     const first = await run(args);
     try {
       const { report, stdout } = await run(args);

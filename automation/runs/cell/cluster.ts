@@ -1,4 +1,5 @@
 import { learnPlan } from "../../../core/redaction/in-cluster";
+import { readRecord } from "../../../core/records/cluster-record";
 import { startApps } from "../../clusters/update/prove-again";
 import { saveBlueprint } from "../../clusters/warm/blueprint";
 import { awaitSignature } from "../../clusters/warm/signature";
@@ -16,11 +17,12 @@ export async function getCluster(
   recorder: CellRecorder,
 ): Promise<Cell> {
   const { filter: secrets, context } = hiding;
-  const unprepared = await prepareOnMachine(planned, context).catch(asFailure);
-  const created =
-    unprepared === undefined
-      ? await createOrReuse(planned, hiding, recorder)
-      : { up: unprepared, change: planned.change };
+  const created = await prepareOnMachine(planned, context)
+    .then(
+      () => createOrReuse(planned, hiding, recorder),
+      (error: unknown) => ({ up: asFailure(error), change: planned.change }),
+    )
+    .finally(() => removeOrphanedCopies(planned));
   const job = { ...planned, change: created.change };
   const { spec, plan } = job.change.after;
   secrets.declare(cellSecrets(spec, job.test));
@@ -45,7 +47,7 @@ export async function getCluster(
 async function prepareOnMachine(
   { change, copies, taskImages, warm }: CellJob,
   { signal, progress }: CellFilter["context"],
-): Promise<undefined> {
+): Promise<void> {
   if (copies === undefined) return;
   const { plan } = change.after;
   if (copies.length > 0) {
@@ -57,6 +59,14 @@ async function prepareOnMachine(
   }
   if (taskImages !== undefined)
     await (await import("../../../core/images/task-images.js")).pinTaskImages(plan, taskImages);
+}
+
+/** A removal finds a cluster's volumes by its record, which is missing if the cell ended before Pulumi began. */
+async function removeOrphanedCopies({ change: { after }, copies }: CellJob): Promise<void> {
+  if (copies === undefined || readRecord(after.spec.name) !== undefined) return;
+  const { removeCopiedMounts } = await import("../../../core/images/copies/mounts.js");
+  // The cell has the more useful error, and `gc` finds the copies later.
+  await removeCopiedMounts(after.spec.name, after.ownership).catch(() => undefined);
 }
 
 /** Reuse avoids loading Pulumi's SDK, which takes longer than many tests. */

@@ -141,7 +141,7 @@ async function update({ volume, sent }: PlannedCopy, outdated: string, options: 
   await dockerStream(args, { timeout: transferTimeout, signal: options.signal, stdin });
 }
 
-/** A path that is gone keeps its name, and whoever mounts it reports that. */
+/** Returns a missing path unchanged, so that Docker reports it. */
 export function realPath(source: string): string {
   return orUndefined(() => realpathSync(source)) ?? source;
 }

@@ -8,11 +8,11 @@ import type { CopyUse } from "./watch";
 
 /** The paths are relative to the folder's top. */
 export interface Differences {
-  /** What has changed here, although the cluster used its older version. */
+  /** The entries that changed on this machine, although the cluster used their older version. */
   readonly outdated: readonly string[];
-  /** What is new here. The cluster may have looked for it by name, which leaves no trace. */
+  /** The entries that are new on this machine. The cluster may have looked for them by name, which leaves no trace. */
   readonly unsent: readonly string[];
-  /** What the cluster has changed, which the test could not see. */
+  /** The entries that the cluster changed, which the test could not see. */
   readonly unseen: readonly string[];
 }
 

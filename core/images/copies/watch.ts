@@ -9,7 +9,7 @@ import type { PullOptions } from "../registry/pull";
 import type { Copy } from "./cluster-copy";
 import { nameInVolume, scriptOnVolumes } from "./volumes";
 
-/** What a cluster did with its copy. The paths are relative to its top. */
+/** A cluster's reads and writes in its copy. The paths are relative to its top. */
 export interface CopyUse {
   /** The files that it read, and the folders that it listed. Undefined if there were too many to follow. */
   readonly seen: { readonly read: ReadonlySet<string>; readonly listed: ReadonlySet<string> } | undefined;
