@@ -1,5 +1,5 @@
 // Hides declared secrets in a file of unknown format, such as one that a test has written.
-import { constants, gunzipSync, inflateRawSync, zstdDecompressSync } from "node:zlib";
+import { constants, inflateRawSync, zstdDecompressSync } from "node:zlib";
 import type { SecretFilter } from "./filter";
 
 /** How many bytes one file may unpack to. An archive that contains itself ends here too. */
@@ -16,7 +16,7 @@ interface Format {
 const lenient = { finishFlush: constants.Z_SYNC_FLUSH };
 
 const formats: readonly Format[] = [
-  format("gzip", "1f8b08", (bytes, maxOutputLength) => gunzipSync(bytes, { ...lenient, maxOutputLength })),
+  format("gzip", "1f8b08", gzipMember),
   format("zip", "504b0304", zipEntry),
   format("zstd", "28b52ffd", (bytes, maxOutputLength) => zstdDecompressSync(bytes, { maxOutputLength })),
   format("xz", "fd377a585a00"),
@@ -39,11 +39,22 @@ export function inTextFile(bytes: Buffer, filter: SecretFilter): Buffer {
 
 /**
  * Overwrites each secret with asterisks, so that the file's offsets stay valid.
+ * @param isPartial whether the file goes on after these bytes
  * @throws Error if compressed data in the file has a secret, or cannot be searched
  */
-export function inBinaryFile(bytes: Buffer, filter: SecretFilter, room = { left: mostUnpacked }): Buffer {
-  for (const { name, content } of compressedParts(bytes, room))
-    if (inBinaryFile(content, filter, room) !== content) throw new Error(`its ${name} data has a secret`);
+export function inBinaryFile(
+  bytes: Buffer,
+  filter: SecretFilter,
+  isPartial = false,
+  room = { left: mostUnpacked },
+): Buffer {
+  let isZip = false;
+  for (const { name, content } of compressedParts(bytes, room)) {
+    if (isPartial) throw new Error(`it is too large to search its ${name} data`);
+    if (inBinaryFile(content, filter, false, room) !== content)
+      throw new Error(`its ${name} data has a secret`);
+    isZip ||= name === "zip";
+  }
   const spans = [...filter.declaredIn(bytes.toString("latin1"))];
   let clean = bytes;
   const overwrite = (start: number, end: number, star: Buffer | string): void => {
@@ -57,6 +68,8 @@ export function inBinaryFile(bytes: Buffer, filter: SecretFilter, room = { left:
       for (let at = clean.indexOf(wide); at >= 0; at = clean.indexOf(wide, at + wide.length))
         overwrite(at, at + wide.length, encode("*"));
     }
+  // Overwriting a stored entry would break its checksum.
+  if (isZip && clean !== bytes) throw new Error("its zip data has a secret");
   return clean;
 }
 
@@ -80,6 +93,18 @@ function* compressedParts(
       room.left -= content.length;
       yield { name, content };
     }
+}
+
+/** Skips the header (RFC 1952, 2.3), because gunzip would reject whatever follows the member in a larger file. */
+function gzipMember(bytes: Buffer, maxOutputLength: number): Buffer {
+  const flags = bytes.readUInt8(3);
+  if (flags > 31) throw new Error("not a header");
+  let at = 10;
+  if (flags & 4) at += 2 + bytes.readUInt16LE(at);
+  // A name and a comment each end with a zero.
+  for (const flag of [8, 16]) if (flags & flag) at = bytes.indexOf(0, at) + 1;
+  if (flags & 2) at += 2;
+  return inflateRawSync(bytes.subarray(at), { ...lenient, maxOutputLength });
 }
 
 /** Reads the entry behind a local file header: https://pkware.cachefly.net/webdocs/casestudies/APPNOTE.TXT, 4.3.7 */

@@ -15,7 +15,7 @@ import { orUndefined } from "../base/errors";
 /** Node keeps a string of a megabyte outside the heap. With such blocks, garbage piled up to twice the file's size. */
 const blockSize = 64 * 1024;
 /** A longer line is passed on in pieces. The longest message in a record is shorter. */
-const longestLine = 128 * 1024 * 1024;
+export const largestBlock = 128 * 1024 * 1024;
 
 /** A test may have left a link or a pipe in place of a file. */
 const safely = constants.O_NOFOLLOW | constants.O_NONBLOCK;
@@ -38,7 +38,7 @@ export function rewriteFile(file: string, change: (block: Buffer) => Buffer, isW
     if (!stat.isFile()) return;
     let draft: number | undefined;
     let unchanged = 0;
-    for (const block of blocksOf(source, isWhole ? Math.min(stat.size + 1, longestLine) : blockSize)) {
+    for (const block of blocksOf(source, isWhole ? Math.min(stat.size + 1, largestBlock) : blockSize)) {
       const changed = change(block);
       if (draft === undefined && changed.equals(block)) {
         unchanged += block.length;
@@ -75,7 +75,7 @@ function* blocksOf(descriptor: number, size: number): Generator<Buffer> {
     const buffer = Buffer.allocUnsafe(wanted);
     const read = readSync(descriptor, buffer, 0, wanted, at);
     if (read === 0) return;
-    const end = read < wanted || wanted >= longestLine ? read : buffer.lastIndexOf(10) + 1;
+    const end = read < wanted || wanted >= largestBlock ? read : buffer.lastIndexOf(10) + 1;
     if (end > 0) yield buffer.subarray(0, end);
     at += end;
     wanted = end > 0 ? size : wanted * 4;

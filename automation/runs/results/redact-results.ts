@@ -10,7 +10,7 @@ import { exchangeFile } from "../../observation/exchange/message";
 import { mapTexts } from "../../../core/redaction/free-text";
 import { type CellResult, type DrillResult, runReportSchema } from "../../report/run-report";
 import { warningFields, warningsOf, warningsWith } from "../../report/warnings";
-import { rewriteFile } from "../../../core/system/rewrite-file";
+import { largestBlock, rewriteFile } from "../../../core/system/rewrite-file";
 import type { AttemptFacts, TroubledContainer } from "../../observation/evidence/facts";
 import type { Judgement, Progress, VerdictPolicy } from "../../worker/protocol";
 import { matchingPaths } from "../junit/glob";
@@ -76,7 +76,8 @@ export function redactFolder(folder: string, filter: SecretFilter, junit?: strin
         if (filter.size > 0) rewriteFile(full, (bytes) => inRecord(bytes, filter));
       } else {
         const isBinary = filter.declared.length > 0 && !isText(tryReadStart(full, 4096));
-        if (isBinary) rewriteFile(full, (bytes) => inBinaryFile(bytes, filter), true);
+        if (isBinary)
+          rewriteFile(full, (bytes) => inBinaryFile(bytes, filter, bytes.length >= largestBlock), true);
         if (textFile.test(name)) redactLog(full, filter);
         else if (wordedFile.test(name))
           rewriteFile(full, (bytes) => Buffer.from(filter.sentence(bytes.toString())));

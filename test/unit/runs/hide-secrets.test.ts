@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { linkSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { createZipArchiveSync, gzipSync, ZipEntry, zstdCompressSync } from "node:zlib";
+import { createZipArchiveSync, deflateRawSync, gzipSync, ZipEntry, zstdCompressSync } from "node:zlib";
 import { setTimeout as pause } from "node:timers/promises";
 import { taskFile } from "../../../automation/observation/evidence/evidence";
 import { redactEvidence } from "../../../automation/observation/evidence/redact-evidence";
@@ -11,6 +11,7 @@ import { unstarted } from "../../../automation/runs/results/cell-basics";
 import { redactFolder, redactRun } from "../../../automation/runs/results/redact-results";
 import { OutputFile } from "../../../core/system/child-process";
 import type { CellJob } from "../../../automation/worker/protocol";
+import { inBinaryFile } from "../../../core/redaction/in-file";
 import { SecretFilter } from "../../../core/redaction/filter";
 import { evidence } from "../evidence/fixtures";
 import { clusterSpec } from "../fixtures";
@@ -145,8 +146,8 @@ describe("a declared secret in the test's own files", () => {
   useEnv(() => ({ TMPDIR: temporary.path }));
   const secret = 'k3y "é" 0f-the-db';
   const line = Buffer.from(`KEY=${secret}\n`.repeat(20));
-  const zip = (content: Buffer): Buffer =>
-    Buffer.concat([...createZipArchiveSync([ZipEntry.createSync("env", content)])]);
+  const zip = (content: Buffer, method: "store" | "deflate" = "deflate"): Buffer =>
+    Buffer.concat([...createZipArchiveSync([ZipEntry.createSync("env", content, { method })])]);
 
   function filtered(files: Record<string, Buffer | string>, declared = [secret]): string[] {
     for (const [name, content] of Object.entries(files))
@@ -185,6 +186,15 @@ describe("a declared secret in the test's own files", () => {
   const unfilterable = {
     "a.gz": [gzipSync(line), "its gzip data has a secret"],
     "cut.gz": [gzipSync(line).subarray(0, -9), "its gzip data has a secret"],
+    "dump.bin": [
+      Buffer.concat([Buffer.alloc(9), gzipSync(line), Buffer.from("more")]),
+      "its gzip data has a secret",
+    ],
+    "named.gz": [
+      Buffer.concat([Buffer.from("\x1f\x8b\x08\x08\0\0\0\0\0\x03env\0", "latin1"), deflateRawSync(line)]),
+      "its gzip data has a secret",
+    ],
+    "stored.zip": [zip(line, "store"), "its zip data has a secret"],
     "a.zst": [zstdCompressSync(line), "its zstd data has a secret"],
     "a.zip": [zip(line), "its zip data has a secret"],
     "nested.tar": [Buffer.concat([Buffer.alloc(512), gzipSync(zip(line))]), "its zip data has a secret"],
@@ -200,6 +210,11 @@ describe("a declared secret in the test's own files", () => {
       assert.deepEqual(readFileSync(`${folder}/${name}`), content);
       assert.equal(statSync(folder).mode & 0o777, 0o700);
     });
+
+  it("cannot be ruled out in compressed data that goes on past the first block", () => {
+    const filter = new SecretFilter().declare([secret]);
+    assert.throws(() => inBinaryFile(gzipSync("a"), filter, true), /too large to search its gzip data/);
+  });
 
   it("leaves an archive without the secret alone, and any archive if no secret is declared", () => {
     const files = {
