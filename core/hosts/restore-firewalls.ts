@@ -5,7 +5,7 @@ import { HostError, type SshLink } from "../ssh/link";
 import type { CommandResult } from "../ssh/session";
 import { firewallVariables } from "../placement/firewall";
 import { bridgeOf } from "../placement/user-container-addresses";
-import { guardNetwork } from "../engine/network-guard";
+import { guardNetwork, removeGuards } from "../engine/network-guard";
 import { withStdin } from "../base/shell";
 import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../model/plan";
 import { isSameHost } from "../model/logical-names";
@@ -46,11 +46,23 @@ export async function guardCluster(plan: ClusterPlan): Promise<void> {
   const { cluster, network } = plan;
   if (network !== undefined) return guardNetwork({ cluster, name: network.name, admitsPublished: false });
   const bridge = bridgeOf(plan);
-  const host = firewallsOf(plan).find((one) => one.host.key === bridge?.host)?.host;
+  const host = guardedHostOf(plan);
   if (bridge === undefined || host === undefined) return;
   await withLink(host, ({ engine }) =>
     guardNetwork({ cluster, name: bridge.name, admitsPublished: true }, engine),
   );
+}
+
+/** Removes the guard from the host whose network of the user's containers an update has removed. */
+export async function removeFormerGuard(applied: ClusterPlan, plan: ClusterPlan): Promise<void> {
+  const before = guardedHostOf(applied);
+  const now = guardedHostOf(plan);
+  if (before === undefined || (now !== undefined && isSameHost(before, now))) return;
+  await ifReachable(before, ({ engine }) => removeGuards(engine));
+}
+
+function guardedHostOf(plan: ClusterPlan): SshHostPlan | undefined {
+  return firewallsOf(plan).find(({ host }) => host.key === bridgeOf(plan)?.host)?.host;
 }
 
 /** Lists the hosts that stay in the cluster and have its rules, and the addresses that those rules must let in. */

@@ -6,7 +6,7 @@ import { contentsOf } from "../../../core/plan/contents";
 import { rollOut } from "../../../core/readiness/rollout/rollout";
 import { refusalOfUpdate } from "../../../core/gcp/refusals";
 import { openBridgesForRefresh } from "../../../core/hosts/provider-connections";
-import { restoreFirewalls } from "../../../core/hosts/restore-firewalls";
+import { removeFormerGuard, restoreFirewalls } from "../../../core/hosts/restore-firewalls";
 import { changeRecord, readRecord, recordCluster, recordStack } from "../../../core/records/cluster-record";
 import { readDeployed, unchangedStack } from "../../../core/inventory/deployed";
 import { holdCluster, type Hold } from "../../../core/records/holds/hold";
@@ -162,6 +162,7 @@ async function finish(
 ): Promise<UpOutcome> {
   const { before, after } = change;
   const onProgress = (line: string): void => options.onProgress("ready", line);
+  if (before?.applied !== undefined) await removeFormerGuard(before.applied, after.plan);
   // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
   await removeAbandonedApps(change, onProgress);
   // If an earlier update was interrupted, roll out the plan to the nodes that it changed. Pulumi misses those

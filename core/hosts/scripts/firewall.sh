@@ -93,6 +93,8 @@ add_keeper() {
         load ip6tables "$0/rules.v6" "$1"
         trap exit TERM
         while :; do sleep 86400 & wait; done' "$folder" "$MM_CHAIN-bar" >/dev/null && return 0
+  # After a first apply that fails, nobody calls `remove`.
+  [ "$had_rules" = yes ] || remove_all
   fail "this machine has no systemd, and the container that would close the cluster's ports after a reboot did not start; repair Docker there, or write firewall: unmanaged"
 }
 
@@ -110,8 +112,19 @@ forget_reboot() {
   systemctl daemon-reload
 }
 
+remove_all() {
+  forget_reboot
+  unload iptables
+  # IPv6 may have been switched off since.
+  if command -v ip6tables >/dev/null 2>&1; then unload ip6tables; fi
+  rm -rf "$folder"
+  rmdir /etc/mesos-matrix 2>/dev/null || true
+}
+
 case $1 in
   apply)
+    had_rules=no
+    if has_jump iptables "$MM_CHAIN-bar"; then had_rules=yes; fi
     rules4=$(with_port "$MM_RULES4" "$2")
     rules6=$(with_port "$MM_RULES6" "$2")
     # First what a machine may lack: after a failure nobody calls `remove`.
@@ -122,11 +135,6 @@ case $1 in
     outlive_reboot "$rules4" "$rules6"
     ;;
   remove)
-    forget_reboot
-    unload iptables
-    # IPv6 may have been switched off since.
-    if command -v ip6tables >/dev/null 2>&1; then unload ip6tables; fi
-    rm -rf "$folder"
-    rmdir /etc/mesos-matrix 2>/dev/null || true
+    remove_all
     ;;
 esac
