@@ -6,6 +6,7 @@ import { type Differences, differencesOf } from "../../../../core/images/copies/
 import { type CopyUse, watchCopy } from "../../../../core/images/copies/watch";
 import type { ClusterPlan } from "../../../../core/model/plan";
 import type { SplitFiles } from "../../../observation/evidence/facts";
+import { matchingPaths } from "../../junit/glob";
 import { isProjectResult } from "../../test/test-copies";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";
@@ -28,7 +29,10 @@ export function copiesBesideTest({ job, plan, signal }: Cell, copies: readonly P
         .filter((file) => !isResultOrItsFolder(file))
         .map((file) => (isInside(file, process.cwd()) ? path.relative(process.cwd(), file) || "." : file));
     const results = all
-      .flatMap(({ top, unseen }) => unseen.map((name) => path.join(top, name)))
+      .flatMap(({ top, unseen, unsent }) => [
+        ...unseen.map((name) => path.join(top, name)),
+        ...unsent.flatMap((name) => pathsBelow(path.join(top, name))),
+      ])
       .filter((file) => isProjectResult(job.test, file));
     const isResultOrItsFolder = (file: string): boolean =>
       isProjectResult(job.test, file) || results.some((one) => isInside(one, file));
@@ -47,6 +51,10 @@ export function copiesBesideTest({ job, plan, signal }: Cell, copies: readonly P
       return { splitFiles };
     },
   };
+}
+
+function pathsBelow(folder: string): string[] {
+  return matchingPaths(folder, "**").map((name) => path.join(folder, name));
 }
 
 /** Lists the paths in a copy at which a container has another mount or an uploaded file. */
