@@ -124,7 +124,7 @@ async function cellOf(story: Story, secrets: string[]): Promise<{ result: CellRe
       "message-lost",
       [-1, 1].map((second) => ({ second, frameworks, tasks })),
     ),
-    testimony: { ...testimony, until: at(9) },
+    testimony: { ...testimony, until: at(19) },
   });
   const when = { kind: "call", type: "ACCEPT", occurrence: 1, delivery: "after" } as const;
   const fault = {
