@@ -126,7 +126,9 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
   // Even if nothing changed, the worker must update a record that a colleague's change has outdated.
   const recorded = localPlan(spec.name);
-  const skip = change.unchanged && (recorded === undefined || same(recorded, change.after.plan));
+  // No plan shows what an update does to hosts: it drops old ranges of `sshFrom`, and renews their firewalls and logins.
+  const isCurrent = change.unchanged && spec.target.kind === "local";
+  const skip = isCurrent && (recorded === undefined || same(recorded, change.after.plan));
   const isFresh = existing === undefined && !skip;
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};
