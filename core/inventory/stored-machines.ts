@@ -28,7 +28,7 @@ export function oldMachines(
   return end.length === 0 ? {} : { oldMachinesEnd: new Date(Math.min(...end)).toISOString() };
 }
 
-/** Lists the machines that a plan would replace, because it gives them another type, zone, disk size, `spot` or `ttl`. */
+/** Lists the machines that a plan would replace, because it gives them another type, zone, disk, image, `spot` or `ttl`. */
 export function replacedMachines(
   name: string,
   resources: readonly OwnResource[],
@@ -41,14 +41,26 @@ export function replacedMachines(
     const ttl = Number(valueAt(outputs, ["scheduling", "maxRunDuration", "seconds"]) ?? 0);
     // Google has already deleted a machine whose time is over.
     const isGone = ttl > 0 && Date.parse(String(outputs.creationTimestamp)) + ttl * 1000 < Date.now();
+    const disk = (key: string): unknown => valueAt(outputs, ["bootDisk", "initializeParams", key]);
     const stays =
       outputs.machineType === wanted.machineType &&
       outputs.zone === wanted.zone &&
-      valueAt(outputs, ["bootDisk", "initializeParams", "size"]) === wanted.disk.size &&
+      disk("size") === wanted.disk.size &&
+      disk("type") === wanted.disk.type &&
+      !isOtherImage(String(disk("image")), wanted.image) &&
       (valueAt(outputs, ["scheduling", "preemptible"]) === true) === wanted.spot &&
       ttl === (wanted.ttl ?? keptTtl);
     return stays || isGone ? [] : { key: wanted.key, id: outputs.instanceId };
   });
+}
+
+/** Google stores an image's link instead of its family. The link shows the project, and in Debian's own names the release. */
+function isOtherImage(link: string, family: string): boolean {
+  const [, project, name = ""] = /projects\/([^/]+)\/global\/images\/([^/]+)$/.exec(link) ?? [];
+  const [wantedProject, wantedName = ""] = family.split("/");
+  if (project === undefined) return false;
+  const release = (text: string): string | undefined => /^debian-\d+/.exec(text)?.[0];
+  return project !== wantedProject || (project === "debian-cloud" && release(name) !== release(wantedName));
 }
 
 export function machinesOf(name: string | undefined, resources: readonly OwnResource[]): OwnResource[] {

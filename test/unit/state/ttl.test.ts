@@ -76,7 +76,15 @@ describe("the time limit of Google's machines", () => {
     const [machine] = planGcp("c", specWith().target as GcpTargetSpec, [], lasting).machines;
     const { machineType, zone, disk } = machine!;
     const labels = { "mesos-matrix-cluster": "c" };
-    const outputs = { labels, machineType, zone, bootDisk: { initializeParams: disk }, instanceId: "7" };
+    const image =
+      "https://www.googleapis.com/compute/v1/projects/debian-cloud/global/images/debian-12-bookworm-v20260101";
+    const outputs = {
+      labels,
+      machineType,
+      zone,
+      bootDisk: { initializeParams: { ...disk, image } },
+      instanceId: "7",
+    };
     const type = "gcp:compute/instance:Instance";
     const replaced = (change: object) =>
       replacedMachines(
@@ -90,7 +98,10 @@ describe("the time limit of Google's machines", () => {
       { spot: true },
       { zone: "z" },
       { machineType: "big" },
-      { disk: { size: 99 } },
+      { disk: { ...disk, size: 99 } },
+      { disk: { ...disk, type: "pd-ssd" } },
+      { image: "debian-cloud/debian-13" },
+      { image: "mine/debian-12" },
     ])
       assert.deepEqual(replaced(change), [{ key: "h1", id: "7" }]);
   });
