@@ -124,11 +124,7 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const hasAppsToRefresh = request.refreshImages === true && change.after.plan.apps.length > 0;
   if (hasAppsToRefresh) await pullOnHosts(change.after, caller);
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
-  // Even if nothing changed, the worker must update a record that a colleague's change has outdated.
-  const recorded = localPlan(spec.name);
-  // No plan shows what an update does to hosts: it drops old ranges of `sshFrom`, and renews their firewalls and logins.
-  const isCurrent = change.unchanged && spec.target.kind === "local";
-  const skip = isCurrent && (recorded === undefined || same(recorded, change.after.plan));
+  const skip = needsNoUpdate(change);
   const isFresh = existing === undefined && !skip;
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};
@@ -141,6 +137,14 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const applied = { up, prepared, isFresh };
   await recordRequest(planned, applied, caller);
   return hasAppsToRefresh ? withRestartedApps(change, applied, caller) : applied;
+}
+
+function needsNoUpdate({ unchanged, after: { spec, plan } }: ClusterChange): boolean {
+  // No plan shows what an update does to hosts: it drops old ranges of `sshFrom`, and renews their firewalls and logins.
+  if (!unchanged || spec.target.kind !== "local") return false;
+  // Even if nothing changed, the worker must update a record that a colleague's change has outdated.
+  const recorded = localPlan(spec.name);
+  return recorded === undefined || same(recorded, plan);
 }
 
 /** Prints a change's losses, and returns a function that keeps the change, or a stage of it, from deleting more. */

@@ -9,6 +9,7 @@ import { readUpdates } from "../../core/inventory/deployed";
 import type { ClusterChange } from "../../core/model/cluster-change";
 import { scopedName } from "../../core/model/logical-names";
 import type { ClusterPlan } from "../../core/model/plan";
+import type { ClusterSpec } from "../../core/model/spec/spec";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { forThisShell } from "../../core/system/invocation";
 import { removalFromStack, renamingInStack } from "../../core/update/changes/cluster-removal";
@@ -37,21 +38,22 @@ export async function requireConsent(change: ClusterChange, holder: ClusterPlan)
  */
 export async function requireConsentToRemovals(change: ClusterChange, component: string): Promise<void> {
   const { spec } = change.after;
-  const check = async (old: ClusterPlan): Promise<void> => {
+  const check = async (old: ClusterPlan, confirm: ClusterSpec["confirm"]): Promise<void> => {
     const isNew = change.before?.applied === undefined;
     const changes = [
       await inspectRemoval(old, isNew ? renamingInStack(old, spec.name) : removalFromStack(old)),
     ];
-    const dangers = unconfirmedDangers(spec, changes);
+    const dangers = unconfirmedDangers({ ...spec, confirm }, changes);
     await requireConsent({ ...change, diff: { ...change.diff, changes }, dangers }, old);
   };
   for (const { name, plan, isDeleted } of await displacedClusters(component)) {
     // The new cluster's plan would take the place of the old one, so that the next update could not notice the loss.
-    if (name === component) await check(plan);
+    if (name === component) await check(plan, spec.confirm);
+    // One cluster's `confirm` says nothing about another's data.
     else
       beforeDeletions(
         scopedName(spec.name, `keep-${plan.cluster}`),
-        async () => (await isDeleted()) && check(plan),
+        async () => (await isDeleted()) && check(plan, []),
       );
   }
 }

@@ -13,7 +13,7 @@ import { forThisShell } from "../../core/system/invocation";
 import { oldMachines, oldMachineTtl, replacedMachines } from "../../core/inventory/stored-machines";
 import { isPrecondition } from "../../core/connection/failure";
 import { newestRelease } from "../../core/mesos/versions";
-import { type GcpPlan, planGcp } from "../../core/placement/gcp";
+import { billingNote, type GcpPlan, planGcp } from "../../core/placement/gcp";
 import { sshRanges } from "../../core/gcp/ports";
 import { checkProject } from "../../core/gcp/project-check";
 import { refusal } from "../../core/pulumi/program-refusal";
@@ -114,6 +114,7 @@ async function rangesOf(target: GcpTargetSpec): Promise<string[]> {
 async function check(name: string, target: GcpTargetSpec, hosts: pulumi.Resource): Promise<void> {
   if (isMocked()) return;
   await requireConsent(name, planOf(name, target), hosts);
+  await pulumi.log.info(billingNote(target, true), hosts);
   await checkProject(planOf(name, target), target, hosts).catch(async (error: unknown) => {
     if (!isPrecondition(error)) throw error;
     // Log the error separately, because the SDK buries the message of a rejected input in its own stack trace.

@@ -159,13 +159,14 @@ async function planFromSnapshot(
 
 async function reportChange(change: ClusterChange, component: string | undefined): Promise<void> {
   const { spec, plan } = change.after;
-  [...buildNotes(spec), ...billingNotes(spec), ...ttlNotes(change)].forEach(info);
+  [...buildNotes(spec), ...billingNotes(spec)].forEach(info);
   const { lines: open } = openPortsOf(plan);
   if (open.length > 0) info(open.join("\n"));
   const summary = changeSummary(change);
   if (summary !== undefined) await pulumi.log.info(summary);
   await requireConsent(change, change.before?.plan ?? plan);
   if (component !== undefined) await requireConsentToRemovals(change, component);
+  ttlNotes(change).forEach(info);
   for (const note of crowdingNotes(plan)) await warn(note);
 }
 

@@ -22,6 +22,7 @@ import { deleteDrillJournal } from "../../core/records/fault-log";
 import { located } from "../../core/records/host-addresses";
 import { recordProgramPlan } from "../../core/records/program-record";
 import { refusal } from "../../core/pulumi/program-refusal";
+import { deletesData } from "../../core/mesos/dangers";
 import { reserveName, releaseName } from "../../core/inventory/name-reservation";
 
 export async function programUpdate(
@@ -101,8 +102,10 @@ export async function programUpdate(
 }
 
 /** Whether the change affects a container or its Mesos, or may have to remove an app that Pulumi does not know. */
-function needsSteps({ before, after, diff }: ClusterChange): boolean {
+function needsSteps({ before, after, diff, dangers }: ClusterChange): boolean {
   return (
+    // Such an update must be counted, or the code that confirmed it would fit the next one too.
+    dangers.some(({ id }) => deletesData(id)) ||
     (before?.plan !== undefined && changingPrograms(before.plan, after.plan).size > 0) ||
     before?.untrackedApps !== undefined ||
     abandonedApps({ before, after }).length > 0 ||

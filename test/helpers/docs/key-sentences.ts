@@ -62,7 +62,7 @@ export const keySentences: Readonly<Record<string, string>> = {
   "Whether readiness requires running a task on every agent":
     "Counts the cluster as ready only after a task has run on every agent.",
   "The cluster's lifetime, from `1m` to `720h`":
-    "Lets `mesos-matrix gc` remove the cluster this long after its creation, from `1m` to `720h`.",
+    "Lets `mesos-matrix gc` remove the cluster this long after the update that sets it, from `1m` to `720h`.",
 
   // Masters and agents
   "1, 3 or 5 masters": "Sets the number of masters to 1, 3 or 5.",

@@ -36,6 +36,7 @@ describe("a program's part in an update", () => {
     settings: object,
     updates = finished,
     lost?: string[],
+    dangers: readonly { id: string }[] = [],
   ) {
     const said: string[] = [];
     const noting =
@@ -51,6 +52,7 @@ describe("a program's part in an update", () => {
       {
         before,
         after,
+        dangers,
         diff: diffWithStack(before, after),
         ownIds: { identities: [ownership.run] },
       } as unknown as ClusterChange,
@@ -94,6 +96,11 @@ describe("a program's part in an update", () => {
       assert.deepEqual([update.number, update.isRetry], expected);
       assert.equal(update.begin !== undefined, expected[0] > updates.begun);
     });
+
+  it("counts an update that deletes only an app's data, so that its code fits no later one", async () => {
+    const { update } = await updating(deployed, {}, finished, undefined, [{ id: "data-deleted" }]);
+    assert.equal(update.number, finished.begun + 1);
+  });
 
   const orders = [
     [
