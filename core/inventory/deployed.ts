@@ -23,7 +23,7 @@ import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack"
 import { requireRestorable } from "./damaged-state";
 import { located } from "../records/host-addresses";
 import { noteStoredHosts } from "../records/host-record";
-import { machinesOf, oldMachines } from "./stored-machines";
+import { instancesOf, oldMachines } from "./stored-machines";
 import { snapshotIn } from "./remains";
 import { snapshotInState } from "./stack-remains";
 import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";
@@ -154,7 +154,7 @@ export async function readApps(name: string): Promise<ClusterPlan["apps"]> {
 
 /** Reads the Google Cloud machines of a pool in the running program's stack. */
 export async function readMachines(name: string): Promise<OwnResource[]> {
-  return machinesOf(name, await ownState());
+  return instancesOf(name, await ownState());
 }
 
 /** Reads the keys, certificates and passwords that the running program's stack has generated for a cluster. */

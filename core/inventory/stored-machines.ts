@@ -17,7 +17,7 @@ export function oldMachines(
   resources: readonly OwnResource[] = [],
   now = new Date(),
 ): Pick<Deployed, "oldMachinesEnd"> {
-  const end = machinesOf(name, resources)
+  const end = instancesOf(name, resources)
     .filter(
       ({ outputs = {} }) =>
         (outputs.description ?? "") === "" &&
@@ -35,7 +35,7 @@ export function replacedMachines(
   planned: readonly GcpMachinePlan[],
 ): { readonly key: string; readonly id: unknown }[] {
   const keptTtl = oldMachines(name, resources).oldMachinesEnd === undefined ? 0 : oldMachineTtl;
-  return machinesOf(name, resources).flatMap(({ urn, outputs = {} }) => {
+  return instancesOf(name, resources).flatMap(({ urn, outputs = {} }) => {
     const wanted = planned.find(({ key }) => key === typeAndName(urn)[1]);
     if (wanted === undefined) return [];
     const ttl = Number(valueAt(outputs, ["scheduling", "maxRunDuration", "seconds"]) ?? 0);
@@ -63,7 +63,7 @@ function isOtherImage(link: string, family: string): boolean {
   return project !== wantedProject || (project === "debian-cloud" && release(name) !== release(wantedName));
 }
 
-export function machinesOf(name: string | undefined, resources: readonly OwnResource[]): OwnResource[] {
+export function instancesOf(name: string | undefined, resources: readonly OwnResource[]): OwnResource[] {
   return resources.filter(
     ({ type, outputs }) =>
       type === "gcp:compute/instance:Instance" &&

@@ -5,7 +5,7 @@ import type { ClusterChange } from "../../model/cluster-change";
 import type { ClusterPlan } from "../../model/plan";
 
 /** The cluster whose data is at stake. */
-export interface Holder {
+export interface DataHolder {
   readonly holder: Pick<ClusterPlan, "cluster" | "labels">;
   /** How many of its updates have finished. */
   readonly updates: number;
@@ -17,7 +17,7 @@ export interface Holder {
  */
 export function missingConsent(
   { dangers, diff }: Pick<ClusterChange, "dangers" | "diff">,
-  { holder: { cluster, labels }, updates }: Holder,
+  { holder: { cluster, labels }, updates }: DataHolder,
   given?: string,
 ): string | undefined {
   const ids = dangers.map(({ id }) => id).filter(deletesData);

@@ -52,6 +52,7 @@ const subjects = {
   "core/system/machine-selection": [named("run-on")],
   "core/hosts/machines/": [named("run-on")],
   "core/images/copies/": [named("run-on copies")],
+  "core/pulumi/finished-program": [named("unfinished-program")],
   "automation/cli/": [named("bad-input check")],
   "automation/cli/cluster/": [named("up\\. owner robust housekeeping kill")],
   "automation/cli/info/build-tools/": [named("build-tools"), "build-tools"],

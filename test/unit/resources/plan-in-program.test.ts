@@ -320,7 +320,7 @@ describe("planning in a Pulumi program", () => {
     const added = await inProgram({ ttl: "1h" }, await create({}));
     assert.match(
       added.log,
-      /^info: test lives until at least 2[^]*\* Let the cluster expire 1h after this update/m,
+      /\* Let the cluster expire 1h after this update[^]*^info: test lives until at least 2/m,
     );
     machine.engines = {};
     const stack = await create({}, config);

@@ -6,6 +6,7 @@ import { parseClusterFile } from "../../../core/config/files/load";
 import { originOf, requireOwnProject } from "../../../core/inventory/origin";
 import * as records from "../../../core/records/cluster-record";
 import type { ClusterRecord } from "../../../core/records/record-kinds";
+import { replace } from "../../helpers/replace";
 import { useScratch } from "../../helpers/scratch";
 
 describe("a name that is derived from a file", () => {
@@ -23,7 +24,7 @@ describe("a name that is derived from a file", () => {
   /** Checks a file against the cluster of another one, which this machine or a colleague has started. */
   const check = async (file: string, first: string, by: "us" | "a colleague" | "0.10"): Promise<void> => {
     const record = by === "a colleague" ? undefined : ({ given: { file: first } } as ClusterRecord);
-    mock.method(records, "readRecord", () => record);
+    replace(records, "readRecord", () => record);
     await requireOwnProject(parseClusterFile(file), by === "0.10" ? undefined : await originOf(first));
   };
 
