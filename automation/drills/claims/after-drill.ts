@@ -11,7 +11,7 @@ import { updatesClaim } from "./updates";
 /** A test may stop its tasks and its scheduler in any way, so what breaks this shortly before they leave does not count. */
 const cleanUpMilliseconds = 10_000;
 
-/** What is known once the test has ended. */
+/** The history and the record at the end of the test. */
 export interface Sequel extends Pick<Facts, "history" | "testimony"> {
   /** When the test ended, or caused a fault of its own. */
   readonly until: number;

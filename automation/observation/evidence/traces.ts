@@ -13,7 +13,7 @@ const request = /\] HTTP \w+ for \S+ from ([\d.]+):\d+(?:$| with )/;
 const fromUsOrNode = new RegExp(`User-Agent='(?:${ownUserAgent}'|libprocess/|mesos-dns)`, "i");
 /** The libmesos driver does not subscribe over HTTP. Source: apache/mesos src/master/master.cpp. */
 const driverSubscription = /\] Received SUBSCRIBE call for framework .* at \S+@([\d.]+):\d+$/;
-/** What Marathon, its apps and executors send whatever the test does. */
+/** Matches the calls that Marathon, its apps and executors send even without the test. */
 const frameworkTraffic = /\/api\/v1\/(?:scheduler|executor) |Received SUBSCRIBE/;
 
 const mostLines = 100_000;

@@ -325,7 +325,7 @@ describe("planning in a Pulumi program", () => {
     machine.engines = {};
     const stack = await create({}, config);
     const removed = await inProgram({}, stack);
-    assert.match(removed.log, /^info: test no longer expires[^]*\* Keep the cluster until it is removed$/m);
+    assert.match(removed.log, /\* Keep the cluster until it is removed\ninfo: test no longer expires/);
     assert.deepEqual([removed.args.plan.lifetime, removed.args.plan.labels], [{}, stack.plan.labels]);
   });
 
