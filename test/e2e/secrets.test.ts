@@ -26,8 +26,10 @@ function holders(folder: string, text: string): string[] {
   return readdirSync(folder).flatMap((name) => {
     const file = path.join(folder, name);
     try {
-      if (statSync(file).isDirectory()) return holders(file, text);
-      return readFileSync(file).includes(text) ? [file] : [];
+      const entry = statSync(file);
+      if (entry.isDirectory()) return holders(file, text);
+      // Another test's stack may have a link to an engine's socket.
+      return entry.isFile() && readFileSync(file).includes(text) ? [file] : [];
     } catch (error) {
       // Another test may have removed the file in the meantime.
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];

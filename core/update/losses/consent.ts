@@ -25,8 +25,13 @@ export function missingConsent(
   const losses = diff.changes
     .flatMap((change) => change.losses)
     .filter(({ danger }) => danger !== undefined && ids.includes(danger))
-    .map(({ what, node, volume }) => JSON.stringify([what, node, volume]));
-  return missingCode(cluster, [Object.entries(labels).sort(), updates, ids, losses.sort()], given);
+    // Only the master can name an agent's volumes, and it may forget a stopped agent between preview and update.
+    .map(({ what, node, volume }) => JSON.stringify([what, node, what !== "persistent-volumes" && volume]));
+  return missingCode(
+    cluster,
+    [Object.entries(labels).sort(), updates, ids, [...new Set(losses)].sort()],
+    given,
+  );
 }
 
 /** Does the same for any loss of a cluster or pool. @param facts tell this loss from every other */

@@ -97,10 +97,11 @@ export class Repository implements Disposable {
 
   async upWithSavedPlan(): Promise<Ended> {
     const file = this.#backend.at("plan.json");
-    const consent = consentIn(await succeeds(this.#pulumi("preview", "--save-plan", file)));
+    const preview = () => succeeds(this.#pulumi("preview", "--save-plan", file));
+    const consent = consentIn(await preview());
     if (consent !== undefined) {
       await succeeds(this.#pulumi("config", "set", "mesos-matrix:confirm", consent));
-      await succeeds(this.#pulumi("preview", "--save-plan", file));
+      assert.doesNotMatch(await preview(), /mesos-matrix:confirm=/);
     }
     return this.#pulumi("up", ...now, "--plan", file);
   }

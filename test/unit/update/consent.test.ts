@@ -29,6 +29,21 @@ describe("the consent to one update of a stack", () => {
     );
   });
 
+  it("still fits when the master can no longer name the persistent volumes of that agent", () => {
+    const onAgent = (node: string, ...volumes: (string | undefined)[]) => {
+      const losses = volumes.map((volume) => ({
+        what: "persistent-volumes",
+        node,
+        volume,
+        danger: "data-deleted",
+      }));
+      return { ...losing("data-deleted"), diff: { changes: [{ losses }] } } as unknown as ClusterChange;
+    };
+    const given = missingConsent(onAgent("agent-2", "rows", "logs"), now);
+    assert.equal(missingConsent(onAgent("agent-2", undefined), now, given), undefined);
+    assert.ok(missingConsent(onAgent("agent-1", "rows", "logs"), now, given));
+  });
+
   it("keeps the codes of the stack's other clusters, and replaces its own", () => {
     const both = missingConsent(losing("data-deleted"), now, "shop.00000000,blog.11111111, yes");
     assert.equal(both, `blog.11111111,${code}`);
