@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cli, forbidDocker, Scratch, start, succeeds } from "../helpers/harness";
+import { cli, forbidDocker, Scratch, start } from "../helpers/harness";
 import { matrixFile } from "../helpers/matrix-file";
 
 describe("mesos-matrix without a cluster", function () {
@@ -15,7 +15,9 @@ describe("mesos-matrix without a cluster", function () {
         cluster: { mesos: { image: "simulator" }, agents },
       }),
     );
-    const stdout = await succeeds(cli(["check", file], { env }));
+    const { code, stdout, stderr } = await cli(["check", file], { env });
+    assert.equal(code, 2);
+    assert.match(stderr, /^no cell can test mesos=1\.11\.0, so the run fails$/m);
     assert.match(stdout, /^matrix m: 2 cells, 1 of them refused$/m);
     assert.match(stdout, /^ {2}mesos=0\.28\.3$/m);
     assert.match(stdout, /^ {2}mesos=1\.11\.0 {2}refused: .*0\.28\.3/m);

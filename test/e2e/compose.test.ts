@@ -96,6 +96,11 @@ needsClusters(2).describe("a team's Compose file, in two cells at once", functio
 
   before(async () => {
     scratch = shop();
+    // Cells that can write to one folder would take turns.
+    writeFiles(scratch.path, {
+      "compose.yaml": textOf("compose.yaml").replace('"./src:/src"', '"./src:/src:ro"'),
+      "src/cache/.keep": "",
+    });
     // Each cell writes its row only once the other is up. The older one then fails, so that it leaves evidence.
     const script = `v=$MESOS_MATRIX_MESOS_VERSION
       docker inspect ${services.map((name) => `$MESOS_MATRIX_CLUSTER-${name}`).join(" ")} > $v.json
