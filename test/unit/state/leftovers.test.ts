@@ -191,6 +191,7 @@ describe("a cluster as its labels describe it", () => {
       plannedExpiry: c.past,
       kept: false,
       extended: false,
+      extendedUntil: undefined,
       created: "2026-01-31T12:00:00.000Z",
       kind: "real",
       containers: 3,
@@ -198,11 +199,10 @@ describe("a cluster as its labels describe it", () => {
     };
     assert.deepEqual(await labelledClusters(), [expected]);
     machines.engines.local.push(lease("extended", c.future));
-    assert.deepEqual(await labelledClusters(), [{ ...expected, extended: true, expires: c.future }]);
+    const extended = { ...expected, extended: true, extendedUntil: c.future, expires: c.future };
+    assert.deepEqual(await labelledClusters(), [extended]);
     machines.engines.local.push(lease("kept", "2000-01-01T00:00:00.000Z"));
-    assert.deepEqual(await labelledClusters(), [
-      { ...expected, kept: true, extended: true, expires: c.future },
-    ]);
+    assert.deepEqual(await labelledClusters(), [{ ...extended, kept: true }]);
   });
 
   it("is simulated if any master or agent is, whatever its other containers run", async () => {
