@@ -96,17 +96,24 @@ function newLeader({ plan, links, leader: before }: Scene): FaultEffect {
   };
 }
 
-function agentGivenUp({ plan, links, leader, agent }: Scene): FaultEffect {
+function agentGivenUp(scene: Scene): FaultEffect {
+  const { key } = scene.agent.node;
   return {
-    awaited: `the master gives up ${agent.node.key}`,
-    seconds: factsOfPlan(plan).agentTimeout + marginSeconds,
-    look: async () => {
-      const view = await leaderView(plan.readiness, links);
-      // Check that the leader has not changed, because a newly elected leader initially lists no agents.
-      const gone = view?.leader.key === leader.key && view.agents.every(({ id }) => id !== agent.id);
-      return gone ? `the master has given up ${agent.node.key}` : undefined;
-    },
+    awaited: `the master gives up ${key}`,
+    seconds: factsOfPlan(scene.plan).agentTimeout + marginSeconds,
+    look: async () => ((await isGivenUp(scene)) ? `the master has given up ${key}` : undefined),
   };
+}
+
+export async function isGivenUp({
+  plan,
+  links,
+  leader,
+  agent,
+}: Pick<Scene, "plan" | "links" | "leader" | "agent">): Promise<boolean> {
+  const view = await leaderView(plan.readiness, links);
+  // Check that the leader has not changed, because a newly elected leader initially lists no agents.
+  return view?.leader.key === leader.key && view.agents.every(({ id }) => id !== agent.id);
 }
 
 function tasksReplaced({ agent, lacksReplacement }: Scene): FaultEffect {

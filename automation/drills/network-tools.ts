@@ -15,8 +15,21 @@ export interface FaultSite {
 
 /** Applies an nftables script inside a node's own network namespace. */
 export async function applyRules(node: ReadinessNode, script: string, site: FaultSite): Promise<void> {
+  await asNetworkAdmin(node, ["nft", script], site);
+}
+
+/** Closes the connections that a node has opened to another's Mesos process. */
+export async function closeConnections(
+  node: ReadinessNode,
+  to: ReadinessNode,
+  site: FaultSite,
+): Promise<void> {
+  await asNetworkAdmin(node, ["ss", "--kill", "--tcp", "dst", `${to.address}:${to.port}`], site);
+}
+
+function asNetworkAdmin(node: ReadinessNode, command: readonly string[], site: FaultSite): Promise<string> {
   const access = ["--network", `container:${node.container}`, "--cap-add", "NET_ADMIN"];
-  await runHelperContainer(node, [...access, site.tools[node.host] ?? "", "nft", script], site);
+  return runHelperContainer(node, [...access, site.tools[node.host] ?? "", ...command], site);
 }
 
 /** Blocks or unblocks all incoming packets on the selected sockets of a node. */

@@ -15,10 +15,10 @@ import { faultMoment, lostText } from "../report/fault-moment";
 import type { FaultMoment } from "../report/run-report";
 import { awaitMessage, awaitMoment, type Miss, type Moment } from "./await-moment";
 import { readEarlier } from "./earlier";
-import { type FaultEffect, effectiveSeconds, effectsOf } from "./effects";
+import { type FaultEffect, effectiveSeconds, effectsOf, isGivenUp } from "./effects";
 import type { OpenGate } from "./gate/open";
 import { busiestAgent, type DrillSubject, hasOwnFramework, type SeenMoments } from "./moment";
-import { type FaultSite, findConnections } from "./network-tools";
+import { closeConnections, type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { killApp } from "./scheduler-app";
 import { hasPidFile, killScheduler } from "./scheduler-process";
@@ -138,6 +138,10 @@ export async function performDrill(
       lacksReplacement: () => drill.waive?.includes("strays") !== true && monitor.lacksReplacement(agent.id),
     });
     const ineffective = await hold(drill, effects, { ...options, signal: stop });
+    // By now TCP may wait a minute to resend on the master's old connection, and the agent would be lost a second time.
+    const dropsPackets = name === "agent-partitioned" && plan.network !== undefined;
+    if (dropsPackets && !stop.aborted && (await isGivenUp({ plan, links, leader, agent })))
+      await closeConnections(leader, agent.node, site).catch(asPrecondition(plan.cluster));
     return { ineffective, released, struck, seconds: (performance.now() - injected) / 1000 };
   });
   cell?.onFault(undone);

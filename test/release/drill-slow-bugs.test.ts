@@ -43,6 +43,11 @@ describe("a drill of a slow framework", function () {
     assert.ok(events.some(({ text }) => /^the tasks on agent-\d have replacements$/.test(text)));
   });
 
+  it("does not lose the agent a second time after a long partition", async () => {
+    const { verdict, reason } = await run("kills-the-old-task", { name, for: "65s" });
+    assert.equal(verdict, "passed", reason);
+  });
+
   it("finds a duplicate that appears only after the drill", async () => {
     const { verdict, reason } = await run("replaces-after-the-drill", { name, for: "25s" });
     assert.equal(verdict, "failed");
