@@ -105,12 +105,7 @@ function agentGivenUp(scene: Scene): FaultEffect {
   };
 }
 
-export async function isGivenUp({
-  plan,
-  links,
-  leader,
-  agent,
-}: Pick<Scene, "plan" | "links" | "leader" | "agent">): Promise<boolean> {
+export async function isGivenUp({ plan, links, leader, agent }: Scene): Promise<boolean> {
   const view = await leaderView(plan.readiness, links);
   // Check that the leader has not changed, because a newly elected leader initially lists no agents.
   return view?.leader.key === leader.key && view.agents.every(({ id }) => id !== agent.id);

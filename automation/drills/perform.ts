@@ -133,14 +133,18 @@ export async function performDrill(
       at: app === undefined ? await completeFault(drill, addresses, options) : Date.now(),
       tasks,
     };
-    const effects = effectsOf(name, {
-      ...{ plan, links, leader, agent, resubscribed: monitor.resubscribed },
+    const scene = {
+      plan,
+      links,
+      leader,
+      agent,
+      resubscribed: monitor.resubscribed,
       lacksReplacement: () => drill.waive?.includes("strays") !== true && monitor.lacksReplacement(agent.id),
-    });
-    const ineffective = await hold(drill, effects, { ...options, signal: stop });
+    };
+    const ineffective = await hold(drill, effectsOf(name, scene), { ...options, signal: stop });
     // By now TCP may wait a minute to resend on the master's old connection, and the agent would be lost a second time.
     const dropsPackets = name === "agent-partitioned" && plan.network !== undefined;
-    if (dropsPackets && !stop.aborted && (await isGivenUp({ plan, links, leader, agent })))
+    if (dropsPackets && !stop.aborted && (await isGivenUp(scene)))
       await closeConnections(leader, agent.node, site).catch(asPrecondition(plan.cluster));
     return { ineffective, released, struck, seconds: (performance.now() - injected) / 1000 };
   });

@@ -19,7 +19,7 @@ export function onlyPathChanged({ operation, properties }: Step): boolean {
 
 /**
  * Whether an update only loads a host's firewall rules with this release's script. The rules come from the plan, so a
- * preview shows a change to them by itself.
+ * preview already shows any change to them.
  */
 export function onlyScriptChanged({ type, name, operation, properties }: Step): boolean {
   const isFirewall = type === "command:local:Command" && name.endsWith("-firewall");

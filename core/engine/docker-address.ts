@@ -55,7 +55,7 @@ export async function clientSocket(engine?: string): Promise<string | undefined>
 
 /**
  * Returns the engine address from the current Docker context, or undefined if Pulumi's Docker provider can find the
- * engine by itself. The provider reads DOCKER_HOST and knows the default socket, but we turn its contexts off.
+ * engine without one. The provider reads DOCKER_HOST and knows the default socket, but we disable its context support.
  * @throws PreconditionError if the context needs certificates, because the provider would not find them
  */
 export async function engineAddress(): Promise<string | undefined> {

@@ -3,7 +3,7 @@
 import { inBatches } from "../base/collections";
 import { PreconditionError } from "../base/errors";
 import { docker } from "../engine/docker";
-import { engineRequest } from "../engine/docker-api";
+import { createVolume } from "./copies/volumes";
 import { inspectContainers, listVolumes } from "../engine/docker-queries";
 import { taskContainers } from "../engine/task-containers";
 import { copyRole, LABEL, type Labels } from "../model/labels";
@@ -121,10 +121,10 @@ export async function pinTaskImages(
   const table = images.flatMap(({ tag, idThere: id }): PinnedImage[] =>
     id === undefined ? [] : [{ names: spellingsOf(tag), id, stamp: stamps.get(tag) ?? "" }],
   );
-  const Name = tableVolume(cluster);
-  await docker(["volume", "rm", "--force", Name]);
-  const Labels = { ...labels, [LABEL.role]: copyRole, [tableLabel]: JSON.stringify(table) };
-  if (table.length > 0) await engineRequest("POST", "/volumes/create", { Name, Labels });
+  const volume = `${cluster}-task-images`;
+  await docker(["volume", "rm", "--force", volume]);
+  if (table.length > 0)
+    await createVolume(volume, { ...labels, [LABEL.role]: copyRole, [tableLabel]: JSON.stringify(table) });
 }
 
 /** Checks the images of a cluster's Docker tasks on one engine. Mesos keeps a finished task's container for hours. */
@@ -167,8 +167,4 @@ function isSame(own: TaskImage, other: Pick<EngineImage, "content" | "digests">)
 async function idThere({ id }: EngineImage): Promise<string | undefined> {
   if (selectedMachine() === undefined) return undefined;
   return ((await findImage(id)) ?? (await findImage(sentName(id))))?.id;
-}
-
-function tableVolume(cluster: string): string {
-  return `${cluster}-task-images`;
 }

@@ -126,7 +126,7 @@ function known(
   inStack?: ClusterPlan,
 ): KnownCluster {
   const plan = record === undefined ? undefined : localPlan(name);
-  // Of the plans that may be this cluster's, the stack's is the newest.
+  // Prefer the stack's plan, because the local copies may be out of date.
   const newest = [inStack, plan, programPlan(name)].find(
     (one) =>
       one?.lifetime !== undefined && (seen === undefined || identityIn(one.labels) === identityOf(seen)),

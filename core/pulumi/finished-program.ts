@@ -17,7 +17,7 @@ import { isSecret, output, RunError, runtime } from "@pulumi/pulumi";
 import type { PulumiFn, Stack } from "@pulumi/pulumi/automation";
 import { unfinishedText } from "./failure";
 
-/** What we know about the program of one update. */
+/** Tracks whether an update's program has finished, failed or got stuck. */
 class Update {
   hasFailed = false;
   isFinished = false;

@@ -18,7 +18,7 @@ import { orUndefined } from "../base/errors";
 
 /** A login's files. Stacks store this as JSON. */
 export interface LoginFiles {
-  /** The path of the user's own key. A machine that lacks this file uses the keys that its ssh finds by itself. */
+  /** The path of the user's own key. If a machine lacks this file, ssh falls back to its default keys. */
   readonly identity?: string | undefined;
   /** The text of a key. Up to 0.10.0, that of `identity` was stored too. */
   readonly privateKey?: string | undefined;

@@ -15,7 +15,7 @@ import { clusterObjectsOn, preload, runOn, startMachines } from "../lab/machines
 const drawsInCi = 2;
 const allDraws = 30;
 
-/** `data/logs` is mounted twice: as a part of `data`, and by itself. */
+/** `data/logs` is mounted twice: inside `data`, and as a separate mount. */
 const targets = { data: "/data", "data/logs": "/logs", conf: "/conf" };
 const inProject = Object.keys(targets).map((folder) => `${folder}/value`);
 const onAgent = ["/data/value", "/data/logs/value", "/logs/value", "/conf/value"];

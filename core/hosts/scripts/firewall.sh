@@ -93,7 +93,7 @@ add_keeper() {
         load ip6tables "$0/rules.v6" "$1"
         trap exit TERM
         while :; do sleep 86400 & wait; done' "$folder" "$MM_CHAIN-bar" >/dev/null && return 0
-  # After a first apply that fails, nobody calls `remove`.
+  # Pulumi does not run `remove` if the first apply fails, so clean up here.
   [ "$had_rules" = yes ] || remove_all
   fail "this machine has no systemd, and the container that would close the cluster's ports after a reboot did not start; repair Docker there, or write firewall: unmanaged"
 }

@@ -182,7 +182,7 @@ describe("planning in a Pulumi program", () => {
       const { log } = await inProgram({}, { resources, next, isPreview: true });
       assert.equal(/to keep it, set name: old[^]*will refuse/.test(log), isDeleted);
       const both = [...resources, ...(await create({})).resources];
-      // What this cluster confirms does not cover the other.
+      // One cluster's `confirm` does not apply to the other.
       const confirm = ["data-deleted", "registry-loss", "zookeeper-data-loss"];
       const later = await inProgram({ confirm }, { resources: both, next, isPreview: true });
       assert.equal(/Remove the cluster old[^]*will refuse/.test(later.log), isDeleted);
