@@ -2,6 +2,7 @@
 /// <reference path="./mesos-framework.d.ts" />
 "use strict";
 const { Scheduler, Mesos } = require("mesos-framework");
+const { splitEvents } = require("./split-events");
 
 const wanted = 3;
 const { MESOS_MATRIX_MASTER: master, MESOS_MATRIX_OUT: out = "." } = process.env;
@@ -38,6 +39,7 @@ function end(code, text) {
 }
 
 const finished = new Set();
+splitEvents(scheduler);
 scheduler.on("ready", () => scheduler.subscribe());
 scheduler.on("error", ({ message }) => end(1, message));
 scheduler.on("update", ({ status }) => {

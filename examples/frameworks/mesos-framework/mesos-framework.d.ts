@@ -23,6 +23,8 @@ declare module "mesos-framework" {
 
   export class Scheduler extends EventEmitter {
     constructor(options: SchedulerOptions);
+    /** The request that subscribed. Its response is the stream of events. */
+    httpRequest: { res: EventEmitter };
     subscribe(): void;
     teardown(): void;
   }

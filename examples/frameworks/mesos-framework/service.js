@@ -4,6 +4,7 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { Scheduler, Mesos } = require("mesos-framework");
+const { splitEvents } = require("./split-events");
 
 const wanted = 2;
 const { MESOS_MATRIX_MASTER: master = "", MESOS_MATRIX_OUT: out = "." } = process.env;
@@ -31,6 +32,7 @@ const scheduler = new Scheduler({
 });
 
 const running = new Set();
+splitEvents(scheduler);
 scheduler.on("ready", () => scheduler.subscribe());
 scheduler.on("error", (error) => console.log(error.message ?? error));
 scheduler.on("update", ({ status: { state, task_id: task } }) => {

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
 # Runs a service built on pymesos through every failure drill. Run in this folder: mesos-matrix run drills.yaml
+# It fails connection-cut, because the library has no heartbeat timeout.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: pymesos-drills

@@ -56,7 +56,13 @@ driver = MesosSchedulerDriver(service, info, os.environ["MESOS_MATRIX_ZK"], use_
 driver.start()
 drilled = os.path.join(os.environ["MESOS_MATRIX_OUT"], "drilled")
 while not os.path.exists(drilled) or list(service.tasks.values()) != ["TASK_RUNNING"] * WANTED:
-    time.sleep(0.2)
+    try:
+        time.sleep(0.2)
+    except RuntimeError:
+        # A master that is still starting answers 404. pymesos then gives up, and raises the error in this thread.
+        logging.exception("starting the driver again")
+        driver.stop(failover=True)
+        driver.start()
 driver.stop()
 driver.join()
 print("all tasks are running after the drill")
