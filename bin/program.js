@@ -1,13 +1,11 @@
 // @ts-check
 // Pulumi's entry point (`main` in Pulumi.yaml). Recompiles if needed, and runs index.ts.
 "use strict";
+require("../core/launch/require-node");
 const path = require("node:path");
 require("../core/launch/patches");
 const { ensureBuilt, CompileError } = require("../core/launch/build");
-const { nodeProblem } = require("../core/launch/node-version");
 
-const problem = nodeProblem(process.versions.node, "use bin/pulumi, or put a newer node first on PATH");
-if (problem !== undefined) throw new Error(problem);
 // Pulumi runs this program in bin/, but the stack configs are in the parent folder.
 process.chdir(path.join(__dirname, ".."));
 try {

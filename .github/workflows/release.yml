@@ -13,6 +13,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: .ci/pack-release "$GITHUB_REF_NAME"
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md ./*.tgz
         working-directory: .mesos-matrix/release

@@ -12,4 +12,6 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: npm test

@@ -27,6 +27,8 @@ jobs:
       - uses: actions/checkout@v7
         # The gate checks out earlier releases.
         with: { fetch-depth: 0, persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v7

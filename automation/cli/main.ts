@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import "./node-check";
+import "../../core/launch/require-node";
 import "../../core/system/patches";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
 import { withoutPassword } from "../../core/pulumi/backend-url";

@@ -7,13 +7,11 @@ import { pluginVersions } from "../../core/pulumi/plugins";
 import { blocker, good, warning, type DoctorFinding } from "./finding";
 import type { EngineSummary, Machine } from "./machine";
 import { podmanFindings } from "./podman";
-import { launchScript } from "../../core/system/launch";
+import { oldestPulumi } from "../../core/launch/layout";
 import { setUpCommand } from "../../core/system/set-up-command";
 import { count } from "../../core/base/text";
 
 const GIB = 2 ** 30;
-const { oldestNode } = launchScript("node-version");
-const { oldestPulumi } = launchScript("layout");
 const { gcp, tls, ...wantedPlugins } = pluginVersions;
 /** The plugins that only `target: gcp` needs. */
 const cloudPlugins: Readonly<Record<string, string>> = { gcp, tls };
@@ -21,7 +19,7 @@ const cloudPlugins: Readonly<Record<string, string>> = { gcp, tls };
 /** Checks a machine for problems. The findings are listed in the order in which a user would run into them. */
 export function judgeMachine(machine: Machine): DoctorFinding[] {
   return [
-    node(machine),
+    good("node", `Node ${machine.node}`),
     ...pulumi(machine),
     ...dockerFindings(machine),
     ...machine.disks.map(disk),
@@ -44,12 +42,6 @@ export function judgeMachine(machine: Machine): DoctorFinding[] {
           "apt-get install docker-compose-plugin",
         ),
   ];
-}
-
-function node({ node: version }: Machine): DoctorFinding {
-  if (Number.parseInt(version, 10) >= oldestNode) return good("node", `Node ${version}`);
-  const why = `mesos-matrix needs Node ${oldestNode} or newer`;
-  return blocker("node", `Node ${version} is too old`, why, setUpCommand());
 }
 
 function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): DoctorFinding[] {

@@ -1,4 +1,4 @@
-/** Types for the parts of node-zookeeper-client 1.1.3 that we use. The package does not ship any types. */
+/** Types for the parts of node-zookeeper-client 1.2.1 that we use. The package does not ship any types. */
 declare module "node-zookeeper-client" {
   type Failure = (Error & { readonly code?: number }) | null | undefined;
   export interface Stat {

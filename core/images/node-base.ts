@@ -1,20 +1,16 @@
-import { existsSync } from "node:fs";
 import { copyFile, readFile } from "node:fs/promises";
 import * as path from "node:path";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { referencesFor } from "../model/spec/image-references";
-import { launchScript } from "../system/launch";
 import { packageRoot } from "../system/paths";
 import { baseImage } from "./debian-base";
 import { buildOnce, buildReference, type BuildContext } from "./build/build-once";
 import { BuildError } from "./build/build-error";
 import { packageFunctions } from "./build/package-functions";
 import { findImage } from "./engine-images";
-import { withBuildLock } from "./one-builder";
 import { architectureOf, enginePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
 import { found, isFailed, lookUp, type FoundImage, type ImageOptions } from "./registry/look-up";
-import { onThisMachine } from "../system/machine-selection";
 
 const officialNode = "node:26-bookworm-slim";
 
@@ -37,20 +33,20 @@ export async function buildOnNode(image: NodeImage, options: ImageOptions): Prom
 }
 
 /**
- * Returns the id of an image with Node. For this machine's platform, that is Debian with our pinned Node from npm. For
- * another, or if that cannot be built, the official image is pulled.
+ * Returns the id of an image with Node. For this machine's platform, that is Debian with the Node that runs
+ * this process. For another, or if that cannot be built, the official image is pulled.
  */
 async function baseFor(image: NodeImage, options: ImageOptions): Promise<string> {
   const platform = options.platform ?? (await enginePlatform());
-  const node = pinnedBinary(architectureOf(platform).replace("amd64", "x64"));
-  if (node === undefined) return officialImage(image, platform, options);
-  const { version, fetchNode } = launchScript("pinned-node");
+  const isNative =
+    process.platform === "linux" && architectureOf(platform) === process.arch.replace("x64", "amd64");
+  if (!isNative) return officialImage(image, platform, options);
+  const Dockerfile = path.join(packageRoot, "images", "node", "Dockerfile");
   const context = {
     name: "node",
-    version,
-    files: { ...packageFunctions, Dockerfile: path.join(packageRoot, "images", "node", "Dockerfile"), node },
-    // The version stands for the binary, so that finding the image needs no download.
-    known: { node: version },
+    files: { ...packageFunctions, Dockerfile, node: process.execPath },
+    // Any supported Node will do, so an update of the user's Node changes no image.
+    known: { node: "26 or newer" },
     args: { BASE: await baseImage(options) },
     generate: addLibatomic,
   };
@@ -62,12 +58,10 @@ async function baseFor(image: NodeImage, options: ImageOptions): Promise<string>
     if (base?.platform === platform && (await isBuilt(onBase(image, base.id)))) return base.id;
   }
   try {
-    if (!existsSync(node))
-      await onThisMachine(() => withBuildLock("an image with Node", options, () => fetchNode(options)));
     return (await buildOnce(context, options)).id;
   } catch (error) {
     options.signal?.throwIfAborted();
-    if (existsSync(node) && !(error instanceof BuildError)) throw error;
+    if (!(error instanceof BuildError)) throw error;
     const message = errorMessage(error);
     options.onProgress(`${message.split("\n")[0]?.replace(/:$/, "") ?? ""}; trying ${officialNode}`);
     return officialImage(image, platform, options, message);
@@ -87,14 +81,6 @@ async function isBuilt(context: BuildContext): Promise<boolean> {
 
 function onBase({ name, folder, files }: NodeImage, base: string): BuildContext {
   return { name, files: { ...files, Dockerfile: path.join(folder, "Dockerfile") }, args: { BASE: base } };
-}
-
-/** Returns the path of a clone's Node, or else of the one in our cache, which may not have been fetched yet. */
-function pinnedBinary(cpu: string): string | undefined {
-  const installed = path.join(packageRoot, "node_modules", `node-linux-${cpu}`, "bin", "node");
-  if (existsSync(installed)) return installed;
-  const { canFetch, cachedNode } = launchScript("pinned-node");
-  return canFetch && cpu === process.arch ? cachedNode : undefined;
 }
 
 /** @param failure why our own image could not be built */

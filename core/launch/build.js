@@ -195,13 +195,16 @@ function forwardStoredPaths(root) {
   for (const [stored, source] of Object.entries(storedPaths)) {
     const file = path.join(root, "dist", `${stored}.js`);
     fs.mkdirSync(path.dirname(file), { recursive: true });
-    fs.writeFileSync(file, `require(${JSON.stringify(path.relative(path.dirname(stored), source))});\n`);
+    const modules = ["core/launch/require-node", source].map((one) =>
+      path.relative(path.dirname(stored), one),
+    );
+    fs.writeFileSync(file, modules.map((one) => `require(${JSON.stringify(one)});\n`).join(""));
   }
 }
 
 /** @param {string} root @param {string[]} args @param {number} timeout milliseconds */
 function node(root, args, timeout) {
-  const result = spawnSync(layout.nodeBinary(), args, {
+  const result = spawnSync(process.execPath, args, {
     cwd: root,
     encoding: "utf8",
     timeout,

@@ -2,6 +2,7 @@
 // The environment for our CLI and Pulumi. Variables that the user has set are left alone.
 // When run as a program, this file prints the variables for bin/pulumi to export.
 "use strict";
+require("./require-node");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
@@ -81,7 +82,7 @@ function markedAsOurs(variables) {
 }
 
 /**
- * Returns the variables for running Pulumi, including a PATH that has the right Node and Pulumi binaries.
+ * Returns the variables for running Pulumi, including a PATH that has the right Pulumi binary.
  * @returns {Record<string, string> | undefined}
  */
 function pulumiEnvironment() {
@@ -95,11 +96,8 @@ function pulumiEnvironment() {
   const found =
     fs.existsSync(first) &&
     fs.realpathSync(path.join(first, "pulumi")) === fs.realpathSync(path.join(bin, "pulumi"));
-  const ours = [path.join(root, "node_modules", ".bin"), ...(found && folders.includes(first) ? [] : [bin])];
-  return {
-    ...environment,
-    PATH: [...ours, ...folders.filter((folder) => !ours.includes(folder))].join(path.delimiter),
-  };
+  const ordered = found && folders.includes(first) ? folders : [bin, ...folders.filter((one) => one !== bin)];
+  return { ...environment, PATH: ordered.join(path.delimiter) };
 }
 
 /**

@@ -1,12 +1,13 @@
 // @ts-check
-// Paths and tool versions. This file must run on Node 20 without dependencies, because the setup script runs before
-// `npm ci`.
+// Paths and tool versions. This file has no dependencies, because the setup script runs before `npm ci`.
 "use strict";
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 
-const root = path.resolve(__dirname, "..", "..");
+const above = path.resolve(__dirname, "..", "..");
+/** The package's folder. The product imports the compiler's copy of this file, which is in dist/. */
+const root = above.endsWith("/dist") && !fs.existsSync(`${above}/package.json`) ? path.dirname(above) : above;
 const home = homeFolder();
 
 /** Returns the home directory. If the user has no passwd entry and HOME is unset, falls back to `/`, as Docker does. */
@@ -50,14 +51,6 @@ const versions = { pulumi: "3.280.0", docker: "5.2.0", command: "1.2.1" };
  */
 const oldestPulumi = "3.207.0";
 
-/**
- * The Node binary that runs mesos-matrix: the pinned npm package if it is installed, and otherwise the current binary.
- */
-const nodeBinary = () => {
-  const pinned = path.join(root, "node_modules", `node-linux-${process.arch}`, "bin", "node");
-  return fs.existsSync(pinned) ? pinned : process.execPath;
-};
-
 module.exports = {
   root,
   home,
@@ -68,5 +61,4 @@ module.exports = {
   ownPulumiHome,
   versions,
   oldestPulumi,
-  nodeBinary,
 };

@@ -56,6 +56,10 @@ async function installPackages() {
       timeout: 900,
     },
   );
+  // The stacks of a clone up to 0.5 store this path in their commands, and a plain `pulumi destroy` runs them unchanged.
+  const storedNode = path.join(layout.root, "node_modules", `node-linux-${process.arch}`, "bin", "node");
+  fs.mkdirSync(path.dirname(storedNode), { recursive: true });
+  fs.writeFileSync(storedNode, '#!/bin/sh\nexec node "$@"\n', { mode: 0o755 });
 }
 
 module.exports = { packagesPresent, installPackages };

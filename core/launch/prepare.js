@@ -1,6 +1,7 @@
 // @ts-check
 // npm runs this before it packs this repository, as it does for an installation from git.
 "use strict";
+require("./require-node");
 const { CompileError, ensureBuilt } = require("./build");
 
 try {

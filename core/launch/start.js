@@ -6,7 +6,6 @@ const path = require("node:path");
 const { enableCompileCache } = require("node:module");
 const { ensureBuilt, CompileError } = require("./build");
 const { markedAsOurs, toolchainEnvironment } = require("./environment");
-const { nodeProblem } = require("./node-version");
 
 /** Commands that do not need Pulumi, and so work before the setup script has run. */
 const withoutPulumi = [
@@ -57,15 +56,6 @@ function isMatrixFile(file) {
 
 /** @param {string} entry path below dist/ */
 function launch(entry) {
-  const problem = nodeProblem(
-    process.versions.node,
-    "run node packages/toolchain/setup.js, or put a newer node first on PATH",
-  );
-  if (problem !== undefined) {
-    console.error(problem);
-    process.exitCode = 3;
-    return;
-  }
   const prepared = toolchainEnvironment();
   if (prepared === undefined && needsPulumi(process.argv.slice(2))) {
     const setup = path.relative(".", path.join(__dirname, "..", "..", "packages", "toolchain", "setup.js"));

@@ -1,14 +1,13 @@
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
+import { decode, encode } from "dns-packet";
+import { orUndefined } from "../base/errors";
 import type { Route } from "../engine/http-get";
 import type { SendDatagram } from "../ssh/datagrams";
 
 /** How long to wait for a DNS response, in milliseconds. */
 const answerTimeout = 2000;
-
-const recordA = 1;
-const internet = 1;
-const rcodes: Readonly<Record<number, string>> = { 1: "FORMERR", 2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED" };
+const queryId = process.pid % 65_536;
 
 /** How to reach a DNS server: UDP to a local port, UDP through a tunnel, or TCP as a fallback. */
 export type DnsRoute =
@@ -18,15 +17,14 @@ export type DnsRoute =
 
 /** Counts the A records for a DNS name (RFC 1035). If there are none, rejects with an error that explains why. */
 export async function countAddresses(name: string, route: DnsRoute): Promise<number> {
-  const query = encodeQuery(name);
-  const answer = await answerTo(query, route);
-  if (answer.length < 12 || answer.readUInt16BE(0) !== query.readUInt16BE(0))
-    throw new Error("the answer does not come from a DNS server");
-  const rcode = answer.readUInt8(3) & 15;
-  if (rcode !== 0) throw new Error(`it answers ${rcodes[rcode] ?? `error ${rcode}`}`);
-  const count = answer.readUInt16BE(6);
-  if (count === 0) throw new Error("it answers without an address");
-  return count;
+  const bytes = await answerTo(encodeQuery(name), route);
+  const answer = orUndefined(() => decode(bytes));
+  if (answer?.id !== queryId) throw new Error("the answer does not come from a DNS server");
+  // The library's types omit `rcode`.
+  const { rcode, answers = [] } = answer as typeof answer & { readonly rcode: string };
+  if (rcode !== "NOERROR") throw new Error(`it answers ${rcode}`);
+  if (answers.length === 0) throw new Error("it answers without an address");
+  return answers.length;
 }
 
 /** Whether a DNS message is one of our queries. Unlike a resolver's, they do not ask for recursion. */
@@ -40,12 +38,7 @@ function answerTo(query: Buffer, route: DnsRoute): Promise<Buffer> {
 }
 
 function encodeQuery(name: string): Buffer {
-  const header = Buffer.alloc(12);
-  header.writeUInt16BE(process.pid % 65_536, 0);
-  header.writeUInt16BE(1, 4);
-  const labels = name.split(".").flatMap((label) => [Buffer.from([label.length]), Buffer.from(label)]);
-  const question = Buffer.from([0, 0, recordA, 0, internet]);
-  return Buffer.concat([header, ...labels, question]);
+  return encode({ type: "query", id: queryId, questions: [{ type: "A", name }] });
 }
 
 function overUdp(query: Buffer, port: number): Promise<Buffer> {

@@ -3,7 +3,8 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { backendVariables } from "../engine/pulumi-cli";
 import { ownVariables } from "../system/child-process";
-import { launchScript } from "../system/launch";
+import { backendUrl, folderOf } from "../launch/backend";
+import { accountHome, loginFolder } from "../launch/login";
 import { stateDir } from "../system/paths";
 import { withoutPassword } from "./backend-url";
 import { isService } from "./stack-name";
@@ -21,7 +22,7 @@ const privateSettings = Object.fromEntries(
 
 /** Our own backend, in the state folder. */
 export function localBackend(): string {
-  return launchScript("backend").backendUrl(path.join(stateDir(), "pulumi"));
+  return backendUrl(path.join(stateDir(), "pulumi"));
 }
 
 /** The backend of `--backend` or PULUMI_BACKEND_URL, unless we set that variable as a default. */
@@ -31,7 +32,7 @@ export function requestedBackend(): string | undefined {
   // A folder in the user's project. Any other relative path starts at the stack's folder, as in earlier releases.
   if (!/^file:\/\/(?![/~])/.test(url) || url.includes("..")) return url;
   const absolute = absoluteBackend(url, process.cwd());
-  return existsSync(path.join(launchScript("backend").folderOf(absolute) ?? "", ".pulumi")) ? absolute : url;
+  return existsSync(path.join(folderOf(absolute) ?? "", ".pulumi")) ? absolute : url;
 }
 
 /** The backend in which a new cluster's stack is created. */
@@ -47,16 +48,13 @@ export function isPrivate(url: string): boolean {
 export function absoluteBackend(url: string, base: string): string {
   const [, folder, query = ""] = /^file:\/\/(?!\/)([^?]*)(.*)$/.exec(url) ?? [];
   if (folder === undefined) return url;
-  const start = (folder.startsWith("~") ? launchScript("login").accountHome() : base).replaceAll(
-    /[%#?]/g,
-    encodeURIComponent,
-  );
+  const start = (folder.startsWith("~") ? accountHome() : base).replaceAll(/[%#?]/g, encodeURIComponent);
   return `file://${path.join(start, folder.replace(/^~/, ""))}${query}`;
 }
 
 export function isSameBackend(one: string, other: string): boolean {
   const normalized = (url: string): string => {
-    const folder = launchScript("backend").folderOf(url);
+    const folder = folderOf(url);
     return folder === undefined ? withoutPassword(url) : path.resolve(folder);
   };
   return normalized(one) === normalized(other);
@@ -81,7 +79,7 @@ export function backendText(url: string): string {
 
 /** The variables that lead Pulumi to a backend. */
 export function variablesFor(url: string): Record<string, string> {
-  const login = isService(url) ? { PULUMI_CREDENTIALS_PATH: launchScript("login").loginFolder() } : {};
+  const login = isService(url) ? { PULUMI_CREDENTIALS_PATH: loginFolder() } : {};
   return { PULUMI_BACKEND_URL: url, ...login, ...(isPrivate(url) && privateSettings) };
 }
 

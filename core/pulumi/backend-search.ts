@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import type * as Yaml from "yaml";
-import { launchScript } from "../system/launch";
+import { loginFolder, mayBeLoggedIn } from "../launch/login";
 import {
   absoluteBackend,
   backendAt,
@@ -82,7 +82,6 @@ export async function backendWithPassword(pointer: string): Promise<string> {
 export async function usersBackend(
   project: PulumiProject | undefined,
 ): Promise<string | Unknown | undefined> {
-  const { loginFolder, mayBeLoggedIn } = launchScript("login");
   if (project?.backend === undefined && !mayBeLoggedIn()) return undefined;
   const folder = project?.folder ?? process.cwd();
   const env = {

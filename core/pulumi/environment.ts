@@ -1,6 +1,8 @@
 import { environment, setOwnVariables } from "../system/own-environment";
 import { PreconditionError } from "../base/errors";
-import { launchScript } from "../system/launch";
+import { environmentOf, markedAsOurs } from "../launch/environment";
+import { readDecision } from "../launch/chosen-tools";
+import { prepareState as createState } from "../launch/secrets";
 import { ownVariables } from "../system/child-process";
 
 /**
@@ -10,8 +12,7 @@ import { ownVariables } from "../system/child-process";
  */
 export function missingVariables(): Record<string, string> {
   if (process.env[ownVariables] !== undefined) return {};
-  const { environmentOf, markedAsOurs } = launchScript("environment");
-  return markedAsOurs(environmentOf(launchScript("chosen-tools").readDecision()));
+  return markedAsOurs(environmentOf(readDecision()));
 }
 
 /** Gives the missing variables to the programs that we start, except test commands. It leaves `process.env` alone. */
@@ -25,7 +26,7 @@ export function setPulumiEnvironment(): void {
  */
 export function prepareState(): void {
   try {
-    launchScript("secrets").prepareState(environment(), (line) => process.stderr.write(`${line}\n`));
+    createState(environment(), (line) => process.stderr.write(`${line}\n`));
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "Precondition") throw error;
     throw new PreconditionError(error.message, { cause: error });

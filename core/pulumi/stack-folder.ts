@@ -7,7 +7,7 @@ import { helperVariables } from "../system/helper-command";
 import { pulumiProgram } from "../engine/pulumi-cli";
 import { shellWord } from "../base/shell";
 import { unlessDiskFull } from "../system/full-disk";
-import { launchScript } from "../system/launch";
+import { accountHome } from "../launch/login";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
 import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-choice";
@@ -120,7 +120,7 @@ export function removeStackFolder(name: string): void {
 function deleteSelection(folder: string): void {
   if (!existsSync(folder)) return;
   const { PULUMI_HOME = "" } = environment();
-  const home = PULUMI_HOME === "" ? path.join(launchScript("login").accountHome(), ".pulumi") : PULUMI_HOME;
+  const home = PULUMI_HOME === "" ? path.join(accountHome(), ".pulumi") : PULUMI_HOME;
   const hash = createHash("sha1")
     .update(path.join(realpathSync(folder), "Pulumi.yaml"))
     .digest("hex");

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { LockHolder, StackLock } from "./lock-decision";
-import { launchScript } from "../system/launch";
+import { folderOf } from "../launch/backend";
 import { project, type StackState } from "./state";
 import { namesIn, entryPaths } from "../system/try-read";
 
@@ -19,7 +19,7 @@ export class StateFiles {
 
   /** Returns undefined if the backend is not a local folder. */
   static of(url: string, stack: string, inProject = project): StateFiles | undefined {
-    const folder = launchScript("backend").folderOf(url);
+    const folder = folderOf(url);
     return folder === undefined ? undefined : new StateFiles(path.join(folder, ".pulumi"), stack, inProject);
   }
 

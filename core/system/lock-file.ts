@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import * as os from "node:os";
 import { PreconditionError } from "../base/errors";
 import { unlessDiskFull } from "./full-disk";
-import { launchScript } from "./launch";
+import { lockText, tryLock } from "../launch/lock";
 import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name";
 import { parseJson } from "../base/json";
 
@@ -34,8 +34,6 @@ export class LockedError extends Error {
     super(holderText(holder, file));
   }
 }
-
-const { tryLock, lockText } = launchScript("lock");
 
 const unreleased = new Set<LockFileHolder>();
 

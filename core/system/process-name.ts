@@ -1,9 +1,9 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import * as os from "node:os";
 import { orUndefined } from "../base/errors";
-import { launchScript } from "./launch";
+import { processExists } from "../launch/lock";
 
-export const { processExists } = launchScript("lock");
+export { processExists };
 
 /**
  * Returns a unique id for this process, in the form `<pid>.<start>@<place>`. A pid alone is not enough, because

@@ -1,9 +1,10 @@
 // @ts-check
-// Carries the set-up and the built images from one CI job to the next. Runs on plain Node 20, before `npm ci`.
+// Carries the set-up and the built images from one CI job to the next. Runs before `npm ci`.
 // Usage: node packages/toolchain/cache.js restore FOLDER   before the set-up
 //        node packages/toolchain/cache.js save FOLDER      after the run
 // A job does not need its cache, so the exit code is 0 unless the arguments are wrong.
 "use strict";
+require("../../core/launch/require-node");
 const fs = require("node:fs");
 const path = require("node:path");
 const { isBuilt, markBuilt } = require("../../core/launch/build");

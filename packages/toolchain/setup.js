@@ -1,16 +1,15 @@
 // @ts-check
-// Installs any missing prerequisites of mesos-matrix. Runs on plain Node 20, before `npm ci`.
+// Installs any missing prerequisites of mesos-matrix. Runs before `npm ci`.
 // Usage: node packages/toolchain/setup.js [--only STEP,STEP] [--tests] [--full-pulumi] [--pinned-pulumi]
 // Exit codes: 0 ready, 1 failed, 2 usage, 3 the user must act
 "use strict";
+require("../../core/launch/require-node");
 const fs = require("node:fs");
 const timers = require("node:timers");
 const { parseArgs } = require("node:util");
 const { versions, oldestPulumi } = require("../../core/launch/layout");
-const { nodeProblem } = require("../../core/launch/node-version");
 const { Precondition } = require("../../core/launch/precondition");
 const { packagesPresent, installPackages } = require("../../core/launch/packages");
-const { nodeRuns, provideNodeLibrary } = require("./set-up/node-library");
 const { proxyVariables } = require("./set-up/proxy");
 const { isRoot } = require("./set-up/debian");
 const { engineVersion, startEngine } = require("./set-up/engine");
@@ -56,12 +55,9 @@ const pinnedPulumi = process.argv.includes("--pinned-pulumi");
 const steps = [
   {
     name: "packages",
-    why: "downloads npm packages, Node 26 among them: one to three minutes",
-    present: async () => packagesPresent() && (await nodeRuns()),
-    provide: async () => {
-      if (!packagesPresent()) await installPackages();
-      await provideNodeLibrary();
-    },
+    why: "downloads npm packages: one to three minutes",
+    present: packagesPresent,
+    provide: installPackages,
   },
   {
     name: "engine",
@@ -280,15 +276,6 @@ async function main(args) {
   if (mistake !== undefined) {
     console.error(`set-up: ${mistake}`);
     return 2;
-  }
-  // Our own Node comes from npm, which has it only for Linux.
-  const oldNode =
-    process.platform === "linux"
-      ? undefined
-      : nodeProblem(process.versions.node, "install a newer Node, put it first on PATH, and run this again");
-  if (oldNode !== undefined) {
-    console.error(`set-up: ${oldNode}`);
-    return 3;
   }
   Object.assign(process.env, proxyVariables(process.env));
   const labWorks = isRoot() && process.platform === "linux";

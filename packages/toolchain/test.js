@@ -2,9 +2,9 @@
 // The test runner behind `npm test` and its sibling scripts; test-runner/request.js has the usage. It sets up what the chosen
 // suites need, and runs them in parallel where possible.
 "use strict";
+require("../../core/launch/require-node");
 const { setMaxListeners } = require("node:events");
 const path = require("node:path");
-const { nodeBinary } = require("../../core/launch/layout");
 const { packagesPresent } = require("../../core/launch/packages");
 const { run } = require("../../core/launch/run");
 const { mostProcesses } = require("./test-runner/clusters");
@@ -104,7 +104,7 @@ async function runSuites({ choices, grep, args, repeat }, signal) {
     return true;
   };
   try {
-    const compile = check(sandbox, "compile", [nodeBinary(), path.join(__dirname, "compile.js")]);
+    const compile = check(sandbox, "compile", [process.execPath, path.join(__dirname, "compile.js")]);
     if (hasFailed("types", await compile.work())) return { results };
     const [isSetUp] = await Promise.all([setUpAndRunEarly(), runAll(jobs.filter((job) => !needsSetUp(job)))]);
     if (!isSetUp) return { results };

@@ -127,7 +127,9 @@ describe("mesos-matrix preview", function () {
     scratch.git("add", "cluster.yaml");
     scratch.git("commit", "--quiet", "-m", "first");
     write(agents("`|<b>@someone"));
-    const nowhere = { env: { DOCKER_HOST: "tcp://127.0.0.1:9", PATH: "/usr/bin:/bin" } };
+    const nowhere = {
+      env: { DOCKER_HOST: "tcp://127.0.0.1:9", PATH: "/usr/bin:/bin", MESOS_MATRIX_NODE: process.execPath },
+    };
     const { code, stdout, stderr } = await cli(
       ["preview", file, "--against", "HEAD", "--format", "markdown", "--detailed-exitcode"],
       nowhere,

@@ -31,7 +31,7 @@ const objectsOf = (name: string): Promise<string[]> => labelled(`mesos-matrix.cl
 function runScript(project: Scratch, code: string): Running {
   mkdirSync(project.at("node_modules"));
   symlinkSync(root, project.at("node_modules", "mesos-matrix"));
-  return start(["node_modules/.bin/node", project.file("script.mjs", code)], { cwd: project.path });
+  return start([process.execPath, project.file("script.mjs", code)], { cwd: project.path });
 }
 
 async function stateOf(address = ""): Promise<{ pid: string; activated_slaves: number }> {
@@ -149,10 +149,9 @@ describe("startCluster", () => {
       `kept ${JSON.stringify(cluster.env)}\nAuthorization: Basic ${basic}\n${acls}\n${key}`,
     );
     writeFileSync(path.join(out, "test.bin"), Buffer.of(0, 255, 10));
-    const framework = await start(
-      ["node_modules/.bin/node", path.join(root, "examples/node-framework/main.js")],
-      { env: cluster.env },
-    ).ended;
+    const framework = await start([process.execPath, path.join(root, "examples/node-framework/main.js")], {
+      env: cluster.env,
+    }).ended;
     assert.equal(framework.code, 0, framework.stderr);
 
     const parent = project.at("evidence");

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { launchScript } from "../../core/system/launch";
+import { backendUrl } from "../../core/launch/backend";
 import { type Folder, root } from "./harness";
 import { withEnv } from "./with-env";
 
@@ -25,5 +25,5 @@ export function withOwnState(scratch: Folder): Disposable {
   const state = scratch.at("state");
   const backend = path.join(state, "mesos-matrix", "pulumi");
   mkdirSync(backend, { recursive: true });
-  return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: launchScript("backend").backendUrl(backend) });
+  return withEnv({ XDG_STATE_HOME: state, PULUMI_BACKEND_URL: backendUrl(backend) });
 }

@@ -25,7 +25,11 @@ const installScript = `
  * A preload script that disables direct downloads, so that the installer cannot reach the real server even if
  * it ignores the proxy.
  */
-const noDirectFetch = 'globalThis.fetch = () => Promise.reject(new Error("fetch ignored the proxy"));';
+const noDirectFetch = `
+  const dns = require("node:dns");
+  const { lookup } = dns;
+  dns.lookup = (host, options, done) =>
+    host === "${server}" ? done(new Error("fetch ignored the proxy")) : lookup(host, options, done);`;
 
 describe("the setup script behind a proxy", () => {
   it("downloads Pulumi through the proxy with the real npm installer", async () => {
@@ -64,7 +68,7 @@ describe("the setup script behind a proxy", () => {
       HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
       ...{ https_proxy: "", no_proxy: "", NO_PROXY: new URL(registry).hostname },
       NODE_OPTIONS: `--require ${scratch.file("no-fetch.js", noDirectFetch)}`,
-      ...{ CURL_CA_BUNDLE: cert, PLUGINS: JSON.stringify(plugins) },
+      ...{ SSL_CERT_FILE: cert, PLUGINS: JSON.stringify(plugins) },
     });
     assert.equal(code, 0, stderr);
     assert.deepEqual(tunnels, [`${server}:443`]);

@@ -11,7 +11,7 @@ describe("the test runner", () => {
     const files = globSync("test/{e2e,integration,release}/**/*.test.ts", { cwd: root }).map(
       (file) => `dist/${file.replace(/ts$/, "js")}`,
     );
-    const mocha = ["node_modules/.bin/node", "node_modules/mocha/bin/mocha.js", "--grep", "^$"];
+    const mocha = [process.execPath, "node_modules/mocha/bin/mocha.js", "--grep", "^$"];
     const stdout = await succeeds(start([...mocha, ...files]).ended);
     assert.match(stdout, /\b0 passing/);
   });
@@ -23,7 +23,7 @@ describe("the test runner", () => {
     it(`stops its tests and removes only their clusters on ${signal}${tag}`, async () => {
       using scratch = new Scratch();
       const other = uniqueName("bystander");
-      const argv = ["node_modules/.bin/node", "packages/toolchain/test.js", "test", file, "--grep", title];
+      const argv = [process.execPath, "packages/toolchain/test.js", "test", file, "--grep", title];
       // Without the variable, this runner does not join the run that it is part of.
       const runner = start(argv, { env: { MM_TEST_RUN: "", TMPDIR: scratch.path } });
       await docker(["volume", "create", "--label", `mesos-matrix.cluster=${other}`, other]);

@@ -10,8 +10,8 @@ import { run } from "./run";
 
 const packages = "/opt/node_modules";
 
-/** A shell prefix that changes to the copied project and adds its tools to the PATH. */
-export const inProject = "cd project && PATH=$PWD/node_modules/.bin:$PATH &&";
+/** A shell prefix that changes to the copied project and adds its Node to the PATH. */
+export const inProject = "cd project && PATH=$PWD/tools:$PATH &&";
 
 /**
  * Boots an emulated developer machine with a copy of the compiled project. node_modules is mounted read-only,
@@ -83,6 +83,7 @@ async function startWith(release: Release, fill: (project: string) => void): Pro
   const machine = await CurrentMachine.start(release, { [packages]: path.join(packageRoot, "node_modules") });
   try {
     fill(machine.file("project"));
+    cpSync(process.execPath, machine.file("project/tools/node"));
     await machine.handOver();
     await machine.must(`${inProject} node packages/toolchain/setup.js --only pulumi,state,base-image`);
     return machine;

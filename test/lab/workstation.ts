@@ -121,15 +121,8 @@ export class Workstation {
   #install(): void {
     const unpublished = ["test", "packages", "bench"].map((name) => path.join(root, "dist", name));
     const filter = (file: string): boolean =>
-      !unpublished.includes(file) && !/\.(?:js\.map|d\.ts)$|\/node-linux-/.test(file);
-    for (const part of [
-      "package.json",
-      "bin/mesos-matrix",
-      "core/hosts/scripts",
-      "dist",
-      "images",
-      "core/launch",
-    ])
+      !unpublished.includes(file) && !/\.(?:js\.map|d\.ts)$/.test(file);
+    for (const part of ["package.json", "bin/mesos-matrix", "core/hosts/scripts", "dist", "images"])
       cpSync(path.join(root, part), path.join(this.#package, part), { recursive: true, filter });
     const { dependencies } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as {
       dependencies: object;

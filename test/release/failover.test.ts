@@ -51,7 +51,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
       '[ "$1" = 600 ] || exec /bin/sleep "$@"',
       "until [ -e /tmp/wake ]; do /bin/sleep 0.2; done",
     );
-    const framework = start(["node_modules/.bin/node", "examples/node-framework/main.js", "3", "600"], {
+    const framework = start([process.execPath, "examples/node-framework/main.js", "3", "600"], {
       env,
     });
     const output: string[] = [];
@@ -88,7 +88,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
   it("is unaffected by the loss of one ZooKeeper server", async () => {
     const before = await eventually("leading master with all agents", 40, () => leadingState(masters));
     await docker(["kill", `${name}-zookeeper-2`]);
-    const { code, stdout } = await start(["node_modules/.bin/node", "examples/node-framework/main.js"], {
+    const { code, stdout } = await start([process.execPath, "examples/node-framework/main.js"], {
       env: await environment(name),
     }).ended;
     assert.equal(code, 0, stdout);

@@ -1,4 +1,4 @@
-import { SaxesParser } from "saxes";
+import { SAXParser } from "sax";
 import { decoded, legalPieces } from "./junit-text";
 
 /** Real files nest a few levels, plus one for each nested group of tests. */
@@ -23,11 +23,12 @@ export function parseJunit(bytes: Uint8Array): XmlElement {
   const open: XmlElement[] = [];
   let root: XmlElement | undefined;
   let elements = 0;
-  const parser = new SaxesParser<{ xmlns: false }>({ xmlns: false });
-  parser.on("error", (error) => {
-    throw new Error(`is not well-formed XML (${error.message})`);
-  });
-  parser.on("opentag", ({ name, attributes }) => {
+  // An attribute can hold a whole stack trace.
+  const parser = new SAXParser(true, { strictEntities: true, maxBufferLength: Infinity });
+  parser.onerror = ({ message }) => {
+    throw new Error(`is not well-formed XML (line ${parser.line + 1}: ${message.split("\n")[0]})`);
+  };
+  parser.onopentag = ({ name, attributes }) => {
     if (root === undefined && name !== "testsuites" && name !== "testsuite")
       throw new Error(`is not a JUnit file: its root is ${name}, not testsuites or testsuite`);
     if (open.length === maxDepth) throw new Error(`is nested more than ${maxDepth} elements deep`);
@@ -36,15 +37,15 @@ export function parseJunit(bytes: Uint8Array): XmlElement {
     root ??= element;
     open.at(-1)?.children.push(element);
     open.push(element);
-  });
+  };
   const addText = (piece: string): void => {
     const element = open.at(-1);
     if (element !== undefined) element.text += piece;
   };
-  parser.on("text", addText);
-  parser.on("cdata", addText);
-  parser.on("comment", (comment) => void open.at(-1)?.comments.push(comment));
-  parser.on("closetag", () => void open.pop());
+  parser.ontext = addText;
+  parser.oncdata = addText;
+  parser.oncomment = (comment) => void open.at(-1)?.comments.push(comment);
+  parser.onclosetag = () => void open.pop();
   const xml = decoded(bytes).trimStart();
   for (const piece of legalPieces(xml)) parser.write(piece);
   if (xml !== "") parser.close();

@@ -1,5 +1,5 @@
 // @ts-check
-// The steps of action.yml, in their order. Runs on plain Node 20, before `npm ci`.
+// The steps of action.yml, in their order. Runs before `npm ci`.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
@@ -35,8 +35,14 @@ const cache = path.join(temp, "cache");
 const upload = path.join(temp, "upload");
 
 const cancellation = new AbortController();
-/** The job's own time limit applies, which is at most five days. */
-const programOptions = { tee: true, timeout: 5 * 24 * 3600, signal: cancellation.signal };
+const programOptions = {
+  tee: true,
+  // The job's own time limit applies, which is at most five days.
+  timeout: 5 * 24 * 3600,
+  signal: cancellation.signal,
+  // The user's test keeps the Node on PATH.
+  env: { MESOS_MATRIX_NODE: process.execPath },
+};
 
 function planStep() {
   const { use: lastUse = 0, previews = [] } = fs.existsSync(stateFile) ? readState() : {};

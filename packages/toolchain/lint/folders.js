@@ -43,6 +43,7 @@ const folders = {
     changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
     existing/recovered-plan losses/consent losses/deletions losses/findings losses/impacts losses/live-apps
     losses/nodes losses/text losses/unseen request rows/edits/values rows/harm rows/rows rows/text work-dirs`,
+  "core/launch": open,
   "core/system": open,
   "core/engine": open,
   "core/ssh": `closed-ports control datagrams forwarding helpers host-error link login own-address script-main

@@ -2,7 +2,6 @@
 "use strict";
 const { fork } = require("node:child_process");
 const path = require("node:path");
-const { nodeBinary } = require("../../../core/launch/layout");
 
 /** @typedef {import("./worker").Outcome} Outcome */
 
@@ -26,7 +25,7 @@ class Tester {
     if (++this.#runs % runsPerWorker === 0) this.stop();
     if (this.#worker?.connected !== true) {
       this.stop();
-      this.#worker = fork(path.join(__dirname, "worker.js"), { execPath: nodeBinary(), stdio: "ignore" });
+      this.#worker = fork(path.join(__dirname, "worker.js"), { stdio: "ignore" });
       this.#worker.send({ compiled: this.#compiled });
       // Loading the packages takes seconds, which must not count against a mutant's time.
       await this.#send({ file: request.file, titles: [], reload: [] }, 600);

@@ -12,7 +12,7 @@ const { Precondition } = require("../../../core/launch/precondition");
 
 /**
  * The Debian packages for emulated test hosts. One list imitates a typical rented server, and the other adds Docker.
- * libatomic1 is for our Node, which some tests run there.
+ * libatomic1 is for this machine's Node, which some tests run there.
  */
 const packages = {
   system: ["openssh-server", "iproute2", "procps", "ca-certificates", "tcsh", "libatomic1"],

@@ -4,7 +4,7 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-const { cacheDir, nodeBinary } = require("../../../core/launch/layout");
+const { cacheDir } = require("../../../core/launch/layout");
 const { must } = require("../../../core/launch/run");
 const debian = require("../set-up/debian");
 const { installInto, requireRoot, serverPackages } = require("./lab-base");
@@ -28,7 +28,7 @@ const recipes = {
   stable: { suite: "trixie", packages: [...serverPackages, ...docker] },
   testing: {
     suite: "testing",
-    packages: [...serverPackages, ...docker, "nodejs", "git", "gpg", "gpg-agent", "tinyproxy-bin"],
+    packages: [...serverPackages, ...docker, "git", "gpg", "gpg-agent", "tinyproxy-bin"],
     npm: "npm@latest",
     // The week number is part of the cache key, so that the cached copy is at most a week old.
     week: Math.floor(Date.now() / week),
@@ -60,10 +60,9 @@ async function provideCurrentSystem(release, onProgress) {
     await debian.bootstrap(suite, draft);
     await installInto(draft, packages);
     if (npm !== undefined) {
-      // Use the project's Node, because the newest npm cannot be installed with Node 20.
-      const env = { PATH: `${path.dirname(nodeBinary())}${path.delimiter}${process.env.PATH}` };
+      // Debian's own Node may be too old.
+      fs.copyFileSync(process.execPath, path.join(draft, "usr/local/bin/node"));
       await must(["npm", "install", "--global", "--prefix", path.join(draft, "usr/local"), npm], {
-        env,
         timeout: 300,
       });
     }

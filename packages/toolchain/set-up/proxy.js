@@ -1,7 +1,6 @@
 // @ts-check
 // Makes the setup script's downloads work behind a proxy.
 "use strict";
-const path = require("node:path");
 
 /** Maps each proxy variable to the variables that `npm start` sets from the equivalent .npmrc setting. */
 const fromNpm = {
@@ -25,16 +24,4 @@ function proxyVariables(env) {
   return Object.fromEntries(entries);
 }
 
-/**
- * Returns the variables that make a Node program's `fetch` use the proxy. NODE_USE_ENV_PROXY can replace this once the
- * setup script no longer has to support Node 20.
- * @param {NodeJS.ProcessEnv} env
- * @returns {Record<string, string>}
- */
-function fetchThroughProxy(env) {
-  if (!env.https_proxy && !env.HTTPS_PROXY) return {};
-  const preload = JSON.stringify(path.join(__dirname, "fetch-with-curl.js"));
-  return { NODE_OPTIONS: `${env.NODE_OPTIONS ?? ""} --require ${preload}`.trim() };
-}
-
-module.exports = { proxyVariables, fetchThroughProxy };
+module.exports = { proxyVariables };

@@ -13,7 +13,6 @@ const { binaries } = require("../pulumi-builds/binaries");
 const { Precondition } = require("../../../core/launch/precondition");
 const { readDecision, writeDecision } = require("../../../core/launch/chosen-tools");
 const { errorLines, requireGo } = require("./download-failure");
-const { fetchThroughProxy } = require("./proxy");
 const { providePlugins, ownPluginsPresent } = require("./plugins");
 
 const downloadedRoot = (/** @type {string} */ version) => path.join(ownPulumiHome, "versions", version);
@@ -181,7 +180,9 @@ async function fetchByNpm(version) {
     PULUMI_HOME: ownPulumiHome,
     PULUMI_VERSION: version,
     PULUMI_SKIP_UPDATE_CHECK: "true",
-    ...fetchThroughProxy(process.env),
+    // The installer uses `fetch`, which otherwise ignores the proxy and the system's certificates.
+    NODE_USE_ENV_PROXY: "1",
+    NODE_USE_SYSTEM_CA: "1",
   };
   const command = ["npm", "exec", "--yes", `--package=${installer}`, "--", "pulumi", "version"];
   const ended = await run(command, { env, timeout: 600 });

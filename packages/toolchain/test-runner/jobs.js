@@ -4,7 +4,7 @@
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { root, nodeBinary } = require("../../../core/launch/layout");
+const { root } = require("../../../core/launch/layout");
 const { goSettings } = require("../pulumi-builds/go-build");
 const { writeOverlay } = require("../pulumi-builds/overlay");
 const { countsIn } = require("./counts");
@@ -39,7 +39,7 @@ const titlesWith = { none: "^(?!.* @(long|soak))", "@long": "^(?!.* @soak).* @lo
 const leanNode = ["--no-turbofan", "--single-threaded-gc", "--max-semi-space-size=16"];
 
 /** The command that runs a program from node_modules. @param {string} name @param {string[]} args */
-const tool = (name, ...args) => [nodeBinary(), path.join(root, "node_modules", name), ...args];
+const tool = (name, ...args) => [process.execPath, path.join(root, "node_modules", name), ...args];
 
 /**
  * A command that counts as one test.

@@ -8,7 +8,7 @@ const path = require("node:path");
 const { setTimeout: pause } = require("node:timers/promises");
 const { backendUrl } = require("../../../core/launch/backend");
 const { pulumiEnvironment } = require("../../../core/launch/environment");
-const { root, nodeBinary } = require("../../../core/launch/layout");
+const { root } = require("../../../core/launch/layout");
 const { run } = require("../../../core/launch/run");
 const { isolatedEnvironment } = require("./isolation");
 
@@ -65,14 +65,11 @@ function newFolder() {
   return folder;
 }
 
-const searchPath = () => [path.dirname(nodeBinary()), process.env.PATH].join(path.delimiter);
-
 /** @param {string} folder */
-const isolated = (folder) => ({ ...isolatedEnvironment(folder, searchPath()), [marker]: folder });
+const isolated = (folder) => ({ ...isolatedEnvironment(folder, process.env.PATH ?? ""), [marker]: folder });
 
 /** Pulumi's variables are read for each command, because the set-up may finish during the run. @param {string} folder */
 const environment = (folder) => ({
-  PATH: searchPath(),
   ...pulumiEnvironment(),
   XDG_STATE_HOME: path.join(folder, "state"),
   PULUMI_BACKEND_URL: backendUrl(backendIn(folder)),
@@ -82,7 +79,7 @@ const environment = (folder) => ({
 /** @param {string} folder @param {boolean} usedDocker @returns {Promise<boolean>} whether everything was removed */
 async function close(folder, usedDocker) {
   await killProcesses(`${marker}=${folder}`);
-  const cleanUp = [nodeBinary(), "dist/test/helpers/clean-up.js"];
+  const cleanUp = [process.execPath, "dist/test/helpers/clean-up.js"];
   // The signal never aborts. It puts the command in its own process group, out of reach of a second Ctrl-C.
   const { signal } = new AbortController();
   const options = { cwd: root, env: environment(folder), tee: true, timeout: 600, signal };

@@ -6,7 +6,7 @@ const { execFileSync } = require("node:child_process");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { root, nodeBinary } = require("../../../core/launch/layout");
+const { root } = require("../../../core/launch/layout");
 const { run, must } = require("../../../core/launch/run");
 const { countsIn } = require("../../../packages/toolchain/test-runner/counts");
 
@@ -76,7 +76,7 @@ async function compileFaults(copy, faults) {
   const results = new Map();
   const read = (/** @type {string} */ file) =>
     fs.existsSync(path.join(copy, file)) ? fs.readFileSync(path.join(copy, file), "utf8") : "";
-  const compile = [nodeBinary(), "packages/toolchain/compile.js"];
+  const compile = [process.execPath, "packages/toolchain/compile.js"];
   const options = { cwd: copy, timeout: 900 };
 
   /** @param {Fault[]} batch at most one fault for each file */
@@ -144,7 +144,7 @@ function overwrite(file, text) {
 async function test(copy, faults, env = {}) {
   const files = [...new Set(faults.map(({ noticedBy }) => noticedBy))];
   const grep = faults[0]?.grep;
-  const argv = [nodeBinary(), "packages/toolchain/test.js", "test", ...files];
+  const argv = [process.execPath, "packages/toolchain/test.js", "test", ...files];
   // Only the tests that CI runs may catch a fault.
   const filter = grep === undefined ? [] : ["--grep", `^(?!.* @(long|soak)).*(${grep})`];
   // The runner resolves paths from INIT_CWD, which npm has set to the original tree.

@@ -129,7 +129,7 @@ describe("the GitHub Action on Google Cloud", () => {
       RUNNER_TEMP: user.folder,
     };
     const step = (name: string): Running =>
-      user.start(["node_modules/.bin/node", path.join(root, "packages/toolchain/action/main.js"), name], {
+      user.start([process.execPath, path.join(root, "packages/toolchain/action/main.js"), name], {
         env,
         cwd: user.folder,
       });

@@ -10,6 +10,7 @@ import { copyPulumi } from "../../lab/pulumi-copy";
 const repositories = [
   "someone/mesos-matrix@main",
   "actions/cache@v6",
+  "actions/setup-node@v7",
   "actions/upload-artifact@v7",
   "actions/download-artifact@v8",
 ];
@@ -42,7 +43,13 @@ export class Act implements Disposable {
     for (const file of execFileSync("git", listing, { cwd: root, encoding: "utf8" }).split("\0"))
       if (file !== "" && existsSync(path.join(root, file)))
         cpSync(path.join(root, file), this.#path("someone/mesos-matrix", file));
-    for (const name of ["cache/restore", "cache/save", "upload-artifact", "download-artifact"]) {
+    for (const name of [
+      "cache/restore",
+      "cache/save",
+      "upload-artifact",
+      "download-artifact",
+      "setup-node",
+    ]) {
       cpSync(path.join(root, "test/soak/install/stand-in-action.js"), this.#path("actions", name, "main.js"));
       const inputs = { role: { default: path.basename(name) } };
       this.#scratch.file(
@@ -118,7 +125,7 @@ export class Act implements Disposable {
   }
 }
 
-/** Lists PATH without the Node and the Pulumi that the set-up of this clone has added. */
+/** Lists PATH without the Pulumi that the set-up of this clone has added. */
 function systemFolders(): string[] {
   return (process.env.PATH ?? "")
     .split(path.delimiter)

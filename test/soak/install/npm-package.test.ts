@@ -8,11 +8,12 @@ import { clusterText, labelled, root, uniqueName } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { installTools, nodePackage, pack } from "./packages";
 
-/** Installs a Node beside the project, and returns an environment in which it is first on PATH. */
+/** Installs a Node, and returns an environment in which it is first on PATH. An old one serves only the project. */
 async function onNode(version: string, runner: CiRunner): Promise<Record<string, string>> {
   const node = await installTools(runner.scratch.at("tools"), nodePackage(version));
   return {
     PATH: [node, runner.pulumi.bin, process.env.PATH].join(path.delimiter),
+    MESOS_MATRIX_NODE: Number.parseInt(version, 10) < 26 ? process.execPath : "",
     npm_config_audit: "false",
   };
 }
@@ -43,7 +44,6 @@ describe("mesos-matrix installed in CI as an npm package", () => {
     { source: "its tarball", node: "20", sdk: oldestSdk },
     { source: "its tarball", node: "26.0", sdk: undefined },
     { source: "its tarball", node: "26", sdk: "latest" },
-    { source: "git", node: "20", sdk: undefined },
     { source: "git", node: "26", sdk: undefined },
   ])
     it(`runs a matrix from ${source} on Node ${node}, with ${sdk ?? "no"} SDK of the project's own`, async () => {
@@ -63,8 +63,6 @@ describe("mesos-matrix installed in CI as an npm package", () => {
       await runner.shell(install, env);
       assert.equal(await runner.shell("find . -path '*/@pulumi/pulumi'"), "./node_modules/@pulumi/pulumi\n");
 
-      await runner.shell("npx --no -- mesos-matrix --version", env);
-      assert.equal(existsSync(runner.scratch.at("cache/mesos-matrix/node")), node === "20");
       await runner.shell("npx --no -- mesos-matrix run matrix.yaml --out runs", env);
 
       const own = new RegExp(`^v${node}\\.`, "m");
@@ -72,9 +70,9 @@ describe("mesos-matrix installed in CI as an npm package", () => {
       assert.match(await runner.shell("npm run --silent version", env), own);
     }).timeout(1_200_000);
 
-  it("fetches Node for an image only if the engine lacks that image", async () => {
+  it("builds an image with the user's Node, and keeps it when that Node is updated", async () => {
     using runner = new CiRunner();
-    const env = await onNode("26", runner);
+    const env = await onNode("26.0", runner);
     await runner.shell(`npm init --yes && npm install "${await pack(runner.scratch.path)}"`, env);
     runner.scratch.file("project/Dockerfile", "ARG BASE\nFROM ${BASE}\nENTRYPOINT []\n");
     // Another Dockerfile gives the Node image a tag that this engine lacks.
@@ -86,17 +84,12 @@ describe("mesos-matrix installed in CI as an npm package", () => {
       `require("./node_modules/mesos-matrix/dist/core/images/node-base")
         .buildOnNode(${JSON.stringify(image)}, { onProgress: console.log, refresh: false });`,
     );
-    const offline = {
-      ...env,
-      npm_config_offline: "true",
-      npm_config_cache: runner.scratch.at("empty"),
-    };
     const tag = `$(docker images --format '{{.Repository}}:{{.Tag}}' mesos-matrix/${image.name})`;
 
-    assert.match(await runner.shell("node build.js", env), /^fetching node-linux[^]*^building /m);
+    assert.match(await runner.shell("node build.js", env), /^building /m);
     try {
-      assert.match(await runner.shell(`docker run --rm --network none "${tag}" node --version`), /^v26\./);
-      assert.equal(await runner.shell("rm -r ../cache/mesos-matrix/node && node build.js", offline), "");
+      assert.match(await runner.shell(`docker run --rm --network none "${tag}" node --version`), /^v26\.0\./);
+      assert.equal(await runner.shell(`"${process.execPath}" build.js`, env), "");
     } finally {
       await runner.shell(`docker rmi "${tag}"`);
       await runner.shell(`docker rmi --force $(docker images --quiet --filter label=test=${mark})`);
@@ -105,7 +98,7 @@ describe("mesos-matrix installed in CI as an npm package", () => {
 
   it("shrinks and removes a cluster that the package of 8f4ca927 started with a Node that is now gone", async () => {
     using runner = new CiRunner();
-    const env = await onNode("20", runner);
+    const env = await onNode("26", runner);
     const name = uniqueName("upgraded");
     const up = (count: number): Promise<string> => {
       // An agent that runs Docker tasks has a command that runs when the agent is deleted.

@@ -11,6 +11,8 @@ const artifact = (name = "") => path.join(process.env.STORE, "artifacts", name);
 const link = (from, to) => execFileSync("cp", ["-alT", from, to]);
 
 const actions = {
+  // This machine already has the Node that the workflows ask for.
+  "setup-node"() {},
   restore() {
     const [newest] = fs
       .readdirSync(cache())

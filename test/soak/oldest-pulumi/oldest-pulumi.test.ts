@@ -3,14 +3,13 @@ import { globSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
-import { launchScript } from "../../../core/system/launch";
+import { oldestPulumi } from "../../../core/launch/layout";
 import { clusterText, labelled, objectsOfRun, root, Scratch, uniqueName } from "../../helpers/harness";
 import { verifiedMatrixFile } from "../../helpers/matrix-file";
 import { outside } from "../../helpers/outside";
 import { copyPulumi } from "../../lab/pulumi-copy";
 import { pack } from "../install/packages";
 
-const { oldestPulumi } = launchScript("layout");
 const { oldestPulumiRoot } = createRequire(path.join(root, "package.json"))(
   "./packages/toolchain/rigs/oldest-pulumi.js",
 ) as { oldestPulumiRoot: () => string | undefined };

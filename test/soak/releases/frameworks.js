@@ -8,7 +8,7 @@ const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
-const { root, nodeBinary } = require("../../../core/launch/layout");
+const { root } = require("../../../core/launch/layout");
 const { countsLine } = require("../../../packages/toolchain/test-runner/counts");
 const { java17Home } = require("../../../packages/toolchain/rigs/build-tools");
 const { toilPrograms } = require("../../../packages/toolchain/rigs/toil");
@@ -173,7 +173,7 @@ function runExample(framework, file, options) {
     framework === "sample"
       ? [path.join(root, "examples", "node-framework"), path.join(__dirname, file)]
       : [path.join(examples, framework), file];
-  const PATH = [path.dirname(nodeBinary()), process.env.PATH, toilPrograms].join(path.delimiter);
+  const PATH = [process.env.PATH, toilPrograms].join(path.delimiter);
   const java = framework === "spark" ? { JAVA_HOME: java17Home() } : {};
   /** @type {import("node:child_process").SpawnSyncOptionsWithStringEncoding} */
   const settings = {

@@ -5,7 +5,7 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { spawnSync } = require("node:child_process");
-const { root, nodeBinary } = require("../../../core/launch/layout");
+const { root } = require("../../../core/launch/layout");
 const { buildTests } = require("../../../core/launch/build");
 
 /** @typedef {{name: string, why?: string}} Scene `why` is set if it failed */
@@ -25,7 +25,6 @@ function main(args) {
     cwd: root,
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
-    env: { ...process.env, PATH: `${path.dirname(nodeBinary())}${path.delimiter}${process.env.PATH}` },
   });
   if (stdout.trim() === "") return status ?? 1;
   /** @type {{out: string, cells: {coordinates: Record<string, string>, name: string, verdict: string}[]}} */

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { backend } from "../../../automation/cli/options";
-import { launchScript } from "../../../core/system/launch";
+import { folderOf } from "../../../core/launch/backend";
 
 describe("the --backend option", () => {
   it("resolves a relative folder against the working directory", () => {
     for (const url of ["file://state", "file://./state", "file://state?metadata=skip"])
-      assert.equal(launchScript("backend").folderOf(backend(url)), `${process.cwd()}/state`, url);
+      assert.equal(folderOf(backend(url)), `${process.cwd()}/state`, url);
     assert.match(backend("file://state?metadata=skip"), /\?metadata=skip$/);
   });
 

@@ -66,7 +66,6 @@ const scenes: readonly [
   RegExp,
   DoctorFinding[],
 ][] = [
-  ["node", "block", findingsFor({ node: "25.9.0" }), /Node 26 or newer/, findingsFor({ node: "26.0.0" })],
   ["pulumi", "block", findingsFor({ pulumi: undefined }), /setup\.js/, findingsFor({ pulumi: "3.207.0" })],
   ["pulumi", "block", findingsFor({ pulumi: "3.206.0" }), /3\.207\.0 or newer/, []],
   [

@@ -50,7 +50,7 @@ describe("the JUnit files of a cell", () => {
     assert.deepEqual([tests, warnings], [undefined, []]);
     assert.deepEqual(sentences(unread), [
       "a.xml is empty",
-      "b.xml is not well-formed XML (1:40: unclosed tag: testsuite)",
+      "b.xml is not well-formed XML (line 1: Unclosed root tag)",
       "c.xml is in the encoding UTF-32, which is not supported",
       "d.xml is not a regular file",
     ]);

@@ -38,7 +38,7 @@ describe("readJunit", () => {
 
   it("rejects a truncated file, other kinds of XML, and plain text", () => {
     for (const [text, why] of [
-      [`<testsuite name="s"><testcase name="a">`, /is not well-formed XML \(.*unclosed tag/],
+      [`<testsuite name="s"><testcase name="a">`, /is not well-formed XML \(line 1: Unclosed/],
       ["all tests passed\n", /is not well-formed XML/],
       ["", /is empty/],
       ["<html><body/></html>", /is not a JUnit file: its root is html/],

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { execSync, spawnSync } from "node:child_process";
+import { appendFileSync, cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
 import type { RunReport } from "../../../automation/report/run-report";
 import { read } from "../../helpers/docs/pages";
 import { load } from "../../helpers/load";
 import { cellResult, runReport } from "../report/fixtures";
-import { Machine, root } from "./machine";
+import { Machine, root, run } from "./machine";
 
 type Inputs = Readonly<Record<string, string>>;
 
@@ -160,11 +160,11 @@ describe("the GitHub Action", () => {
     for (const name of ["cache", "setup"]) machine.write(`action/packages/toolchain/${name}.js`, "");
     machine.write(
       "action/bin/mesos-matrix",
-      '#!/bin/sh\nprintf "::notice::$(node --version)" >&2; exit 2',
+      '#!/bin/sh\nprintf "::notice::$(node --version)" >&2; "$MESOS_MATRIX_NODE" -e process.exitCode=2',
       0o755,
     );
     machine.program("node", "echo v18.20.0");
-    symlinkSync(process.execPath, path.join(machine.make("tools/node/24/x64/bin"), "node"));
+    symlinkSync(process.execPath, path.join(machine.make("tools/node/26/x64/bin"), "node"));
     for (const name of ["matrix.yaml", ".mesos-matrix/runs/earlier/report.json"]) machine.write(name, "");
     const env = {
       PATH: `${machine.bin}:/usr/bin:/bin`,
@@ -192,5 +192,39 @@ describe("the GitHub Action", () => {
       [0, 2, 0],
     );
     assert.match(readFileSync(env.GITHUB_STEP_SUMMARY, "utf8"), /failed\n\n {4}::notice/);
+  });
+});
+
+describe("the action on a runner without Node 26", () => {
+  let machine: Machine;
+  let archive: string;
+  beforeEach(() => {
+    machine = new Machine();
+    machine.program("node", "echo v24.0.0");
+    const name = `node-v26.1.0-linux-${process.arch}`;
+    const folder = machine.make("mirror/latest-v26.x");
+    machine.program("node", '[ "$1" = --version ] && echo v26.1.0 || echo "step $2"', `${name}/bin`);
+    archive = path.join(folder, `${name}.tar.gz`);
+    execSync(`tar -czf ${name}.tar.gz -C ../.. ${name} && sha256sum *.gz >SHASUMS256.txt`, { cwd: folder });
+  });
+  afterEach(() => machine[Symbol.dispose]());
+
+  const start = (step: string): ReturnType<typeof run> =>
+    run(["/bin/bash", "packages/toolchain/action/start.sh", step], {
+      PATH: `${machine.bin}:/usr/bin:/bin`,
+      RUNNER_TEMP: machine.make("temp"),
+      NODEJS_ORG_MIRROR: `file://${machine.folder}/mirror`,
+    });
+
+  it("downloads Node once for all its steps", async () => {
+    assert.match((await start("plan")).stdout, /^downloading Node 26[^]*^step plan$/m);
+    assert.deepEqual(await start("run"), { code: 0, stdout: "step run\n", stderr: "" });
+  });
+
+  it("refuses a download with another checksum", async () => {
+    appendFileSync(archive, "\0");
+    const { code, stdout } = await start("plan");
+    assert.match(stdout, /^::error .*setup-node/m);
+    assert.equal(code, 3);
   });
 });

@@ -2,14 +2,11 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { userInfo } from "node:os";
 import * as path from "node:path";
-import { succeeds } from "../../helpers/harness";
+import { type Ended, succeeds } from "../../helpers/harness";
 import { load } from "../../helpers/load";
 import { Machine, root, run } from "./machine";
 
 const { needsPulumi } = load("core/launch/start.js") as { needsPulumi: (args: readonly string[]) => boolean };
-const { nodeProblem } = load("core/launch/node-version.js") as {
-  nodeProblem: (version: string, remedy: string) => string | undefined;
-};
 
 describe("the Pulumi environment for a repository clone", () => {
   let machine: Machine;
@@ -125,19 +122,18 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.equal(await environment(), null);
   });
 
-  it("puts Pulumi and this clone's Node at the front of PATH, without duplicates", async () => {
+  it("puts Pulumi at the front of PATH, without duplicates", async () => {
     const bin = path.join(ready(), "bin");
-    const node = path.join(root, "node_modules", ".bin");
     const PATH = async (own: string): Promise<string | undefined> =>
       (await environment({ PATH: own }, "pulumiEnvironment")).PATH;
-    assert.equal(await PATH("/usr/bin:/bin"), `${node}:${bin}:/usr/bin:/bin`);
-    assert.equal(await PATH(`${node}:${bin}:/bin`), `${node}:${bin}:/bin`);
+    assert.equal(await PATH("/usr/bin:/bin"), `${bin}:/usr/bin:/bin`);
+    assert.equal(await PATH(`${bin}:/bin`), `${bin}:/bin`);
     // If setup selected the user's own Pulumi CLI, its folder is already on the PATH and is not moved.
-    assert.equal(await PATH(`/bin:${bin}`), `${node}:/bin:${bin}`);
+    assert.equal(await PATH(`/bin:${bin}`), `/bin:${bin}`);
   });
 
   describe("bin/pulumi", () => {
-    const tools = (): string => [machine.bin, "/usr/bin", "/bin", path.dirname(process.execPath)].join(":");
+    const tools = (): string => [machine.bin, path.dirname(process.execPath), "/usr/bin", "/bin"].join(":");
 
     it("passes its arguments to the CLI unchanged, even if run from another folder or through a symlink", async () => {
       ready();
@@ -253,61 +249,37 @@ describe("the Pulumi environment for a repository clone", () => {
   });
 });
 
-describe("Node version check", () => {
-  it("rejects Node versions that `engines` excludes", () => {
-    for (const version of ["8.17.0", "20.20.2", "24.21.0", "25.9.0"])
-      assert.ok(nodeProblem(version, ""), version);
-    for (const version of ["26.0.0", "100.0.0"]) assert.equal(nodeProblem(version, ""), undefined);
-    assert.deepEqual((load("package.json") as { engines: object }).engines, { node: ">=26" });
+describe("an older Node", () => {
+  const sentence = "mesos-matrix needs Node 26 or newer, but this is Node 25.9.0";
+  const onOldNode = async (...args: string[]): Promise<Ended> => {
+    using machine = new Machine();
+    const pretend = 'Object.defineProperty(process.versions, "node", { value: "25.9.0" });';
+    const flags = ["--no-experimental-require-module", "--require", machine.write("old.js", pretend)];
+    return await machine.node([...flags, ...args]);
+  };
+
+  for (const program of [
+    ...["bin/main.js", "bin/program.js", "core/launch/environment.js", "core/launch/prepare.js"],
+    ...["setup", "test", "cache"].map((name) => `packages/toolchain/${name}.js`),
+    ...["dist/automation/cli/main.js", "dist/readiness/main.js"],
+  ])
+    it(`gets one sentence from ${program}`, async () => {
+      assert.deepEqual(await onOldNode(program), { code: 3, stdout: "", stderr: `${sentence}\n` });
+    });
+
+  it("makes the library throw, so that a user's program can go on", async () => {
+    for (const library of ["components/index", "automation/library/automation"]) {
+      const code = `try { require("./dist/${library}"); } catch ({ message }) { console.log(message); }`;
+      assert.equal((await onOldNode("-e", code)).stdout, `${sentence}\n`);
+    }
   });
 
-  const pretend =
-    'Object.defineProperty(process, "versions", { value: { ...process.versions, node: "20.20.2" } });';
-
-  it("stops the Pulumi program on an old Node, naming the required version", async () => {
+  it("can stay on PATH if MESOS_MATRIX_NODE names another", async () => {
     using machine = new Machine();
-    const { code, stderr } = await machine.node(["-e", `${pretend} require("./bin/program.js")`]);
-    assert.equal(code, 1);
-    assert.match(stderr, /needs Node 26 or newer, but this is Node 20\.20\.2\nuse bin\/pulumi, or/);
-  });
-
-  it("stops the set-up on macOS before it downloads anything, if Node is too old", async () => {
-    using machine = new Machine();
-    const mac = `${pretend} Object.defineProperty(process, "platform", { value: "darwin" });`;
-    const preload = machine.write("mac.js", mac);
-    const { code, stderr } = await machine.node([
-      "-r",
-      preload,
-      "packages/toolchain/setup.js",
-      "--only",
-      "state",
-    ]);
-    assert.equal(code, 3);
-    assert.match(stderr, /^set-up: this program needs Node 26 or newer.*\ninstall a newer Node.*\n$/);
-  });
-
-  it("explains the problem if the npm package is loaded by a Node that cannot require() ES modules", async () => {
-    using machine = new Machine();
-    const run = (file: string) =>
-      machine.node([
-        "--no-experimental-require-module",
-        "-e",
-        `Object.defineProperty(process.versions, "node", { value: "20.18.3" }); require("./dist/${file}.js")`,
-      ]);
-    const command = await run("automation/cli/main");
-    assert.equal(command.code, 3);
-    assert.match(command.stderr, /^this program needs Node .*\nput a newer node first on PATH\n$/);
-    for (const library of ["components/index", "automation/library/automation"])
-      assert.match((await run(library)).stderr, /mesos-matrix: this program needs Node/);
-  });
-
-  it("stops the CLI with exit code 3 on an old Node", async () => {
-    using machine = new Machine();
-    const { code, stderr } = await machine.node(["-e", `${pretend} require("./bin/main.js")`]);
-    assert.equal(code, 3);
-    assert.match(
-      stderr,
-      /^this program needs Node .*, but this is Node 20\.20\.2\nrun node packages\/toolchain\/setup\.js/,
-    );
+    machine.real("dirname");
+    const command = [path.join(root, "bin", "mesos-matrix"), "--version"];
+    assert.match((await run(command, machine.environment())).stderr, /^mesos-matrix needs Node 26.*\n$/);
+    machine.program("node", "exit 9");
+    await succeeds(run(command, machine.environment({ MESOS_MATRIX_NODE: process.execPath })));
   });
 });

@@ -1,4 +1,4 @@
-/** The part of node-zookeeper-client 1.1.3 that the simulator uses; the package has no types of its own. */
+/** The part of node-zookeeper-client 1.2.1 that the simulator uses; the package has no types of its own. */
 declare module "node-zookeeper-client" {
   export interface Failure extends Error {
     getCode(): number;
