@@ -11,7 +11,6 @@ import { pulumiProgram } from "../../core/engine/pulumi-cli";
 import { runProgram } from "../../core/system/program";
 import { cgroupV1Boot } from "../../core/mesos/host-needs";
 import { firstAnswerSeconds } from "../../core/checks/engine-review";
-import { availableMemory } from "../../core/system/available-memory";
 import { stateDir } from "../../core/system/paths";
 import { parseJson } from "../../core/base/json";
 import { tryReadText } from "../../core/system/try-read";
@@ -109,7 +108,7 @@ export async function inspectMachine(): Promise<Machine> {
     ssh,
     compose: findCompose() !== undefined,
     bootOptions: await bootOptions(),
-    memory: availableMemory(),
+    memory: process.availableMemory(),
     disks: folders.flatMap(({ what, folder }) => {
       const free = freeBytes(folder);
       return free === undefined ? [] : [{ what, folder, free }];

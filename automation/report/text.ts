@@ -4,7 +4,7 @@ import { longestId } from "../observation/exchange/mask";
 
 /**
  * Terminal escape sequences (ECMA-48): control sequences, strings such as window titles, and two-character
- * sequences. A test's colours are removed completely, so that no `[31m` is left.
+ * sequences. Node's `stripVTControlCharacters` leaves parts of some behind, such as the X of `ESC [2X`.
  */
 /* eslint-disable no-control-regex -- these characters are what it is about */
 const sequences =

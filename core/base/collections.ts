@@ -1,11 +1,6 @@
-/** Groups items by a key, in the order of each key's first item. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<string, [T, ...T[]]>;
 }
 
 export function sum(numbers: readonly number[]): number {

@@ -5,10 +5,7 @@ export function errorMessage(error: unknown): string {
 
 /** Like `instanceof Error`, which under Jest is false for Node's own errors, because they come from another context. */
 export function isError(value: unknown): value is Error {
-  return (
-    value instanceof Error ||
-    /^\[object (?:Error|DOMException)\]$/.test(Object.prototype.toString.call(value))
-  );
+  return value instanceof Error || Error.isError(value);
 }
 
 /** Returns the result of `work`, or undefined if it throws. For cases in which the reason does not matter. */

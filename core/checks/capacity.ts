@@ -5,7 +5,6 @@ import type { ClusterSpec } from "../model/spec/spec";
 import { NoEngineError } from "../engine/docker";
 import type { Role } from "../model/plan";
 import { engineFacts } from "./engine-review";
-import { availableMemory } from "../system/available-memory";
 import { sum } from "../base/collections";
 import { wantsDockerProxy } from "../model/spec/nodes";
 
@@ -90,7 +89,7 @@ export function clusterMemory(spec: ClusterSpec): number {
 export function machineCapacity(concurrency: number | "auto"): Capacity {
   return {
     slots: concurrency === "auto" ? os.availableParallelism() : concurrency,
-    memory: availableMemory(),
+    memory: process.availableMemory(),
   };
 }
 

@@ -18,8 +18,7 @@ const official = "debian:bookworm-slim";
 const known = new WeakMap<PullOptions, Map<string, Promise<string>>>();
 
 function knownIds(options: PullOptions): Map<string, Promise<string>> {
-  const ids = known.get(options) ?? new Map<string, Promise<string>>();
-  known.set(options, ids);
+  const ids = known.getOrInsert(options, new Map());
   return ids;
 }
 

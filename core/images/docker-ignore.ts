@@ -19,10 +19,7 @@ interface Pattern {
 const doubtful = /[[\]\\^|{}()+]|[^/]\*\*|\*\*[^/]/;
 
 export function ignoreRules(text: string): DockerIgnore {
-  const patterns = text
-    .replace(/^\uFEFF/, "")
-    .split("\n")
-    .flatMap(patternIn);
+  const patterns = text.split("\n").flatMap(patternIn);
   const ignores = (file: string): boolean => {
     if (patterns.length === 0) return false;
     const names = file.split("/");
@@ -56,10 +53,7 @@ function patternIn(line: string): Pattern[] {
 
 function partOf(name: string): RegExp | "**" {
   if (name === "**") return name;
-  return new RegExp(
-    `^${name.replaceAll(/[.$]/g, "\\$&").replaceAll("?", "[^/]").replaceAll("*", "[^/]*")}$`,
-    "u",
-  );
+  return new RegExp(`^${RegExp.escape(name).replaceAll("\\?", "[^/]").replaceAll("\\*", "[^/]*")}$`, "u");
 }
 
 function matches([part, ...rest]: Pattern["parts"], names: readonly string[]): boolean {

@@ -65,7 +65,7 @@ function run(argv, options = {}) {
       resolve({
         code: late ? 124 : (code ?? 1),
         stdout,
-        stderr: late ? `${stderr}\nno end within ${seconds} s` : stderr,
+        stderr: late ? `${stderr}\ntimed out after ${seconds} s` : stderr,
       });
     });
   });

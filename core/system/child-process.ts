@@ -1,5 +1,5 @@
-import { constants } from "node:os";
 import { StringDecoder } from "node:string_decoder";
+import { convertProcessSignalToExitCode } from "node:util";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { trySignal } from "./process-name";
 import { startProgram } from "./program";
@@ -137,9 +137,7 @@ function withoutOwnVariables(): Record<string, undefined> {
 
 /** The exit code that a shell would report. */
 export function shellCode(end: ChildEnd): number {
-  if (end.code !== undefined) return end.code;
-  const number = constants.signals[end.signal as keyof typeof constants.signals];
-  return 128 + number;
+  return end.code ?? convertProcessSignalToExitCode(end.signal as NodeJS.Signals);
 }
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals, group: boolean): void {

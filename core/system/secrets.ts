@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { exactText, saveAsUtf8 } from "../base/decode";
 import { errorMessage, orUndefined, PreconditionError } from "../base/errors";
 import { aclFinding } from "../config/flags/closed-acls";
 import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../model/spec/spec";
@@ -72,7 +73,8 @@ function textOf(content: Content): string {
   if (content.kind === "variable") return secretValue(content.source, content.name);
   if (content.kind === "file") return sourceText(content.source, content.name);
   if (content.kind === "mesos-flag") return mesosText(content);
-  const text = sourceText(content.source, content.name);
+  const { source, name } = content;
+  const text = "secret" in source ? secretValue(source, name) : fileText(source.file, name);
   // Strip a secret's trailing newline, because Marathon reads the file verbatim.
   return content.secret ? text.replace(/\r?\n$/, "") : text;
 }
@@ -110,15 +112,16 @@ function sourceText(source: FileValue | SecretValue, where: string): string {
 }
 
 function fileText(file: string, where: string): string {
+  let text: string | undefined;
   try {
-    // TextDecoder strips a byte order mark, which Mesos would treat as content.
-    return new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(file));
+    text = exactText(readFileSync(file));
   } catch (error) {
     const why = errorMessage(error);
-    throw new PreconditionError(`${where}: the file ${file} cannot be read as text (${why})`, {
-      cause: error,
-    });
+    throw new PreconditionError(`${where}: the file ${file} cannot be read (${why})`, { cause: error });
   }
+  if (text === undefined)
+    throw new PreconditionError(`${where}: the file ${file} is not UTF-8 text\n  ${saveAsUtf8}`);
+  return text;
 }
 
 function secretValue({ secret }: SecretValue, where: string): string {
@@ -130,12 +133,17 @@ function secretValue({ secret }: SecretValue, where: string): string {
       `${where}: the environment variable ${secret.env} is not set\n  export it first`,
     );
   }
-  try {
-    return readFileSync(secret.file, "utf8")
-      .replace(/^\uFEFF/, "")
-      .replace(/\r?\n$/, "");
-  } catch (error) {
-    const why = errorMessage(error);
-    throw new PreconditionError(`${where}: the secret's file cannot be read (${why})`, { cause: error });
-  }
+  return secretInFile(secret.file, where);
+}
+
+/** Reads a file that is one secret. Editors add line breaks at the end, but a space there may or may not be meant. */
+function secretInFile(file: string, where: string): string {
+  const value = fileText(file, where).replace(/[\r\n]\s*$/, "");
+  if (value === "")
+    throw new PreconditionError(`${where}: the file ${file} is empty\n  write the secret into it`);
+  if (/\s$/.test(value))
+    throw new PreconditionError(
+      `${where}: the secret in ${file} ends with a space\n  remove the space, or use { secret: { env: NAME } } if it is part of the secret`,
+    );
+  return value;
 }

@@ -6,7 +6,7 @@ import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";
 import { limitedReader, reportedFiles, unreadableFolder } from "./junit-files";
 import { tryLstat } from "../../../core/system/try-read";
-import { decoded } from "./junit-text";
+import { xmlText } from "../../../core/base/xml-text";
 
 /**
  * Supports tools that write their JUnit files into the project, such as Maven and sbt. Call this before the test,
@@ -42,7 +42,7 @@ export function trackProjectJunit(
         const original = path.join(project, file);
         const content = read(original);
         // The copy is filtered with the cell's other files, which is impossible if it cannot be decoded.
-        decoded(content);
+        xmlText(content);
         writeCopy(path.join(out, file), content, tryLstat(original)?.mtime);
       } catch (error) {
         unread.push({ file, reason: errorMessage(error) });

@@ -62,9 +62,7 @@ function byName(cases: Iterable<Entry>): Entry[][] {
   const groups = new Map<string, Entry[]>();
   for (const [element, one] of cases) {
     const key = JSON.stringify([element.attributes.file, element.attributes.line, one.classname, one.name]);
-    const same = groups.get(key) ?? [];
-    same.push([element, one]);
-    groups.set(key, same);
+    groups.getOrInsert(key, []).push([element, one]);
   }
   return [...groups.values()];
 }

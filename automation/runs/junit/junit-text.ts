@@ -1,40 +1,8 @@
 import { readable } from "../../report/text";
 import { clip } from "../../../core/base/text";
 
-/** The first bytes of a file that reveal its encoding: https://www.w3.org/TR/xml/#sec-guessing */
-const signatures: readonly (readonly [hex: string, encoding: string])[] = [
-  ["fffe0000", "UTF-32"],
-  ["0000feff", "UTF-32"],
-  ["efbbbf", "UTF-8"],
-  ["fffe", "UTF-16LE"],
-  ["feff", "UTF-16BE"],
-  ["3c00", "UTF-16LE"],
-  ["003c", "UTF-16BE"],
-];
-
-/** Matches an XML declaration up to its encoding, and then the encoding's name. */
-export const declaredEncoding = /^(\s*<\?xml[^>]*\sencoding\s*=\s*["'])([\w.:-]+)/;
-
 /** The Unicode symbol for NUL. The symbols for the other control characters follow it in order. */
 const firstSymbol = 0x2400;
-
-/**
- * Uses the encoding that the first bytes reveal, then the one in the XML declaration, or UTF-8 by default.
- * @throws Error if the encoding is not supported
- */
-export function decoded(bytes: Uint8Array): string {
-  const start = Buffer.from(bytes.subarray(0, 200));
-  const declared = declaredEncoding.exec(start.toString("latin1"))?.[2] ?? "UTF-8";
-  const label =
-    signatures.find(([hex]) => start.toString("hex").startsWith(hex))?.[1] ??
-    // A declaration that can be read as ASCII is not in UTF-16, whatever it says.
-    (/^utf-?16/i.test(declared) ? "UTF-8" : declared);
-  try {
-    return new TextDecoder(label).decode(bytes);
-  } catch (error) {
-    throw new Error(`is in the encoding ${label}, which is not supported`, { cause: error });
-  }
-}
 
 /**
  * Replaces the characters that XML forbids but tools write anyway, raw or as references. A control character becomes

@@ -1,5 +1,6 @@
 import { SAXParser } from "sax";
-import { decoded, legalPieces } from "./junit-text";
+import { xmlText } from "../../../core/base/xml-text";
+import { legalPieces } from "./junit-text";
 
 /** Real files nest a few levels, plus one for each nested group of tests. */
 const maxDepth = 100;
@@ -46,7 +47,7 @@ export function parseJunit(bytes: Uint8Array): XmlElement {
   parser.oncdata = addText;
   parser.oncomment = (comment) => void open.at(-1)?.comments.push(comment);
   parser.onclosetag = () => void open.pop();
-  const xml = decoded(bytes).trimStart();
+  const xml = xmlText(bytes).trimStart();
   for (const piece of legalPieces(xml)) parser.write(piece);
   if (xml !== "") parser.close();
   if (root === undefined) throw new Error("is empty");

@@ -1,7 +1,10 @@
 import type { SecretFilter } from "../../../core/redaction/filter";
 import { xmlEscaped } from "../../../core/redaction/values";
-import { declaredEncoding, decoded } from "./junit-text";
+import { xmlText } from "../../../core/base/xml-text";
 import { parseJunit, type XmlElement } from "./junit-xml";
+
+/** Matches an XML declaration up to the end of its encoding's name. */
+const declaredEncoding = /^(\s*<\?xml[^>]*\sencoding\s*=\s*["'])[\w.:-]+/;
 
 /** The attributes by which CI systems follow a test case from run to run. */
 const naming: ReadonlySet<string> = new Set(["name", "classname", "package", "file"]);
@@ -13,7 +16,7 @@ const naming: ReadonlySet<string> = new Set(["name", "classname", "package", "fi
  * @throws Error if the encoding is not supported
  */
 export function redactedJunit(bytes: Uint8Array, filter: SecretFilter): Uint8Array | string {
-  const text = decoded(bytes);
+  const text = xmlText(bytes);
   const cleaned = filter.text(text);
   let root: XmlElement;
   try {

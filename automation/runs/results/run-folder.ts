@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import * as path from "node:path";
+import { exactText } from "../../../core/base/decode";
 import { errorMessage, orUndefined, PreconditionError } from "../../../core/base/errors";
 import { ConfigError, type Problem, problemIn } from "../../../core/validation/problem";
 import { show } from "../../../core/validation/fault";
@@ -141,11 +142,9 @@ function readText(file: string, folder: string): string {
       throw broken(file, `cannot be read (${errorMessage(error)})`, "make it readable");
     throw broken(file, "does not exist", runsBelow(folder));
   }
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    throw broken(file, "is not UTF-8 text", "use the file that the run wrote");
-  }
+  const text = exactText(bytes);
+  if (text === undefined) throw broken(file, "is not UTF-8 text", "use the file that the run wrote");
+  return text;
 }
 
 /** Suggests another folder to use if the given folder contains no report. */

@@ -55,9 +55,9 @@ export function kindOfChange(before: string | undefined, after: string | undefin
 }
 
 /**
- * Watches a folder tree, without following the symbolic links in it. Each folder has its own watcher, because Node's
- * recursive mode on Linux watches every file, even in ignored folders. On macOS, one watcher covers all of them. Events only trigger a rescan: changes are
- * detected by comparing each file with its previous state.
+ * Watches a folder tree, without following the symbolic links in it. Events only trigger a rescan: changes are detected
+ * by comparing each file with its previous state. chokidar and Node's recursive mode trust the events, and so miss a
+ * save during a build's burst of writes. On Linux each selected folder has its own watcher, and on macOS one covers all.
  */
 export class FileWatcher {
   readonly #files = new Map<string, string>();

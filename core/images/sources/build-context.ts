@@ -1,6 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
+import { looseText } from "../../base/decode";
 import { isRunOutput } from "../../system/run-output";
 import { type PathFilter, filesBelow } from "../content-hash";
 import { ignoreRules } from "../docker-ignore";
@@ -41,7 +42,7 @@ export async function contextRules(context: string, dockerfile: string): Promise
   // BuildKit prefers the Dockerfile's own list, which the legacy builder does not know.
   const [general = "", text = general] = await Promise.all(
     [path.join(context, ".dockerignore"), `${dockerfile}.dockerignore`].map((file) =>
-      readFile(file, "utf8").catch(() => undefined),
+      readFile(file).then(looseText, () => undefined),
     ),
   );
   const lists = [general, text].map(ignoreRules);

@@ -111,7 +111,7 @@ export function parseCredentials(text: string): Credential[] {
     });
   }
   return text
-    .split(/\r?\n/)
+    .split(/\r\n?|\n/)
     .map((line, i) => ({ words: line.split(" ").filter((word) => word !== ""), line: i + 1 }))
     .filter(({ words }) => words.length > 0)
     .map(({ words, line }) => {

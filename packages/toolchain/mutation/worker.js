@@ -116,7 +116,7 @@ function failed(error) {
 
 /** @param {string[]} titles */
 function startsWithOneOf(titles) {
-  const patterns = titles.map((title) => title.replaceAll(/\W/g, "\\$&"));
+  const patterns = titles.map((title) => RegExp.escape(title));
   return titles.length === 0 ? /(?!)/ : new RegExp(`^(${patterns.join("|")})`);
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PreconditionError } from "../../../core/base/errors";
-import { readContents } from "../../../core/system/secrets";
+import { plainValue, readContents } from "../../../core/system/secrets";
 import type { ClusterSpec, FlagValue } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
@@ -146,6 +146,33 @@ describe("validation of files passed to Mesos flags", () => {
 
   it("rejects a binary file", () => {
     const binary = scratch.file("binary", Uint8Array.of(0xff, 0xfe, 0x00));
-    assert.throws(() => clusterFiles(spec("1.11.0", { acls: { file: binary } })), /cannot be read as text/);
+    assert.throws(() => clusterFiles(spec("1.11.0", { acls: { file: binary } })), /is not UTF-8 text/);
+  });
+
+  for (const [form, bytes] of Object.entries({
+    "Windows-1252": Buffer.from("grün-71\r\n", "latin1"),
+    "UTF-16": Buffer.from("\uFEFFgreen-71\r\n", "utf16le"),
+    "UTF-16 without a byte order mark": Buffer.from("green-71", "utf16le"),
+  }))
+    it(`rejects a variable's secret in ${form}, without showing it`, () => {
+      const secret = { file: scratch.file("token", bytes) };
+      assert.throws(
+        () => plainValue({ secret }, "TOKEN"),
+        ({ message }: Error) =>
+          /^TOKEN: .*token is not UTF-8 text\n {2}save it as UTF-8/.test(message) && !message.includes("-71"),
+      );
+    });
+
+  const token = (text: string): string =>
+    plainValue({ secret: { file: scratch.file("token", text) } }, "TOKEN");
+
+  it("reads the same secret whatever an editor has put around it", () => {
+    for (const end of ["", "\n", "\r\n", "\r", "\n\n", "\r\n  \r\n"])
+      assert.equal(token(`\uFEFFa ü\nb${end}`), "a ü\nb", JSON.stringify(end));
+  });
+
+  it("rejects a secret's file that is empty, or whose value ends with a space", () => {
+    assert.throws(() => token("\n"), /token is empty/);
+    assert.throws(() => token("pw-71 \n"), /ends with a space/);
   });
 });

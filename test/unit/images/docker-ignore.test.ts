@@ -7,7 +7,7 @@ import { Scratch } from "../../helpers/harness";
 describe(".dockerignore", () => {
   const scenes: readonly (readonly [text: string, ignored: string, kept: string])[] = [
     ["node_modules", "node_modules/a/b", "lib/node_modules/a node_modules2"],
-    ["\uFEFF/a/\r\n ./b \n#c", "a/x b", "#c c"],
+    ["/a/\r\n ./b \n#c", "a/x b", "#c c"],
     ["*.log\nx?", "a.log .log xy", "d/a.log alog x"],
     ["**/*.log\na/**", "b.log d/e/b.log a/b/c", "a b.logs"],
     ["a/**/z", "a/z a/b/c/z", "z a/bz"],
@@ -15,6 +15,7 @@ describe(".dockerignore", () => {
     ["*\n!src", "a lib/b", "src/a/b"],
     ["a\n!a/b\na", "a/c", "a/b"],
     ["[ab]\nc**\nd", "d", "a cc"],
+    ["c++\na+\n$1.x", "$1.x", "aa $1-x"],
     ["a\n![a]", "", "a"],
   ];
   for (const [text, ignored, kept] of scenes)
@@ -41,7 +42,7 @@ describe(".dockerignore", () => {
       mkdirSync(context.at("lib"));
       mkdirSync(context.at("data"), { mode: 0 });
       for (const name of ["app", "lib/keep", "lib/other"]) context.file(name, "");
-      context.file(".dockerignore", "*ignore\ndata\nlib\n!**/keep");
+      context.file(".dockerignore", "\uFEFF*ignore\ndata\nlib\n!**/keep");
       assert.deepEqual(await list(), ["app", "lib/keep"]);
       context.file("Dockerfile.dockerignore", "*ignore\ndata\napp");
       assert.deepEqual(await list(), ["app", "lib/keep", "lib/other"]);

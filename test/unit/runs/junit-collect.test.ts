@@ -51,7 +51,7 @@ describe("the JUnit files of a cell", () => {
     assert.deepEqual(sentences(unread), [
       "a.xml is empty",
       "b.xml is not well-formed XML (line 1: Unclosed root tag)",
-      "c.xml is in the encoding UTF-32, which is not supported",
+      "c.xml is in an encoding that is not supported, such as UTF-32",
       "d.xml is not a regular file",
     ]);
   });

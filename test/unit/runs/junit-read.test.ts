@@ -42,7 +42,6 @@ describe("readJunit", () => {
       ["all tests passed\n", /is not well-formed XML/],
       ["", /is empty/],
       ["<html><body/></html>", /is not a JUnit file: its root is html/],
-      [`<?xml version="1.0" encoding="klingon"?><testsuite/>`, /encoding klingon, which is not supported/],
     ] as const) {
       assert.throws(() => read(text), why, text);
     }

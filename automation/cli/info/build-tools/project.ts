@@ -1,6 +1,8 @@
-import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import * as path from "node:path";
-import { tryReadFolder, tryReadText } from "../../../../core/system/try-read";
+import { looseText } from "../../../../core/base/decode";
+import { orUndefined } from "../../../../core/base/errors";
+import { tryReadFolder } from "../../../../core/system/try-read";
 
 /** How a project's tests run in a matrix. */
 export interface FoundTests {
@@ -55,8 +57,7 @@ export class Project {
 
   /** Returns a file's text with plain line ends, or an empty string if the file is missing or unreadable. */
   text(file: string): string {
-    const text = tryReadText(path.join(this.folder, file)) ?? "";
-    return text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
+    return looseText(orUndefined(() => readFileSync(path.join(this.folder, file)))).replaceAll("\r\n", "\n");
   }
 
   /** Lists the project's own files whose paths match, nearest to the root first. */

@@ -75,7 +75,6 @@ function connectionEnds(evidence: Evidence): Map<string, number[]> {
     }),
   );
   const ends = new Map<string, number[]>();
-  for (const { node, at } of [...stops, ...departures])
-    ends.set(node, [...(ends.get(node) ?? []), Date.parse(at)]);
+  for (const { node, at } of [...stops, ...departures]) ends.getOrInsert(node, []).push(Date.parse(at));
   return ends;
 }

@@ -18,9 +18,9 @@ export class ContactGraph {
 
   /** Returns whether the link is new. */
   add({ from, to }: Link): boolean {
-    const targets = this.#targets.get(from) ?? new Set();
+    const targets = this.#targets.getOrInsert(from, new Set());
     if (targets.has(to)) return false;
-    this.#targets.set(from, targets.add(to));
+    targets.add(to);
     return true;
   }
 

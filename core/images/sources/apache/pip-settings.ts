@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { looseText } from "../../../base/decode";
 import { namesLoopback, trustedBundles, type DownloadEnvironment } from "../../proxy/machine";
 import { passwordRedaction, type ProxySettings } from "../../proxy/settings";
 
@@ -39,7 +40,7 @@ export function pipSettings(machine: DownloadEnvironment): PipSettings {
   const { env, read } = machine;
   const values = new Map<string, string>();
   for (const file of configFiles(machine)) {
-    for (const [name, value] of configValues(read(file)?.toString() ?? "")) values.set(name, value);
+    for (const [name, value] of configValues(looseText(read(file)))) values.set(name, value);
   }
   for (const name of options) {
     const value = env[`PIP_${variable(name)}`];
@@ -111,7 +112,7 @@ function configFiles({ env, home }: DownloadEnvironment): string[] {
 function configValues(text: string): (readonly [string, string])[] {
   const sections: Record<string, [string, string][]> = { global: [], download: [] };
   let section: [string, string][] | undefined;
-  for (const line of text.replace(/^\uFEFF/, "").split(/\r?\n/)) {
+  for (const line of text.split(/\r?\n/)) {
     if (/^\s*(?:[#;]|$)/.test(line)) continue;
     const [, heading] = /^\[(.+)\]\s*$/.exec(line) ?? [];
     if (heading !== undefined) {

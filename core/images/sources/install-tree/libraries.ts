@@ -39,7 +39,7 @@ export async function sharedLibraries(
   const missing = new Map<string, string[]>();
   for (const file of files) {
     for (const { name, at } of await ldd(path.join(root, file), search)) {
-      if (at === undefined) missing.set(name, [...(missing.get(name) ?? []), file]);
+      if (at === undefined) missing.getOrInsert(name, []).push(file);
       else if (!glibcLibraries.test(name) && !path.resolve(at).startsWith(`${root}/`)) found.set(name, at);
     }
   }

@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import { unescape } from "node:querystring";
+import { xmlText } from "../../../base/xml-text";
 import { redaction } from "../../../redaction/redact";
 import type { DownloadSettings } from "../../build/download-job";
 import { namesLoopback, type DownloadEnvironment } from "../../proxy/machine";
@@ -16,9 +17,7 @@ export function mavenSettings(machine: DownloadEnvironment, proxy: ProxySettings
     if (content !== undefined) files[name] = content;
   }
   const env: Record<string, string> = {};
-  const text = (files["settings.xml"]?.toString() ?? "")
-    // Maven also reads UTF-16, in which every other byte of the text that matters here is zero.
-    .replaceAll("\0", "")
+  const text = xmlText(Buffer.from(files["settings.xml"] ?? ""))
     .replaceAll(/<!--[^]*?-->/g, "")
     .replaceAll(/\$\{env\.(\w+)\}/g, (reference, name: string) => {
       const value = machine.env[name];
