@@ -13,7 +13,7 @@ const reading = [
 
 const oldCode = {
   regex: "(^|/)legacy/",
-  message: "Convert old data where it is read: only its readers and the public entry points import legacy/.",
+  message: "Convert old data where it is read: only its readers import legacy/.",
 };
 
 const processes = {
@@ -189,7 +189,7 @@ export default defineConfig({
     allow("automation/clusters/removal/{remove-cluster,clean-hosts,forget-host,without-state}.ts", removing),
     allow("automation/clusters/warm/reset.ts", removing),
     allow("core/lifetime/ownership.ts", expiring),
-    allow(["core/records/login-files.ts", "legacy/data/locks.ts"], locking),
+    allow("core/records/login-files.ts", locking),
     // These lock something other than a cluster: an image build, an upload, a run's folder, ports, and the caretakers' slots.
     allow(
       [
@@ -206,7 +206,7 @@ export default defineConfig({
     allow("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", ...reading),
     // The readers of stored data.
     allow("core/inventory/declarations.ts", oldCode, ...reading),
-    allow("core/records/holds/hold.ts", oldCode, locking),
+    allow("core/records/holds/hold.ts", locking),
     allow(
       [
         "core/records/{cluster-record,warm-record}.ts",
@@ -214,17 +214,6 @@ export default defineConfig({
         "core/images/sources/build-inputs.ts",
         "core/images/sources/install-tree/install-tree.ts",
         "automation/report/warnings.ts",
-      ],
-      oldCode,
-    ),
-    // The public entry points.
-    allow(
-      [
-        "components/index.ts",
-        "components/hosts/gcp-hosts.ts",
-        "components/program/cluster-spec.ts",
-        "automation/library/{automation,matrix,matrix-spec,spec-from-argument}.ts",
-        "automation/terminal/json.ts",
       ],
       oldCode,
     ),

@@ -5,7 +5,6 @@ import { adoptsRemoteCommands } from "../core/inventory/declarations";
 import { readSnapshot } from "../core/inventory/deployed";
 import { recordHosts, relyOnRecordedHosts } from "../core/records/host-record";
 import { refuseProtectedRemoval } from "../core/inventory/resource-history";
-import type { ClusterInputs } from "./cluster-inputs";
 import { contentsOf } from "../core/plan/contents";
 import { portablePlan } from "../core/model/logins";
 import { earlierCredentials } from "../core/security/earlier-credentials";
@@ -28,20 +27,14 @@ import type { ClusterInfrastructureArgs } from "./infrastructure";
 import type { ProgramUpdate } from "./update-start";
 
 /** A planned cluster, as `prepareCluster` returns it. The arguments of a `Cluster` are `ClusterArgs`. */
-export interface MesosClusterArgs extends ClusterInfrastructureArgs {
-  /**
-   * Whether to use a Docker provider from `opts`. `prepareCluster` sets this unless the cluster already
-   * exists with its own provider. Default: false.
-   */
-  readonly acceptsProvider?: boolean;
-  /** The component's inputs, for policies. */
-  readonly inputs?: ClusterInputs;
-  /** Decides whether an update has applied the plan. Without it, every update that succeeds stores the plan. */
-  readonly update?: ProgramUpdate;
-}
+export type MesosClusterArgs = ClusterInfrastructureArgs;
 
 /** Everything that it takes to declare a cluster's resources. */
-export interface ResourceArgs extends MesosClusterArgs {
+export interface ResourceArgs extends ClusterInfrastructureArgs {
+  /** Whether to use a Docker provider from `opts`, which a cluster that exists with its own cannot. Default: false. */
+  readonly acceptsProvider?: boolean;
+  /** Decides whether an update has applied the plan. Without it, every update that succeeds stores the plan. */
+  readonly update?: ProgramUpdate;
   /** Whether a diff shows only a digest of the readiness check. Default: false. */
   readonly shortDiff?: boolean;
   /** Set if this update replaces the masters one at a time. */

@@ -3,7 +3,7 @@ import { hasLeaderAddress } from "../core/model/spec/leader-address";
 import { hasPrivateValue } from "../core/model/spec/private-values";
 import type { AgentGroupSpec, ClusterSpec, Flags, MastersSpec, TargetSpec } from "../core/model/spec/spec";
 
-/** The inputs of a `MesosCluster` in a Pulumi program, which policies check. Users rely on these keys. */
+/** The inputs of a `Cluster` in a Pulumi program, which policies check. Users rely on these keys. */
 export interface ClusterInputs {
   /** The masters' version. */
   readonly version: string;

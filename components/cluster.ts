@@ -1,9 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type * as settings from "./program/from-settings";
-import type { Advice, ClusterSettingsAdvice } from "./advice.generated";
-import type { ClusterArgs } from "./settings/args";
-import type { ClusterSpec } from "../core/model/spec/spec";
+import type { ClusterArgs, ValidatedCluster } from "./settings/args";
 import { mastersVersion } from "../core/model/node-settings";
 import { zookeeperUrl } from "../core/model/service-addresses";
 import { connectCommandOf } from "../core/model/connect-command";
@@ -34,15 +32,12 @@ import { Readiness } from "./readiness";
 import { beginUpdate } from "./update-start";
 import { withPlanHidden } from "./stored-plan";
 
-type GivenSpec = Omit<ClusterSpec, "confirm">;
-
 /**
  * An Apache Mesos cluster in Docker containers. A resource that depends on it is created once the cluster is ready.
  * @example
  * const cluster = new Cluster("ci", { mesos: "1.11.0", agents: [{ count: 2 }] });
  * export const master = cluster.masterUrls["master-1"];
  */
-// eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- `masterUrl` is defined below
 export class Cluster extends pulumi.ComponentResource {
   /** The cluster's name in Docker, and for `mesos-matrix logs` and other commands. */
   readonly clusterName: pulumi.Output<string>;
@@ -64,6 +59,8 @@ export class Cluster extends pulumi.ComponentResource {
   readonly leader: pulumi.Output<string>;
   /** The URL of the master that was leading when the cluster became ready. */
   readonly leaderUrl: pulumi.Output<string>;
+  /** The same as `leaderUrl`. */
+  readonly masterUrl: pulumi.Output<string>;
   /** The command that opens the cluster in a browser. Export it beside the URLs, which a host's firewall blocks. */
   readonly connectCommand: pulumi.Output<string>;
   /** Every container by node: `zookeeper-1`, `master-1`, `agent-1`, ... */
@@ -91,32 +88,8 @@ export class Cluster extends pulumi.ComponentResource {
    * @throws ConfigError with every problem. Arguments with an output or a Compose file are checked later, and then fail
    * the preview or update.
    */
-  constructor(name: string, args: ClusterArgs, opts?: pulumi.ComponentResourceOptions);
-  /* eslint-disable @typescript-eslint/unified-signatures -- of four overloads, the compiler reports only on the last */
-  /**
-   * Accepts nothing, and only words the compiler's error.
-   * @hidden
-   */
-  constructor(name: Advice<"put a name before the settings, like new Cluster('ci', { mesos: '1.11.0' })">);
-  /** @hidden */
-  constructor(name: string, args: GivenSpec, opts?: pulumi.ComponentResourceOptions);
-  /** @hidden */
-  constructor(name: string, args: ClusterArgs | GivenSpec, opts?: pulumi.ComponentResourceOptions);
-  /**
-   * Accepts nothing more, but makes the compiler print our advice (automation/declarations/compiler-advice.ts).
-   * @hidden
-   */
-  constructor(name: string, args: ClusterSettingsAdvice, opts?: pulumi.ComponentResourceOptions);
-  /* eslint-enable @typescript-eslint/unified-signatures */
-  /**
-   * Accepts a cluster that the CLI or a matrix has planned before it started Pulumi.
-   * @internal
-   */
-  constructor(name: string, args: AlreadyPlanned);
-  constructor(...given: unknown[]) {
-    const [name, args, opts] = given as [string, object, pulumi.ComponentResourceOptions?];
-    const source =
-      args instanceof AlreadyPlanned ? args : fromSettings({ kind: "Cluster", name }, args, opts);
+  constructor(name: string, args: ValidatedCluster | ClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+    const source = args instanceof AlreadyPlanned ? args : fromSettings(name, args, opts);
     super(clusterType, name, source.inputs, withPlanHidden(source.options));
 
     this.#declared = declareWhenPlanned(source, this);
@@ -133,6 +106,7 @@ export class Cluster extends pulumi.ComponentResource {
     this.leaderUrl = output(({ leader, masterUrls }) =>
       leader.apply((key) => pulumi.output(masterUrls[key] ?? "")),
     );
+    this.masterUrl = this.leaderUrl;
     this.connectCommand = output(({ plan }) => connectCommandOf(plan.cluster));
     this.containers = output(({ containers }) => containers);
     this.network = output(({ network }) => network);
@@ -155,21 +129,6 @@ export class Cluster extends pulumi.ComponentResource {
   }
 }
 
-// A released subclass may have its own `masterUrl`. It can replace this one, whether as a field or as a getter.
-// eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- see the class
-export interface Cluster {
-  /** The same as `leaderUrl`. */
-  readonly masterUrl: pulumi.Output<string>;
-}
-Object.defineProperty(Cluster.prototype, "masterUrl", {
-  get(this: Cluster) {
-    return this.leaderUrl;
-  },
-  set(this: Cluster, value: unknown) {
-    Object.defineProperty(this, "masterUrl", { value, writable: true, enumerable: true });
-  },
-});
-
 /** Loads the schemas on first use, because the workers of a matrix get a finished plan. */
 const fromSettings: typeof settings.fromSettings = (...args) =>
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a constructor cannot await import()
@@ -181,14 +140,12 @@ export function plannedCluster(
   planned: ResourceArgs,
   opts?: pulumi.ComponentResourceOptions,
 ): Cluster {
-  return new Cluster(name, new AlreadyPlanned(planned, opts));
+  // The constructor recognises this argument, which its public type leaves out.
+  return new Cluster(name, new AlreadyPlanned(planned, opts) as never);
 }
 
 /** Declares a cluster's resources as soon as it has a plan. */
-export function declareWhenPlanned(
-  source: AlreadyPlanned | PlannedLater,
-  cluster: pulumi.Resource,
-): Declaration {
+function declareWhenPlanned(source: AlreadyPlanned | PlannedLater, cluster: pulumi.Resource): Declaration {
   if (source instanceof AlreadyPlanned)
     return Promise.resolve({ ...source.planned, ...declareCluster(source.planned, cluster) });
   return source
@@ -196,15 +153,8 @@ export function declareWhenPlanned(
     .then((planned) => planned && { ...planned, ...declareCluster(planned, cluster) });
 }
 
-/**
- * Declares every resource in a cluster's plan. The containers are created in parallel.
- * @param checked must resolve before any of the cluster's resources is created
- */
-export function declareCluster(
-  args: ResourceArgs,
-  parent: pulumi.Resource,
-  checked: Promise<void> = Promise.resolve(),
-): DeclaredCluster {
+/** Declares every resource in a cluster's plan. The containers are created in parallel. */
+export function declareCluster(args: ResourceArgs, parent: pulumi.Resource): DeclaredCluster {
   const { plan, hosts, update, shortDiff = false } = args;
   const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
   const child = (key: string): pulumi.ComponentResourceOptions => names.options(key, { parent });
@@ -213,7 +163,7 @@ export function declareCluster(
   const infrastructure = new ClusterInfrastructure(
     names.name("ground"),
     { ...args, hostSteps: update },
-    { ...child("ground"), dependsOn: beginUpdate(args, checked, parent) },
+    { ...child("ground"), dependsOn: beginUpdate(args, parent) },
   );
   const nodes = (role: NodeRole): KeyedNode[] => declareNodes(role, plan, infrastructure, parent);
 

@@ -1,9 +1,6 @@
 /** The exports of `mesos-matrix`: components for your own Pulumi program (docs/library.md). */
 import "../core/system/node-check";
 import "./program/link-installation";
-import { forwardScriptFunctions } from "./program/script-functions";
-
-forwardScriptFunctions(exports as object);
 
 export { Cluster } from "./cluster";
 export { GcpHosts } from "./hosts/gcp-hosts";
@@ -23,8 +20,6 @@ export { PreconditionError } from "../core/base/errors";
 // The building blocks of `Cluster`. They are exported for programs that need to read a cluster file,
 // inspect the plan or declare nodes themselves. test/unit/resources/library.test.ts shows how to declare each part.
 export { clusterSpec, readClusterFile } from "./program/cluster-spec";
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
-export type { ClusterConfig, ClusterWords } from "../legacy/api/config-types";
 export type { ClusterSpec } from "../core/model/spec/spec";
 export { prepareCluster, type ProgramOwnership } from "./program/prepare-cluster";
 export { type MesosClusterArgs } from "./cluster-args";
@@ -36,7 +31,3 @@ export { MesosAgent, MesosMaster, type MesosAgentArgs, type MesosMasterArgs } fr
 export { ZookeeperEnsemble, type ZookeeperEnsembleArgs } from "./nodes/zookeeper-ensemble";
 export { SshHost, type SshHostArgs } from "./hosts/ssh-host";
 export type { HostConnection, RemoteShell } from "./hosts/connection";
-
-export * from "../legacy/api/mesos-cluster";
-export type * from "../legacy/api/settings-types";
-export type * from "../legacy/api/gcp-hosts-types";

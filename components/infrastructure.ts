@@ -41,22 +41,10 @@ export interface ClusterInfrastructureArgs {
    * prefix. `prepareCluster` determines this from the Pulumi state. Default: true.
    */
   readonly adoptUnprefixed?: boolean;
-  /** `MesosCluster` sets this in a Pulumi program, whose `destroy` must then remove orphans. */
+  /** `Cluster` sets this in a Pulumi program, whose `destroy` must then remove orphans. */
   readonly hostSteps?: HostSteps | undefined;
   /** Keeps other machines out of the containers' network. It is called once that exists, and before they start. */
   readonly guard?: (() => Promise<void>) | undefined;
-}
-
-/**
- * The argument that passes the cluster's infrastructure to a node. It is named `infrastructure`, but its former
- * name, `ground`, is also accepted.
- */
-export type OnInfrastructure =
-  | { readonly infrastructure: ClusterInfrastructure }
-  | { readonly ground: ClusterInfrastructure };
-
-export function infrastructureOf(args: OnInfrastructure): ClusterInfrastructure {
-  return "infrastructure" in args ? args.infrastructure : args.ground;
 }
 
 /**

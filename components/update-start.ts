@@ -50,21 +50,19 @@ export async function beginUpdate(
     hosts,
     update,
   }: { plan: ClusterPlan; hosts: Readonly<Record<string, HostConnection>>; update?: UpdateSteps | undefined },
-  checked: Promise<void>,
   parent: pulumi.Resource,
 ): Promise<pulumi.Resource[]> {
-  if (update === undefined) return checked.then(() => []);
+  if (update === undefined) return [];
   const { number, id, begin } = update;
   const stdin = String(number);
   const identity = id === undefined ? {} : { environment: { [idVariable]: id } };
   // The first step logs in to the hosts, which Google's firewall may admit only after its own update.
-  const reachable = checked.then(() => Object.values(hosts).flatMap(({ dependsOn = [] }) => dependsOn));
+  const reachable = Object.values(hosts).flatMap(({ dependsOn = [] }) => dependsOn);
   const counter = new command.local.Command(
     scopedName(plan.cluster, COMMAND.update),
     { stdin, ...identity },
     { parent, dependsOn: reachable, ...disposable },
   );
-  await checked;
   if (begin !== undefined && !pulumi.runtime.isDryRun() && (await storedInput(counter)) === stdin)
     await begin();
   return [];

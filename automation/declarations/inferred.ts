@@ -3,10 +3,7 @@ import { z } from "zod";
 
 /** Declares each name as the type of its schema's input. */
 export function inferredTypes(schemas: Readonly<Record<string, z.ZodType>>): string[] {
-  return [
-    "type Json = string | number | boolean | null | Json[] | { [key: string]: Json };",
-    ...Object.entries(schemas).map(([name, schema]) => `export type ${name} = ${typeOf(schema)};`),
-  ];
+  return Object.entries(schemas).map(([name, schema]) => `export type ${name} = ${typeOf(schema)};`);
 }
 
 function typeOf(schema: z.core.$ZodType): string {
@@ -17,8 +14,6 @@ function typeOf(schema: z.core.$ZodType): string {
   if (schema instanceof z.ZodArray) return `(${typeOf(schema.element)})[]`;
   if (schema instanceof z.ZodRecord) return `Record<string, ${typeOf(schema.valueType)}>`;
   if (schema instanceof z.ZodObject) return mappingOf(schema);
-  // Only z.json() is lazy.
-  if (schema instanceof z.ZodLazy) return "Json";
   const { type } = schema as z.ZodType;
   if (["string", "number", "boolean", "null", "unknown"].includes(type)) return type;
   throw new Error(`zod's ${type} has no TypeScript form yet`);

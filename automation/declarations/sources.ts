@@ -6,11 +6,9 @@ import {
   drillNames,
   guarantees,
 } from "../../core/model/spec/drill-spec";
-import { clusterSchema, upgradeBuildSchema } from "../../core/config/cluster/cluster-schema";
+import { upgradeBuildSchema } from "../../core/config/cluster/cluster-schema";
 import { containerSettingsSchema } from "../../core/config/containers/container-settings";
-import { matrixFileSchema } from "../../core/config/files/file-schema";
 import { clusterTypes } from "./cluster-names";
-import { adviceDeclarations } from "./compiler-advice";
 import { inferredTypes } from "./inferred";
 import { matrixTypes } from "./matrix-names";
 import { reportTypes } from "./report-names";
@@ -33,8 +31,6 @@ export const cluster = file(
   ...declarations(clusterTypes, { types: clusterTypes, unions: {} }),
 );
 
-export const advice = file(...adviceDeclarations());
-
 export const matrix = file(
   `import type { ${Object.keys(unions).join(", ")} } from "../../core/model/spec/drill-spec";`,
   'import type { ClusterSettings, ContainerBuild, Duration, Environment, MesosBuild, Mount } from "../../components/settings/cluster.generated";',
@@ -49,8 +45,6 @@ export const report = file(
 
 export const inferred = file(
   ...inferredTypes({
-    PlainCluster: clusterSchema,
-    PlainMatrix: matrixFileSchema.omit({ apiVersion: true, kind: true, cluster: true }),
     ContainerSettings: containerSettingsSchema,
     UpgradeBuildInput: upgradeBuildSchema,
   }),

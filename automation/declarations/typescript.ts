@@ -9,8 +9,8 @@ export interface TypeScope {
   /** The unions of strings that the file imports. */
   readonly unions: Readonly<Record<string, readonly string[]>>;
   /**
-   * Set for values that scripts read. Released scripts may assign them to a Record, which an interface does not allow,
-   * and their optional keys may be undefined.
+   * Set for values that scripts read. Unlike an interface, their types can be assigned to a Record, and their
+   * optional keys may be undefined.
    */
   readonly isResult?: boolean;
 }
@@ -52,7 +52,7 @@ function body(type: Omit<PublicType, "about">, scope: TypeScope): string {
   return `{\n${members.join("\n").replaceAll(/^/gm, "  ")}\n}`;
 }
 
-export function declaredKeys({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.ZodType][] {
+function declaredKeys({ of, only, omit = [] }: Omit<PublicType, "about">): [string, z.ZodType][] {
   return Object.entries(shapeOf(of)).filter(([key]) => (only?.includes(key) ?? true) && !omit.includes(key));
 }
 
@@ -72,17 +72,8 @@ function member(
     ...(fallback === undefined ? [] : [`@default ${fallback}`]),
     ...(doc.samples ?? []).map((sample) => `@example ${sourceText(sample)}`),
   ];
-  const type = memberType(schema, changes, scope);
+  const type = doc.type ?? (doc.oneKey ? oneKeyOf(schema, scope) : typeOf(schema, scope));
   return `${comment(lines)}\nreadonly ${key}${isNeeded(schema, doc) ? "" : "?"}: ${type};`;
-}
-
-export function memberType(
-  schema: z.ZodType,
-  changes: Partial<KeyDoc> | undefined,
-  scope: TypeScope,
-): string {
-  const doc = { ...docOf(schema), ...changes };
-  return doc.type ?? (doc.oneKey ? oneKeyOf(schema, scope) : typeOf(schema, scope));
 }
 
 function oneKeyOf(of: z.ZodType, scope: TypeScope): string {
@@ -138,7 +129,7 @@ function unionOf(choices: readonly string[], { types, unions }: TypeScope): stri
   return [...new Set(parts)].join(" | ");
 }
 
-export function sourceText(value: unknown): string {
+function sourceText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(sourceText).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const entries = Object.entries(value).map(([key, one]) => `${key}: ${sourceText(one)}`);

@@ -4,7 +4,7 @@
  */
 import "../../core/system/node-check";
 
-export { readMatrixFile, runMatrix } from "./matrix";
+export { matrixSpec, readMatrixFile, runMatrix } from "./matrix";
 export type * from "./matrix-settings.generated";
 export type * from "./matrix-settings";
 export type { RunMatrixOptions } from "./run-options";
@@ -15,13 +15,8 @@ export type { Selection } from "../runs/selection/selection";
 export type { Timings } from "../runs/scheduling/order";
 export type { LookAhead } from "../runs/scheduling/overlap";
 export type { LineBatch, Phase } from "../worker/protocol";
-export type { ReleasedEvent as RunEvent } from "../runs/events";
+export type { RunEvent } from "../runs/events";
 export type { Shard } from "../runs/selection/shard";
-export type {
-  ReleasedCell as CellSpec,
-  ReleasedDrill as DrillSpec,
-  ReleasedMatrix as MatrixSpec,
-} from "../../legacy/api/matrix-types";
 
 export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
 export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";
@@ -31,6 +26,7 @@ export type {
   DifferenceKind,
   DrillMoment,
   DrillName,
+  DrillSpec,
   Guarantee,
 } from "../../core/model/spec/drill-spec";
 export type { Endpoints, NodeEndpoint, ServiceEndpoint } from "../clusters/access/endpoints";
@@ -59,9 +55,5 @@ export type * from "../../components/settings/cluster.generated";
 export type * from "../../components/settings/inputs";
 export type * from "../../components/settings/open-keys";
 export type { ClusterSource, MatrixSource } from "./spec-from-argument";
-export type { ClusterSpec, TestSpec } from "../../core/model/spec/spec";
+export type { CellSpec, ClusterSpec, MatrixSpec, TestSpec } from "../../core/model/spec/spec";
 export { clusterSpec, readClusterFile } from "../../components/program/cluster-spec";
-export { matrixSpec } from "./matrix-spec";
-export type * from "../../legacy/api/config-types";
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name
-export type { RunOptions } from "./run-options";

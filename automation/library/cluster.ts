@@ -1,13 +1,10 @@
-/* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
 import * as path from "node:path";
 import { rethrowForThisShell } from "../../core/system/invocation";
-import { isClusterSpec } from "../../core/config/cluster/settings";
 import { registryOf } from "../../core/images/registry/look-up";
 import { located } from "../../core/records/host-addresses";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import {
-  argumentProblem,
   callback,
   checkArgument,
   flag,
@@ -17,12 +14,10 @@ import {
   seconds,
   text,
 } from "../../core/system/argument-checks";
-import { ConfigError } from "../../core/validation/problem";
 import { lendCluster, type Loan } from "./lending/lend";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSettings } from "../../components/settings/cluster.generated";
-import { asSetting, clusterFrom, type ClusterSource } from "./spec-from-argument";
+import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { type StartedCluster, startedCluster } from "./started-cluster";
 
 /** The options of {@link startCluster} and {@link withCluster}. */
@@ -62,25 +57,13 @@ export interface StartClusterOptions extends ProgressOptions {
 /** The options of {@link withCluster}. */
 export type WithClusterOptions = StartClusterOptions;
 
-const startOptions = objectOf<StartClusterOptions>(
-  {
-    ...progressKinds,
-    reuse: flag,
-    idleTimeout: seconds,
-    evidence: text,
-    useCell: flag,
-  },
-  {
-    ...Object.fromEntries(
-      ["onEvent", "verbose", "debug", "log", "logger", "reporter"].map((key) => [
-        key,
-        "write onProgress: console.error instead",
-      ]),
-    ),
-    keep: "remove it, and call upCluster with a name in the settings, whose cluster outlives the script",
-  },
-  asSetting,
-);
+const startOptions = objectOf<StartClusterOptions>({
+  ...progressKinds,
+  reuse: flag,
+  idleTimeout: seconds,
+  evidence: text,
+  useCell: flag,
+});
 
 /**
  * Starts a temporary cluster, and resolves when Mesos is ready. The cluster gets a unique name, so several can run at
@@ -95,12 +78,6 @@ const startOptions = objectOf<StartClusterOptions>(
  * @throws PreconditionError if a prerequisite is missing on this machine
  * @throws ClusterError if the cluster does not start
  */
-export function startCluster(
-  cluster: string | ClusterSettings,
-  options?: StartClusterOptions,
-): Promise<StartedCluster>;
-/** @hidden */
-export function startCluster(cluster: ClusterSource, options?: StartClusterOptions): Promise<StartedCluster>;
 export function startCluster(
   cluster: ClusterSource,
   options: StartClusterOptions = {},
@@ -121,40 +98,11 @@ export function startCluster(
  * Starts a cluster like {@link startCluster}, passes it to `fn`, and stops it when `fn` returns or throws.
  * @returns the result of `fn`
  */
-export function withCluster<Result>(
-  cluster: string | ClusterSettings,
-  fn: (cluster: StartedCluster) => Promise<Result> | Result,
-  options?: WithClusterOptions,
-): Promise<Result>;
-/** @hidden */
-export function withCluster<Result>(
-  cluster: ClusterSource,
-  fn: (cluster: StartedCluster) => Promise<Result> | Result,
-  options?: WithClusterOptions,
-): Promise<Result>;
 export async function withCluster<Result>(
   cluster: ClusterSource,
   fn: (cluster: StartedCluster) => Promise<Result> | Result,
   options: WithClusterOptions = {},
 ): Promise<Result> {
-  if (callback.accepts(cluster))
-    throw new ConfigError([
-      argumentProblem(
-        "withCluster",
-        ["cluster"],
-        "a function was given first",
-        "write withCluster(settings, fn)",
-      ),
-    ]);
-  if (callback.accepts(options))
-    throw new ConfigError([
-      argumentProblem(
-        "withCluster",
-        ["fn"],
-        "the function was given last",
-        "write withCluster(settings, fn, options)",
-      ),
-    ]);
   checkArgument("withCluster", "fn", fn, callback);
   const started = await start("withCluster", cluster, options).catch(rethrowForThisShell);
   try {
@@ -174,12 +122,8 @@ async function start(
   cluster: ClusterSource,
   options: StartClusterOptions,
 ): Promise<StartedCluster> {
-  const spec = clusterFrom(call, cluster, startOptions);
-  if (callback.accepts(options))
-    throw new ConfigError([
-      argumentProblem(call, ["options"], "a function was given", "write withCluster(settings, fn)"),
-    ]);
-  checkArgument(call, "options", options, startOptions, isClusterSpec(cluster) ? "warn" : "refuse");
+  const spec = clusterFrom(call, cluster);
+  checkArgument(call, "options", options, startOptions);
   setPulumiEnvironment();
   const caller = scriptCaller(options);
   const { MESOS_MATRIX_CLUSTER_FILE: cellFile = "", MESOS_MATRIX_CELL: cell = "" } = process.env;

@@ -9,7 +9,6 @@ import { lastingName, requireOwnCluster } from "./lasting-cluster";
 import { keepOpen } from "./lending/open";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import type { ClusterSource } from "./spec-from-argument";
-import { warnOfWrongNames } from "./wrong-names";
 import { onMachineOf } from "../../core/hosts/machines/of-cluster";
 
 /** A way into a lasting cluster. Its tunnels keep this process running until `close`. */
@@ -54,11 +53,5 @@ export async function connectCluster(
     }),
   ).catch(rethrowForThisShell);
   const { endpoints, env } = value;
-  return warnOfWrongNames("connectCluster", {
-    leaderUrl: urlOf(endpoints.leader),
-    endpoints,
-    env,
-    close,
-    [Symbol.asyncDispose]: close,
-  });
+  return { leaderUrl: urlOf(endpoints.leader), endpoints, env, close, [Symbol.asyncDispose]: close };
 }

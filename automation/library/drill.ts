@@ -22,11 +22,6 @@ export type DrillConfig = DrillName | DrillSettings;
 /** The options of a cluster's `drill`. */
 export interface DrillOptions {
   /**
-   * @deprecated It has no effect: a claim that could not be checked fails the drill, unless the drill waives it.
-   * @default true
-   */
-  readonly strict?: boolean;
-  /**
    * Whether `agent-lost` may erase an agent's data on a lasting cluster, like `mesos-matrix drill --yes`.
    * @default false
    */

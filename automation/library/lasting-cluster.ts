@@ -1,7 +1,4 @@
 // Manages a cluster that outlives the script, with the functions behind `mesos-matrix preview`, `up` and `down`.
-/* eslint-disable @typescript-eslint/unified-signatures -- with a union, the compiler asks for a spec's keys if the settings lack one */
-import { existsSync } from "node:fs";
-import { show } from "../../core/validation/fault";
 import * as path from "node:path";
 import { rethrowForThisShell, forThisShell } from "../../core/system/invocation";
 import { isClusterSpec } from "../../core/config/cluster/settings";
@@ -33,10 +30,8 @@ import {
 import { isMapping } from "../../core/base/json";
 import { ClusterError } from "./lending/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
-import type { ClusterSettings } from "../../components/settings/cluster.generated";
-import { asSetting, clusterFrom, type ClusterSource } from "./spec-from-argument";
+import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { previewInChild } from "./preview-process";
-import { warnOfWrongNames } from "./wrong-names";
 
 /** The options of {@link upCluster} and {@link previewCluster}. */
 export interface UpOptions extends ProgressOptions {
@@ -119,16 +114,12 @@ export class DangerError extends Error {
   }
 }
 
-const upOptions = objectOf<UpOptions>(
-  {
-    ...progressKinds,
-    confirm: listOf(choice(allDangers().map(({ id }) => id))),
-    refreshImages: flag,
-    keep: flag,
-  },
-  {},
-  asSetting,
-);
+const upOptions = objectOf<UpOptions>({
+  ...progressKinds,
+  confirm: listOf(choice(allDangers().map(({ id }) => id))),
+  refreshImages: flag,
+  keep: flag,
+});
 const destroyOptions = objectOf<DestroyOptions>({
   ...progressKinds,
   forgetHosts: listOf(text),
@@ -140,12 +131,6 @@ const destroyOptions = objectOf<DestroyOptions>({
  * @throws ConfigError if an argument is wrong
  * @throws PreconditionError if a prerequisite is missing
  */
-export function previewCluster(
-  cluster: string | ClusterSettings,
-  options?: UpOptions,
-): Promise<PreviewResult>;
-/** @hidden */
-export function previewCluster(cluster: ClusterSource, options?: UpOptions): Promise<PreviewResult>;
 export async function previewCluster(
   cluster: ClusterSource,
   options: UpOptions = {},
@@ -177,9 +162,6 @@ export async function previewCluster(
  * @throws PreconditionError if a prerequisite is missing, or another process is changing the cluster
  * @throws ClusterError if the cluster does not become ready
  */
-export function upCluster(cluster: string | ClusterSettings, options?: UpOptions): Promise<UpResult>;
-/** @hidden */
-export function upCluster(cluster: ClusterSource, options?: UpOptions): Promise<UpResult>;
 export function upCluster(cluster: ClusterSource, options: UpOptions = {}): Promise<UpResult> {
   return mustAwait("upCluster", checkAndUp(cluster, options), ["leaderUrl", "endpoints"]);
 }
@@ -199,12 +181,12 @@ async function checkAndUp(cluster: ClusterSource, options: UpOptions): Promise<U
   const { up, prepared } = await applyUp(planned, caller).catch(rethrowForThisShell);
   if (up.kind === "ready") {
     const endpoints = await readyEndpoints(prepared, up.leader);
-    return warnOfWrongNames("upCluster", {
+    return {
       name: spec.name,
       changes: change.diff.changes,
       endpoints,
       leaderUrl: urlOf(endpoints.leader),
-    });
+    };
   }
   caller.signal.throwIfAborted();
   throw up.kind === "precondition" || up.kind === "locked"
@@ -240,7 +222,11 @@ export async function destroyCluster(cluster: ClusterSource, options: DestroyOpt
 
 /** Finds the name that `upCluster` gave a cluster. Its mounts and secrets are not read, because they may be gone by now. */
 export function lastingName(call: string, cluster: ClusterSource): string {
-  const name = isPath(cluster) ? parseClusterFile(cluster).name : isMapping(cluster) ? cluster.name : cluster;
+  const name: unknown = isPath(cluster)
+    ? parseClusterFile(cluster).name
+    : isMapping(cluster)
+      ? cluster.name
+      : cluster;
   const fault = typeof name === "string" && name !== "" ? nameRule(name) : undefined;
   if (fault !== undefined)
     throw new ConfigError([argumentProblem(call, ["name"], fault.message, fault.remedy)]);
@@ -267,18 +253,9 @@ function isPath(cluster: ClusterSource): cluster is string {
 }
 
 function lastingSpec(call: string, cluster: ClusterSource, options: UpOptions): ClusterSpec {
-  if (typeof cluster === "string" && nameRule(cluster) === undefined && !existsSync(cluster))
-    throw new ConfigError([
-      argumentProblem(
-        call,
-        ["cluster"],
-        `there is no file ${show(cluster)}, and a name alone does not describe a cluster`,
-        `pass the path of its file, or its settings with name: ${show(cluster)}`,
-      ),
-    ]);
   // A stack's config is refused, because its cluster belongs to `pulumi up`.
   const isStack = typeof cluster === "string" && stackOfFile(cluster) !== undefined;
-  const spec = isStack ? loadClusterFile(cluster) : clusterFrom(call, cluster, upOptions);
+  const spec = isStack ? loadClusterFile(cluster) : clusterFrom(call, cluster);
   // With a default name, two scripts would overwrite each other's cluster.
   if (typeof cluster !== "string" && cluster.name === undefined)
     throw new ConfigError([

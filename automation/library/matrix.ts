@@ -1,10 +1,10 @@
 import { addAbortListener } from "node:events";
 import { forThisShell, rethrowForThisShell } from "../../core/system/invocation";
 import { loadMatrixFile } from "../../core/config/files/load";
+import { parseMatrix } from "../../core/config/matrix/matrix";
 import { ConfigError, type Problem } from "../../core/validation/problem";
 import type { MatrixSpec } from "../../core/model/spec/spec";
 import type { RunReport } from "../report/report-types.generated";
-import { asReleased, asReleasedMatrix, type ReleasedMatrix } from "../../legacy/api/matrix-types";
 import { runMatrixSpec } from "../runs/run";
 import type { RunnerOptions } from "../runs/run-options";
 import { ignoreBrokenPipes, Interruption } from "../terminal/interruption";
@@ -16,12 +16,14 @@ import {
   checkArgument,
   inSeconds,
   mustAwait,
+  requirePlain,
   text,
+  withoutLines,
 } from "../../core/system/argument-checks";
-import type { RunMatrixSettings } from "./matrix-settings";
-import { type RunMatrixOptions, type RunOptions, runOptions } from "./run-options";
-import { isMatrixSpec, matrixFrom, type MatrixSource } from "./spec-from-argument";
-import { warnOfWrongNames } from "./wrong-names";
+import type { Widened } from "../../components/settings/inputs";
+import type { MatrixSettings } from "./matrix-settings.generated";
+import { type RunMatrixOptions, runOptions } from "./run-options";
+import { matrixFrom, matrixText, type MatrixSource } from "./spec-from-argument";
 import { parseRunOn } from "../../core/config/targets/run-on";
 
 /**
@@ -36,40 +38,28 @@ import { parseRunOn } from "../../core/config/targets/run-on";
  * @throws ConfigError if an argument or a file is wrong, or no cell is selected
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
-export function runMatrix(matrix: string | RunMatrixSettings, options?: RunMatrixOptions): Promise<RunReport>;
-/**
- * Runs a matrix that has been read already. This released form also accepts our internal options.
- * @hidden
- */
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- released scripts pass these options
-export function runMatrix(matrix: MatrixSource, options?: RunOptions | RunMatrixOptions): Promise<RunReport>;
 export function runMatrix(matrix: MatrixSource, options: RunMatrixOptions = {}): Promise<RunReport> {
   return mustAwait("runMatrix", checkAndRun(matrix, options), ["exitCode", "cells", "out"]);
 }
 
 async function checkAndRun(matrix: MatrixSource, options: RunMatrixOptions): Promise<RunReport> {
-  const spec = matrixFrom("runMatrix", matrix, runOptions);
-  checkArgument("runMatrix", "options", options, runOptions, isMatrixSpec(matrix) ? "warn" : "refuse");
+  const spec = matrixFrom("runMatrix", matrix);
+  checkArgument("runMatrix", "options", options, runOptions);
   const reporter = options.reporter ?? "silent";
   const work: RunnerOptions = {
     confirm: "runMatrix(matrix, { retry: 1 })",
     ...options,
-    retries: options.retry ?? options.retries ?? 0,
+    retries: options.retry ?? 0,
     runOn:
       options.runOn === undefined
         ? undefined
         : parseRunOn(JSON.stringify(options.runOn), "runMatrix", "options.runOn"),
     idleTimeout: inSeconds(options.idleTimeout),
-    onEvent: (event) => {
-      const released = asReleased(event);
-      if (released !== undefined) options.onEvent?.(released);
-    },
   };
   try {
-    const report = await (reporter === "silent"
+    return await (reporter === "silent"
       ? runMatrixSpec(spec, work)
       : runInTerminal(spec, work, reporter === "verbose"));
-    return warnOfWrongNames("runMatrix", report);
   } catch (error) {
     return rethrowForThisShell(
       error instanceof ConfigError ? new ConfigError(error.problems.map(inScriptTerms)) : error,
@@ -81,9 +71,18 @@ async function checkAndRun(matrix: MatrixSource, options: RunMatrixOptions): Pro
  * Reads and validates a `kind: Matrix` file, for a script that inspects its cells.
  * @throws ConfigError with every problem
  */
-export function readMatrixFile(path: string): ReleasedMatrix {
+export function readMatrixFile(path: string): MatrixSpec {
   checkArgument("readMatrixFile", "path", path, text);
-  return asReleasedMatrix(loadMatrixFile(path));
+  return loadMatrixFile(path);
+}
+
+/**
+ * Validates the keys of a matrix file and builds a spec.
+ * @throws ConfigError with every problem
+ */
+export function matrixSpec(matrix: Widened<MatrixSettings>): MatrixSpec {
+  requirePlain("matrixSpec", matrix);
+  return withoutLines("matrix", () => parseMatrix(matrixText(matrix), "matrix"));
 }
 
 async function runInTerminal(matrix: MatrixSpec, work: RunnerOptions, verbose: boolean): Promise<RunReport> {

@@ -1,5 +1,5 @@
-import type { ReleasedEvent } from "../runs/events";
-import type { InternalRunOptions, PublicRunOptions } from "../runs/run-options";
+import type { RunEvent } from "../runs/events";
+import type { PublicRunOptions } from "../runs/run-options";
 import type { Selection } from "../runs/selection/selection";
 import {
   abortSignal,
@@ -7,7 +7,6 @@ import {
   choice,
   wholeNumber,
   flag,
-  internal,
   isWhole,
   type ArgumentKind,
   listOf,
@@ -15,17 +14,13 @@ import {
   seconds,
   text,
 } from "../../core/system/argument-checks";
-import { matrixFileSchema } from "../../core/config/files/file-schema";
-import { meantBy } from "../../core/validation/other-words";
-import { literal, withLiterals } from "../../core/validation/script-hints";
-import { entryFor } from "../../core/validation/unknown-key";
 import { isMapping } from "../../core/base/json";
 import type { MatrixSettings } from "./matrix-settings.generated";
 
 /** The options of {@link runMatrix}. */
 export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> {
   /**
-   * How many times a cell that did not pass is retried, as with `--retry`. `retries` is another name for it.
+   * How many times a cell that did not pass is retried, as with `--retry`.
    * @default 0
    */
   readonly retry?: number;
@@ -50,15 +45,7 @@ export interface RunMatrixOptions extends Omit<PublicRunOptions, "idleTimeout"> 
    * Receives the run's progress, and each cell's result as soon as it is known.
    * @default none
    */
-  readonly onEvent?: (event: ReleasedEvent) => void;
-}
-
-/**
- * @deprecated Use `RunMatrixOptions`.
- * @hidden
- */
-export interface RunOptions extends RunMatrixOptions, InternalRunOptions {
-  readonly idleTimeout?: number | undefined;
+  readonly onEvent?: (event: RunEvent) => void;
 }
 
 export const runReport: ArgumentKind = {
@@ -70,75 +57,37 @@ export const runReport: ArgumentKind = {
     "exitCode" in value,
 };
 
-const reporter = choice(["silent", "terminal", "verbose"]);
-const writtenReports = "every run writes junit.xml in report.out, and formatReport returns other formats";
-
-export const runOptions = objectOf<RunMatrixOptions & InternalRunOptions>(
-  {
-    reporter: { ...reporter, wanted: `${reporter.wanted}; ${writtenReports}` },
-    select: objectOf<Selection>(
-      {
-        only: listOf(text),
-        failedIn: runReport,
-        shard: {
-          wanted: "{ index, count }, with an index from 1 to count",
-          accepts: (value) =>
-            isMapping(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
-        },
-      },
-      {},
-      (axis, value) => (isMapping(value) ? undefined : `write only: ${patterns(axis, value)} instead`),
-    ),
-    concurrency: {
-      wanted: 'a whole number from 1, or "auto"',
-      accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
+export const runOptions = objectOf<RunMatrixOptions>({
+  reporter: choice(["silent", "terminal", "verbose"]),
+  select: objectOf<Selection>({
+    only: listOf(text),
+    failedIn: runReport,
+    shard: {
+      wanted: "{ index, count }, with an index from 1 to count",
+      accepts: (value) => isMapping(value) && isWhole(value.index, 1) && isWhole(value.count, value.index),
     },
-    runOn: {
-      wanted: '"local", or a target such as { kind: "ssh", hosts: ["lab1"] }',
-      accepts: (value) => typeof value === "string" || isMapping(value),
-    },
-    lookAhead: choice(["auto", "always", "never"]),
-    timings: {
-      wanted: "a Map from the cells' names to seconds",
-      accepts: (value) => isMapping(value) && callback.accepts(value.get),
-    },
-    retry: wholeNumber,
-    retries: wholeNumber,
-    keep: choice(["never", "on-failure", "always"]),
-    reuse: flag,
-    idleTimeout: seconds,
-    failFast: flag,
-    strict: flag,
-    refreshImages: flag,
-    out: text,
-    onEvent: callback,
-    signal: abortSignal,
-    confirm: internal,
-    first: internal,
-    earlier: internal,
-    hostsProgram: internal,
-    onFolder: internal,
-    onBuilt: internal,
-    superseded: internal,
-    giveUp: internal,
+  }),
+  concurrency: {
+    wanted: 'a whole number from 1, or "auto"',
+    accepts: (value) => value === "auto" || (typeof value === "number" && value > 0),
   },
-  {
-    only: 'write select: { only: ["mesos=1.11.0"] }',
-    shard: "write select: { shard: { index: 1, count: 2 } }",
-    rerun: "write select: { failedIn: report }",
-    dryRun: "call readMatrixFile or matrixSpec instead, which return the cells and start nothing",
-    junit: writtenReports,
-    format: writtenReports,
-    onProgress: 'pass onEvent, or reporter: "terminal" to print the progress',
+  runOn: {
+    wanted: '"local", or a target such as { kind: "ssh", hosts: ["lab1"] }',
+    accepts: (value) => typeof value === "string" || isMapping(value),
   },
-  (key, value) => {
-    if (meantBy(key, ["mesos"]).length > 0)
-      return `write select: { only: ${patterns("mesos", value)} } instead, which chooses among the matrix's cells`;
-    const entry = entryFor(key, value, matrixFileSchema.shape.test);
-    return entry && withLiterals(`move it below test in the matrix, as ${entry}`);
+  lookAhead: choice(["auto", "always", "never"]),
+  timings: {
+    wanted: "a Map from the cells' names to seconds",
+    accepts: (value) => isMapping(value) && callback.accepts(value.get),
   },
-);
-
-function patterns(axis: string, values: unknown): string {
-  return literal([values].flat().map((value) => `${axis}=${typeof value === "string" ? value : "..."}`));
-}
+  retry: wholeNumber,
+  keep: choice(["never", "on-failure", "always"]),
+  reuse: flag,
+  idleTimeout: seconds,
+  failFast: flag,
+  strict: flag,
+  refreshImages: flag,
+  out: text,
+  onEvent: callback,
+  signal: abortSignal,
+});

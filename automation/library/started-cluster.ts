@@ -17,7 +17,6 @@ import { ClusterError } from "./lending/cluster-error";
 import type { BorrowedCluster } from "./lending/lend";
 import type { Opened } from "./lending/open";
 import type { ScriptCaller } from "./progress";
-import { warnOfWrongNames } from "./wrong-names";
 
 /** A cluster that is ready. */
 export interface RunningCluster {
@@ -117,16 +116,6 @@ export interface KillResult {
   readonly leader: string | undefined;
 }
 
-const drillOptions = objectOf<DrillOptions>(
-  { strict: flag, yes: flag },
-  Object.fromEntries(
-    ["when", "after", "for"].map((key) => [
-      key,
-      `move it to the first argument: drill({ name: ..., ${key}: ... })`,
-    ]),
-  ),
-);
-
 const logOptions = objectOf<LogOptions>({
   tail: wholeNumber,
   since: { wanted: "a Date", accepts: (value) => value instanceof Date && !Number.isNaN(value.getTime()) },
@@ -168,7 +157,7 @@ export function startedCluster(
     await close();
   };
 
-  return warnOfWrongNames<StartedCluster>("startCluster", {
+  return {
     name,
     reused,
     get endpoints() {
@@ -220,7 +209,7 @@ export function startedCluster(
       }),
     drill: (config, options = {}) =>
       whileRunning(async () => {
-        checkArgument("drill", "options", options, drillOptions, "warn");
+        checkArgument("drill", "options", options, objectOf<DrillOptions>({ yes: flag }));
         const { drillInProgram } = await import("./drill.js");
         const { signal, onProgress, isSilent } = caller;
         return drillInProgram(await loan.plan(), config, {
@@ -244,7 +233,7 @@ export function startedCluster(
       }),
     stop,
     [Symbol.asyncDispose]: stop,
-  });
+  };
 }
 
 function withNodeDown(endpoints: Endpoints, key: string): Endpoints {

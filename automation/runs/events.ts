@@ -5,12 +5,15 @@ import type { Judged } from "../report/judged-cell";
 /**
  * What `onEvent` receives. Its `kind` is one of:
  * - `note`: a remark or warning about the run.
- * - `images`: progress on the images, or on a drill's baseline (`rehearsal`).
+ * - `images`: progress on the images.
+ * - `baseline`: progress on a drill's baseline.
  * - `prepared`: the work on later cells' images has ended for now.
  * - `started`: the first of `total` cells may start, and `slots` of them run at once.
  * - `phase`: a cell's progress. `output` has the lines that its test has just printed.
  * - `retry`: a cell starts again. The first retry is `attempt` 2.
- * - `finished`: a cell has its `result`.
+ * - `lost`: a cell starts again because its machine has failed. That attempt does not count.
+ * - `judged`: a cell's test has a verdict, which may still change while the cell is cleaned up.
+ * - `finished`: a cell has its final `result`.
  * @example
  * ```ts
  * await runMatrix("matrix.yaml", {
@@ -20,15 +23,12 @@ import type { Judged } from "../report/judged-cell";
  * });
  * ```
  */
-export type ReleasedEvent =
+export type RunEvent =
   | { readonly kind: "note"; readonly text: string }
-  /** Reports progress on preparing the images, and on the baselines. */
-  | {
-      readonly kind: "images";
-      readonly text: string;
-      /** Set if this is about a baseline, which has a cluster. */
-      readonly rehearsal?: { readonly cell: string; readonly isOver: boolean };
-    }
+  /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
+  | { readonly kind: "images"; readonly text: string }
+  /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
+  | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean }
   /** The work on later cells' images has ended for now. */
   | { readonly kind: "prepared" }
   /** The first cell may now start. */
@@ -47,18 +47,6 @@ export type ReleasedEvent =
       /** The machine of `runOn` that runs the cell, or the hosts of its `target`. */
       readonly machine?: string;
     }
-  | { readonly kind: "finished"; readonly result: CellResult };
-
-/** The part of a cell's result that its line on the terminal shows. */
-export type ShownVerdict = Judged & Pick<CellResult, "displayName" | "seconds" | "reused" | "machine">;
-
-/** The events that a run reports to its observers. */
-export type RunEvent =
-  | Exclude<ReleasedEvent, { readonly kind: "images" }>
-  /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
-  | { readonly kind: "images"; readonly text: string }
-  /** A cell's last attempt has its verdict. `finished` follows, and has the last word. */
-  | { readonly kind: "judged"; readonly result: ShownVerdict }
   /** A cell's machine has failed, so the cell will start again. That attempt does not count. */
   | {
       readonly kind: "lost";
@@ -66,8 +54,12 @@ export type RunEvent =
       readonly machine: string;
       readonly problem?: string | undefined;
     }
-  /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
-  | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean };
+  /** A cell's last attempt has its verdict. `finished` follows, and has the last word. */
+  | { readonly kind: "judged"; readonly result: ShownVerdict }
+  | { readonly kind: "finished"; readonly result: CellResult };
+
+/** The part of a cell's result that its line on the terminal shows. */
+export type ShownVerdict = Judged & Pick<CellResult, "displayName" | "seconds" | "reused" | "machine">;
 
 /** Says that a cell starts again because of its machine. */
 export function lostLine({ cell, machine, problem }: RunEvent & { kind: "lost" }): string {

@@ -9,12 +9,38 @@ import type { Selection } from "./selection/selection";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import type { TargetSpec } from "../../core/model/spec/spec";
 
-export interface RunnerOptions extends PublicRunOptions, InternalRunOptions {
+/** A run's options, with those that only our own commands and tests pass. */
+export interface RunnerOptions extends PublicRunOptions {
+  /** How many times a cell that did not pass is retried, on a new or reset cluster. */
+  readonly retries?: number;
   readonly onEvent?: (event: RunEvent) => void;
   /** The cloud machines of a command that runs several matrices. The caller closes them. */
   readonly cloudPools?: CloudPools;
   /** Overrides the matrix's `runOn`. */
   readonly runOn?: TargetSpec | undefined;
+  /** The command that repeats the run with a retry. Reports show it beside a lead. */
+  readonly confirm?: string | undefined;
+  /** The display names of cells that start before all others. */
+  readonly first?: ReadonlySet<string>;
+  /**
+   * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a cell
+   * that passes without one is marked as untested.
+   * @default the cells of `select.failedIn`
+   */
+  readonly earlier?: readonly CellResult[];
+  /** The module whose `makeHosts` creates the machines for `target: gcp`. Only tests override it. */
+  readonly hostsProgram?: string;
+  /** Called with the run's own folder, before anything is written to it. */
+  readonly onFolder?: ((folder: string) => void) | undefined;
+  /** Called when `test.build` has succeeded. The run waits for it before reading the files that the matrix names. */
+  readonly onBuilt?: () => Promise<void>;
+  /**
+   * When this signal aborts, the run stops the running tests and skips the cells that have not started.
+   * Clusters that are being created are allowed to finish starting.
+   */
+  readonly superseded?: AbortSignal;
+  /** When this signal aborts, the run stops immediately, without cleaning up. */
+  readonly giveUp?: AbortSignal;
 }
 
 /** The options that the library offers to scripts. */
@@ -40,11 +66,6 @@ export interface PublicRunOptions {
    * @default the matrix's order
    */
   readonly timings?: Timings;
-  /**
-   * How many times a cell that did not pass is retried, on a new or reset cluster.
-   * @default 0
-   */
-  readonly retries?: number;
   /**
    * Which clusters to keep after their cells finish.
    * @default "never"
@@ -85,33 +106,6 @@ export interface PublicRunOptions {
    * @default none
    */
   readonly signal?: AbortSignal;
-}
-
-/** The options for our own commands and tests. Released scripts may pass them too. */
-export interface InternalRunOptions {
-  /** The command that repeats the run with a retry. Reports show it beside a lead. */
-  readonly confirm?: string | undefined;
-  /** The display names of cells that start before all others. */
-  readonly first?: ReadonlySet<string>;
-  /**
-   * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a cell
-   * that passes without one is marked as untested.
-   * @default the cells of `select.failedIn`
-   */
-  readonly earlier?: readonly CellResult[];
-  /** The module whose `makeHosts` creates the machines for `target: gcp`. Only tests override it. */
-  readonly hostsProgram?: string;
-  /** Called with the run's own folder, before anything is written to it. */
-  readonly onFolder?: ((folder: string) => void) | undefined;
-  /** Called when `test.build` has succeeded. The run waits for it before reading the files that the matrix names. */
-  readonly onBuilt?: () => Promise<void>;
-  /**
-   * When this signal aborts, the run stops the running tests and skips the cells that have not started.
-   * Clusters that are being created are allowed to finish starting.
-   */
-  readonly superseded?: AbortSignal;
-  /** When this signal aborts, the run stops immediately, without cleaning up. */
-  readonly giveUp?: AbortSignal;
 }
 
 type WithoutDefault = "cloudPools" | "runOn" | "confirm" | "hostsProgram" | "onFolder" | "onBuilt";

@@ -1,20 +1,19 @@
 import { escapedJson } from "../report/formats/json";
-import type { ReleasedEvent, RunView } from "../runs/events";
-import { asReleased } from "../../legacy/api/matrix-types";
+import type { RunEvent, RunView } from "../runs/events";
 
 /** Writes one JSON object per line, for programs that follow a run. `verbose` adds the tests' output. */
 export function jsonView(write: (text: string) => void, now: () => string, verbose: boolean): RunView {
   return {
     show(event) {
-      const eventFields = fields(asReleased(event), verbose);
+      const eventFields = fields(event, verbose);
       if (eventFields !== undefined) write(`${escapedJson(JSON.stringify({ at: now(), ...eventFields }))}\n`);
     },
     close: () => undefined,
   };
 }
 
-function fields(event: ReleasedEvent | undefined, verbose: boolean): object | undefined {
-  if (event === undefined || event.kind === "prepared") return undefined;
+function fields(event: RunEvent, verbose: boolean): object | undefined {
+  if (event.kind === "prepared" || event.kind === "judged") return undefined;
   if (event.kind === "finished") {
     const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified, machine } =
       event.result;

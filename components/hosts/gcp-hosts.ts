@@ -8,7 +8,6 @@ import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
 import { plannedHosts } from "../program/gcp-settings";
 import type { GcpMachinesArgs } from "../settings/inputs";
-import type { GcpHostsSettings } from "../../legacy/api/gcp-hosts-types";
 import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "../../core/hosts/script";
 import { COMMAND } from "../../core/model/logical-names";
@@ -63,15 +62,10 @@ export class GcpHosts extends pulumi.ComponentResource {
   readonly #names: ChildNames;
 
   /**
-   * @param args a `GcpMachinesArgs`. The other two types are those of earlier releases.
+   * @param args the machines' settings, of which only `region` is required, or their finished plan
    * @throws ConfigError with every problem. Arguments with an output are checked later, and then fail the preview or update.
    */
-  constructor(
-    name: string,
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs pass this type
-    args: GcpMachinesArgs | GcpHostsSettings | GcpHostsArgs,
-    opts?: pulumi.ComponentResourceOptions,
-  ) {
+  constructor(name: string, args: GcpMachinesArgs | GcpHostsArgs, opts?: pulumi.ComponentResourceOptions) {
     const planned = plannedHosts(name, args);
     super("mesos:cluster:GcpHosts", name, {}, opts);
     const { plan } = planned;

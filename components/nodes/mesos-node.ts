@@ -2,7 +2,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterPlan, ContainerPlan, Role } from "../../core/model/plan";
 import { declareContainer, imageDelivery, serviceUrl } from "../container";
-import { type ClusterInfrastructure, infrastructureOf, type OnInfrastructure } from "../infrastructure";
+import type { ClusterInfrastructure } from "../infrastructure";
 import type { ZookeeperEnsemble } from "./zookeeper-ensemble";
 import type { MasterTurns } from "./master-turns";
 import { knownValue } from "../known-value";
@@ -21,18 +21,20 @@ const types = {
 
 export type NodeRole = keyof typeof types;
 
-export type MesosMasterArgs = OnInfrastructure & {
+export interface MesosMasterArgs {
+  /** The cluster's Docker providers, network and volumes. */
+  readonly infrastructure: ClusterInfrastructure;
   /** The node's container, taken from `containers` in the cluster's plan. */
   readonly plan: ContainerPlan;
-};
+}
 
-export type MesosAgentArgs = MesosMasterArgs & {
+export interface MesosAgentArgs extends MesosMasterArgs {
   /**
    * The proxy between the agent and the Docker engine, if the agent runs Docker tasks. The agent shares the proxy's
    * network.
    */
   readonly proxy?: ContainerPlan | undefined;
-};
+}
 
 /**
  * A cluster node and its container. Nodes do not depend on each other, because each keeps retrying its connections to
@@ -46,8 +48,7 @@ export class MesosNode extends pulumi.ComponentResource {
 
   constructor(role: NodeRole, name: string, args: MesosAgentArgs, opts?: pulumi.ComponentResourceOptions) {
     super(types[role], name, {}, opts);
-    const { plan, proxy } = args;
-    const infrastructure = infrastructureOf(args);
+    const { plan, proxy, infrastructure } = args;
     this.proxy = proxy === undefined ? undefined : declareContainer(proxy, infrastructure, this);
     this.container = declareContainer(plan, infrastructure, this, this.proxy);
     this.url = serviceUrl(plan, this.proxy ?? this.container, infrastructure.scheme(plan.key));

@@ -1,4 +1,3 @@
-/* eslint-disable @typescript-eslint/no-deprecated, @typescript-eslint/unified-signatures -- the hidden overloads are the released signatures */
 import { parseCluster } from "../../core/config/cluster/cluster-file";
 import type { ClusterOverrides } from "../../core/config/cluster/cluster-overrides";
 import { isMapping, valueAt } from "../../core/base/json";
@@ -8,24 +7,22 @@ import type { ClusterSpec } from "../../core/model/spec/spec";
 import {
   argumentProblem,
   checkArgument,
-  internal,
   objectOf,
   requirePlain,
   text,
   withoutLines,
 } from "../../core/system/argument-checks";
 import { loadClusterOrStack } from "./cluster-in-file";
-import type { ClusterConfig } from "../../legacy/api/config-types";
 import type { ClusterSettings } from "../settings/cluster.generated";
+import type { Widened } from "../settings/inputs";
 
-export const apiVersion = "mesos-matrix/v1";
+/** The values to use instead of those in a cluster's file. */
+export type FileOverrides = Pick<ClusterOverrides, "version" | "image" | "name">;
 
-const overrideKinds = objectOf<ClusterOverrides>({
+const overrideKinds = objectOf<FileOverrides>({
   version: text,
   name: text,
   image: { ...text, accepts: (value) => text.accepts(value) || isMapping(value) },
-  isUpgrade: internal,
-  build: internal,
 });
 
 /**
@@ -33,19 +30,17 @@ const overrideKinds = objectOf<ClusterOverrides>({
  * @param name - Default: the `name` in the settings, or `cluster`.
  * @throws ConfigError with every problem
  */
-export function clusterSpec(cluster: ClusterSettings, name?: string): ClusterSpec;
-/** @hidden */
-export function clusterSpec(cluster: ClusterConfig, name?: string): ClusterSpec;
-export function clusterSpec(cluster: object, name?: string): ClusterSpec {
+export function clusterSpec(cluster: Widened<ClusterSettings>, name?: string): ClusterSpec {
   if (name !== undefined) checkArgument("clusterSpec", "name", name, text);
   const own = valueAt(cluster, ["name"]);
   if (name !== undefined && typeof own === "string" && own !== name) {
     const message = `${show(name)} was given, but the settings name the cluster ${show(own)}`;
     throw new ConfigError([argumentProblem("clusterSpec", ["name"], message, "keep one of the two names")]);
   }
-  const document = { apiVersion, kind: "Cluster", name, cluster };
+  requirePlain("clusterSpec", cluster);
+  const document = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
   return withoutLines("cluster", () =>
-    parseCluster(jsonOf("clusterSpec", document), "cluster", { defaultName: name ?? "cluster" }),
+    parseCluster(JSON.stringify(document, null, 2), "cluster", { defaultName: name ?? "cluster" }),
   );
 }
 
@@ -55,19 +50,8 @@ export function clusterSpec(cluster: object, name?: string): ClusterSpec {
  * @param overrides - a `version`, `image` or `name` to use instead of the file's
  * @throws ConfigError with every problem
  */
-export function readClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
+export function readClusterFile(path: string, overrides: FileOverrides = {}): ClusterSpec {
   checkArgument("readClusterFile", "path", path, text);
-  // A released script may call `files.map(readClusterFile)`, which passes an index here.
-  if (isMapping(overrides)) checkArgument("readClusterFile", "overrides", overrides, overrideKinds, "warn");
-  return loadClusterOrStack(path, overrides ?? {});
-}
-
-/** Refuses only the values that JSON fails on, because released scripts may pass others that it drops or converts. */
-export function jsonOf(call: string, document: object): string {
-  try {
-    return JSON.stringify(document, null, 2);
-  } catch (error) {
-    requirePlain(call, document);
-    throw error;
-  }
+  checkArgument("readClusterFile", "overrides", overrides, overrideKinds);
+  return loadClusterOrStack(path, overrides);
 }

@@ -1,9 +1,8 @@
 // The checks in a component's constructor, for the mistakes that JavaScript lets a program make.
 import * as pulumi from "@pulumi/pulumi";
 import { isMapping } from "../../core/base/json";
-import { formatPath, type Path, show } from "../../core/validation/fault";
+import { formatPath, type Path } from "../../core/validation/fault";
 import { ConfigError } from "../../core/validation/problem";
-import { resourceOptions } from "../../core/validation/resource-options";
 import { isClusterSpec } from "../../core/config/cluster/settings";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { noteProblems } from "./preview-notes";
@@ -21,42 +20,22 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
     const place = { file: isNamed ? shownName(component) : kind, line: 0, column: 0 };
     return configRefusal(new ConfigError([{ place, path: formatPath(path), message, cure: remedy }]));
   };
-  const version = typeof args === "string" && /^\d+\.\d/.test(args) ? args : "1.11.0";
-  const settings = kind === "GcpHosts" ? 'region: "europe-west1"' : `mesos: ${show(version)}`;
-  const usage = `write new ${kind}(${show(isNamed ? name : "ci")}, { ${settings} })`;
-  const nameRemedy = isMapping(name) ? `put a name before the settings: new ${kind}("ci", ...)` : usage;
-  if (!isNamed) throw problem([], "the first argument must be the resource's name", nameRemedy);
-  if (kind === "Cluster" && typeof args === "function")
-    throw problem([], "the second argument is a function", "call it, and pass the settings that it returns");
-  const file = isMapping(args) ? (args.file ?? args.path ?? args.config) : args;
-  if (kind === "Cluster" && typeof file === "string" && /\.ya?ml$/.test(file))
-    throw problem(
-      [],
-      `the second argument ${file === args ? "is" : "has"} a path`,
-      `pass readClusterFile(${show(file)}), from "mesos-matrix"`,
-    );
+  const usage = `write new ${kind}("ci", { ${kind === "GcpHosts" ? 'region: "europe-west1"' : 'mesos: "1.11.0"'} })`;
+  if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);
   if (!isMapping(args)) throw problem([], "the second argument must be an object with the settings", usage);
-  const option = resourceOptions.find((key) => args[key] !== undefined);
-  if (kind === "Cluster" && option !== undefined && !isClusterSpec(args))
-    throw problem(
-      [option],
-      "this is one of Pulumi's resource options, not a setting",
-      `move it to the third argument: new Cluster(${JSON.stringify(name)}, settings, { ${option}: ... })`,
-    );
 
   const visit = (value: unknown, path: Path, above: readonly unknown[]): boolean => {
     if (value instanceof Promise || pulumi.Output.isInstance(value)) {
       if (!isClusterSpec(args)) return true;
       const message = "the result of readClusterFile is already validated, so it takes no Pulumi input";
-      throw problem(path, message, `pass a plain value, or ${usage}`);
+      throw problem(path, message, "pass a plain value");
     }
     if (isGcpHosts(value) && formatPath(path) === "target.hosts") return true;
     if (pulumi.Resource.isInstance(value))
       throw problem(path, "a resource is not a value", "pass one of its outputs");
     if (above.includes(value)) throw problem(path, "this object contains itself", "pass plain data");
     const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
-    // A released program may have a value here that was always ignored.
-    if (kind === "Cluster" && !dataTypes.includes(type))
+    if (!dataTypes.includes(type))
       throw problem(
         path,
         `a value of type ${type} is not a setting`,
@@ -88,7 +67,7 @@ export function configRefusal(
 
 /** A component as the user's program has written it. */
 export interface Component {
-  readonly kind: "Cluster" | "MesosCluster" | "GcpHosts";
+  readonly kind: "Cluster" | "GcpHosts";
   readonly name: string;
 }
 

@@ -6,21 +6,17 @@ import { localHost } from "../../core/placement/host-choice";
 import { isMocked } from "./mocked-cluster";
 import type { ResourceArgs } from "../cluster-args";
 
-/** A cluster's arguments, updated with the Docker provider from its resource options. */
-export interface WithProvider {
-  readonly args: ResourceArgs;
-  /** Rejects if the provider connects to the wrong engine. No resource may be created until this promise resolves. */
-  readonly checked: Promise<void>;
-}
-
 /**
  * Applies the Docker provider that was passed to the cluster or inherited from its parent. Logs a warning if
  * that provider cannot be used.
+ * @throws PreconditionError if the provider connects to the wrong engine
  */
-export function withDockerProvider(args: ResourceArgs, cluster: pulumi.Resource): WithProvider {
+export async function withDockerProvider(
+  args: ResourceArgs,
+  cluster: pulumi.Resource,
+): Promise<ResourceArgs> {
   const provider = cluster.getProvider("docker:index/container:Container") as docker.Provider | undefined;
-  const unchanged = { args, checked: Promise.resolve() };
-  if (provider === undefined || args.hosts[localHost]?.provider !== undefined) return unchanged;
+  if (provider === undefined || args.hosts[localHost]?.provider !== undefined) return args;
   const isLocal = args.plan.hosts.every(({ kind }) => kind === "local");
   if (!isLocal || args.acceptsProvider !== true) {
     const why = isLocal
@@ -30,12 +26,10 @@ export function withDockerProvider(args: ResourceArgs, cluster: pulumi.Resource)
       `${args.plan.cluster} does not use the Docker provider in its options: ${why}`,
       cluster,
     );
-    return unchanged;
+    return args;
   }
-  return {
-    args: { ...args, hosts: { [localHost]: { ...args.hosts[localHost], engine: undefined, provider } } },
-    checked: isMocked() ? Promise.resolve() : requireSameEngine(provider),
-  };
+  if (!isMocked()) await requireSameEngine(provider);
+  return { ...args, hosts: { [localHost]: { ...args.hosts[localHost], engine: undefined, provider } } };
 }
 
 /**

@@ -10,7 +10,7 @@ import type { ClusterInputs } from "../cluster-inputs";
 import { rememberState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";
 import type { StackSettings } from "./stack-config";
-import { checkShape, type Component, configRefusal, isGcpHosts } from "./constructor-checks";
+import { type Component, configRefusal, isGcpHosts } from "./constructor-checks";
 import { noteComponent, declareName } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf } from "./resolve-inputs";
@@ -23,13 +23,13 @@ import { checkClusterArguments, inputsOf, specOf } from "./settings-spec";
  * @throws ConfigError for the problems that can be seen already
  */
 export function fromSettings(
-  component: Component,
+  name: string,
   given: object,
   opts: pulumi.ComponentResourceOptions | undefined,
 ): PlannedLater {
-  if (component.kind === "Cluster") checkClusterArguments(component.name, given);
-  else checkShape(component, given);
-  noteComponent(component.name);
+  const component = { kind: "Cluster", name } as const;
+  checkClusterArguments(component, given);
+  noteComponent(name);
   const hosts = valueAt(given, ["target", "hosts"]);
   const pool = isGcpHosts(hosts) ? (hosts as GcpHosts) : undefined;
   const settings = pool === undefined ? given : withPoolHosts(given, pool);
@@ -59,7 +59,7 @@ export function fromSettings(
 }
 
 /** Reports invalid settings or a missing prerequisite without a stack trace. */
-export function refuse(error: unknown, cluster: pulumi.Resource): never {
+function refuse(error: unknown, cluster: pulumi.Resource): never {
   if (error instanceof ConfigError) throw configRefusal(error, cluster);
   const expected = expectedFailure(error);
   throw expected === undefined ? error : refusal(expected.message, cluster);
@@ -79,8 +79,7 @@ async function argsFromSettings(
     : await (
         await import("./plan-in-program.js")
       ).planInProgram(spec, ownership, { name: component.name, cluster });
-  const { args, checked } = withDockerProvider(planned, cluster);
-  await checked;
+  const args = await withDockerProvider(planned, cluster);
   const hosts = { ...args.hosts };
   for (const { name, onMachine } of pool?.hosts ?? []) {
     const connection = hosts[name];

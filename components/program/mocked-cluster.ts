@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterInfrastructureArgs } from "../infrastructure";
-import { type ClusterInputs, clusterInputs } from "../cluster-inputs";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { planCluster } from "../../core/plan/cluster";
 import { contentsOf } from "../../core/plan/contents";
@@ -19,13 +18,11 @@ export function isMocked(): boolean {
  * Plans a cluster for a unit test, without contacting an engine, a registry or a host, and without writing a file.
  * Images keep their names, and addresses, keys and passwords are placeholders.
  */
-export function mockedArgs(
-  spec: ClusterSpec,
-): ClusterInfrastructureArgs & { inputs: ClusterInputs; acceptsProvider: true } {
+export function mockedArgs(spec: ClusterSpec): ClusterInfrastructureArgs & { acceptsProvider: true } {
   const plan = planCluster(spec, unresolvedInputs(spec));
   const { secrets, files } = readContents(contentsOf(spec));
   for (const [name, recipe] of recipesOf(plan))
     secrets[name] =
       recipe.kind === "text" ? withPasswords(recipe.template, () => "mock-password") : `mock ${recipe.kind}`;
-  return { plan, secrets, files, hosts: {}, inputs: clusterInputs(spec), acceptsProvider: true };
+  return { plan, secrets, files, hosts: {}, acceptsProvider: true };
 }

@@ -18,7 +18,6 @@ import { ownershipInStack, wasCollected } from "../../core/lifetime/planned-expi
 import { recordProgramPlan, recordProgramRegistry } from "../../core/records/program-record";
 import { recordOwnPlace } from "../../core/inventory/program-stack";
 import type { ClusterChange, Deployed, Snapshot } from "../../core/model/cluster-change";
-import { clusterInputs } from "../cluster-inputs";
 import { crowdingNotes } from "../../core/placement/crowding";
 import { ownershipIn } from "../../core/model/identity";
 import type { Ownership } from "../../core/model/inputs";
@@ -56,7 +55,7 @@ interface ProgramOwner {
 /**
  * Plans one of a program's clusters, logs the changes, and warns of their dangers.
  * @param component the cluster's component and its resource name. Its labels and its machines' URNs stay as they are,
- * whichever form of the component has created them.
+ * even if `prepareCluster` has planned them.
  * @throws PreconditionError if the change cannot begin, or deletes stored data without consent
  */
 export async function planInProgram(
@@ -92,7 +91,6 @@ export async function planInProgram(
     adoptUnprefixed,
     shortDiff,
     acceptsProvider: !ownProvider,
-    inputs: clusterInputs(spec),
     ...warningOfDrift(change, update),
   };
 }

@@ -37,8 +37,7 @@ export async function inputsOf(component: Component, settings: object): Promise<
 }
 
 /** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
-export function checkClusterArguments(name: string, args: object): void {
-  const component = { kind: "Cluster", name } as const;
+export function checkClusterArguments(component: Component, args: object): void {
   const { hasInputs } = checkShape(component, args);
   // Another resource may still have to write a Compose file.
   const containers = valueAt(args, ["containers"]);

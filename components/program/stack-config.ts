@@ -20,12 +20,39 @@ import {
 } from "../../core/config/stack/program-config";
 import { readSource } from "../../core/config/yaml/source";
 import { expectedFailure } from "../../core/connection/failure";
-import type { ClusterArgs } from "../settings/args";
+import type { ClusterSettings, SecretSource } from "../settings/cluster.generated";
 
-/** The arguments of a `Cluster` that a stack's config describes. */
-export interface StackSettings extends ClusterArgs {
+/** The sections that a config may abbreviate to one string, and the key that this string stands for. */
+const shortForms = {
+  mesos: "version",
+  zookeeper: "version",
+  marathon: "version",
+  mesosDns: "version",
+  loadBalancer: "version",
+  containers: "file",
+  registry: "address",
+  target: "kind",
+} as const;
+
+/** The keys of a cluster file, in which every section is an object. */
+type LongForm = {
+  [Key in keyof ClusterSettings]: Exclude<
+    ClusterSettings[Key],
+    Key extends keyof typeof shortForms ? string : never
+  >;
+};
+
+/** Settings that can be changed, and in which an encrypted value is a Pulumi secret. */
+type Decrypted<T> = T extends SecretSource
+  ? T | pulumi.Output<string>
+  : T extends object
+    ? { -readonly [Key in keyof T]: Decrypted<T[Key]> }
+    : T;
+
+/** The arguments of a `Cluster` that a stack's config describes, as plain values. Only an encrypted value is an output. */
+export interface StackSettings extends Decrypted<LongForm> {
   /** The config's `name`, or else the stack's name. */
-  readonly name: string;
+  name: string;
   /** The file of `--config-file`, if that is in another folder. Relative paths start there. */
   readonly configFile?: string;
   /** The values of `mesos-matrix:run` and `mesos-matrix:expires`, if the config has any. */
@@ -34,11 +61,13 @@ export interface StackSettings extends ClusterArgs {
 
 /**
  * Reads `mesos-matrix:cluster` from the stack's config, as the arguments of a `Cluster`. Unlike Pulumi's `requireObject`, it
- * keeps encrypted values secret, and reads a value such as 2020-01-31 as it was typed. You can copy and change the result.
+ * keeps encrypted values secret, and reads a value such as 2020-01-31 as it was typed. You can extend the result: every
+ * section is an object, so `mesos: "1.11.0"` is returned as `{ version: "1.11.0" }`.
  * @throws RunError with every problem and its line
  * @example
  * ```ts
- * const cluster = new Cluster("mesos", { ...readStackSettings(), tls: true });
+ * const settings = readStackSettings();
+ * new Cluster("mesos", { ...settings, tls: true, masters: { ...settings.masters, count: 3 } });
  * ```
  */
 export function readStackSettings(): StackSettings {
@@ -48,7 +77,7 @@ export function readStackSettings(): StackSettings {
     const expires = config.get("expires");
     const { name, value, file } = clusterOfStack();
     return {
-      ...(value as ClusterArgs),
+      ...inLongForm(value),
       name,
       ...(file !== undefined && path.dirname(path.resolve(file)) !== process.cwd() && { configFile: file }),
       ...((run ?? expires) !== undefined && { ownership: { run, expires } }),
@@ -57,6 +86,14 @@ export function readStackSettings(): StackSettings {
     const expected = expectedFailure(error);
     throw expected === undefined ? error : new pulumi.RunError(forThisShell(expected.message));
   }
+}
+
+function inLongForm(settings: unknown): Decrypted<LongForm> {
+  const expanded = Object.entries(shortForms).flatMap(([section, key]) => {
+    const value = valueAt(settings, [section]);
+    return typeof value === "string" ? [[section, { [key]: value }] as const] : [];
+  });
+  return { ...(settings as Decrypted<LongForm>), ...Object.fromEntries(expanded) };
 }
 
 /** Validates the config here, because only its file has line numbers. */

@@ -40,7 +40,6 @@ const storedPaths = {
 /** The public types, which git ignores: an export of automation/declarations/sources.ts -> its file. */
 const generatedTypes = {
   cluster: "components/settings/cluster.generated.ts",
-  advice: "components/advice.generated.ts",
   matrix: "automation/library/matrix-settings.generated.ts",
   report: "automation/report/report-types.generated.ts",
   inferred: "core/config/inferred.generated.ts",

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { stackFolder, stackNames } from "../pulumi/stack-folder";
 import { warmFolder } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
-import { earlierWarmFile } from "../../legacy/data/locks";
+import { earlierWarmFile } from "../../legacy/data/warm-file";
 import { holdersOf } from "./holds/hold";
 import type { Holder } from "./holds/purpose";
 import { namesIn, tryReadJson } from "../system/try-read";

@@ -29,7 +29,7 @@ export function clusterFile(place: Pick<Workstation, "file">, cluster: object): 
 export function writeProgram(machine: Workstation, cluster: object): void {
   machine.file(
     "index.js",
-    `new (require("mesos-matrix").MesosCluster)("c", ${JSON.stringify({ mesos, ...cluster })});`,
+    `new (require("mesos-matrix").Cluster)("c", ${JSON.stringify({ mesos, ...cluster })});`,
   );
 }
 

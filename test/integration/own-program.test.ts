@@ -45,8 +45,10 @@ describe("a user's own program @long", function () {
   before(async () => {
     project = new Project(name);
     await project.must("stack", "init", "dev");
+    // This declares the resources that `MesosCluster` did up to 0.10.0.
     write(
-      `new mesos.MesosCluster("ci", await mesos.prepareCluster(mesos.clusterSpec(${settings()}, "${name}"), { run: "${name}" }));`,
+      `require(${JSON.stringify(path.join(root, "dist/components/cluster.js"))})
+        .plannedCluster("ci", await mesos.prepareCluster(mesos.clusterSpec(${settings()}, "${name}"), { run: "${name}" }));`,
     );
     await project.must("up", "--yes", "--skip-preview");
   });
@@ -55,8 +57,12 @@ describe("a user's own program @long", function () {
     project[Symbol.dispose]();
   });
 
-  it("changes nothing when it moves from prepareCluster to Cluster", async () => {
+  it("changes only the component's inputs when it moves from prepareCluster to Cluster", async () => {
     write(cluster());
+    assert.match(
+      await project.must("up", "--yes", "--skip-preview"),
+      /Resources:\s+~ 1 updated\s+\d+ unchanged/,
+    );
     await project.must("up", "--yes", "--skip-preview", "--expect-no-changes");
   });
 

@@ -1,4 +1,3 @@
-/* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
 import { plannedCluster } from "../../components/cluster";
@@ -8,7 +7,6 @@ import { clusterProgram } from "../../automation/clusters/update/program";
 import { readDeployed } from "../../core/inventory/deployed";
 import { noOverrides } from "../../core/engine/provider-settings";
 import { reconcile } from "../../core/inventory/reconcile";
-import { MesosCluster } from "../../components/index";
 import { pulumiPreview } from "../../automation/preview/pulumi";
 import type { StackState } from "../../core/pulumi/state";
 import { Scratch } from "../helpers/harness";
@@ -35,7 +33,7 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
         ? reconcile(stored, undefined)
         : await readDeployed(spec().name, "program");
       const prepared = planAgain(spec(), deployed!.plan!);
-      if (component !== undefined) new MesosCluster(component, await resourceArgs(prepared));
+      if (component !== undefined) plannedCluster(component, await resourceArgs(prepared));
       else if (madeBy === "pulumi up") {
         const { shortDiff } = await readDeclarations(prepared.plan);
         plannedCluster(prepared.spec.name, { ...(await resourceArgs(prepared)), shortDiff });

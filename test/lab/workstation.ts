@@ -71,7 +71,7 @@ export class Workstation {
     this.file(
       "index.js",
       `const app = { build: __dirname + "/app", command: ["sleep", "infinity"] };
-      new (require("mesos-matrix").MesosCluster)("c", { ...${cluster}, containers: { app } });`,
+      new (require("mesos-matrix").Cluster)("c", { ...${cluster}, containers: { app } });`,
     );
   }
 

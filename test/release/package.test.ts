@@ -183,23 +183,6 @@ describe("the npm package installed in an empty project", function () {
     for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("runs the example Pulumi program from release 0.2.0 (24683eb) @soak", async () => {
-    const folder = path.join(project, "released");
-    cpSync(userProgram("released.js"), path.join(folder, "index.js"));
-    writeFileSync(path.join(folder, "Pulumi.yaml"), "name: foreign\nruntime: nodejs\nmain: index.js\n");
-    const name = uniqueName("foreign");
-    await deploy(folder, name, async (outputs) => {
-      const { leader, zookeeper, masters } = outputs as Record<"leader" | "zookeeper", string> & {
-        masters: Record<string, string>;
-      };
-      assert.deepEqual([leader, Object.keys(masters)], ["master-1", ["master-1"]]);
-      assert.match(zookeeper, /^zk:\/\/[\d.]+:2181\/mesos$/);
-      assert.equal((await fetch(`${masters["master-1"] ?? ""}/health`)).status, 200);
-      assert.ok((await labelled(`mesos-matrix.run=stack-${name}`)).includes(`${name}-master-1`));
-    });
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
-  });
-
   /** Copies a script of examples/scripts into the project, and runs it. */
   async function runExample(file: string, ...runner: string[]): Promise<string> {
     for (const folder of ["scripts", "node-framework"])
@@ -232,10 +215,10 @@ describe("the npm package installed in an empty project", function () {
     assert.match(await runExample("cluster.test.mjs", mocha), /4 passing/);
   });
 
-  /** Compiles the released script and a program that uses both modules, with the options that `pulumi new typescript` writes. */
-  async function compileLikeTemplate(...flags: string[]): Promise<string> {
+  /** Compiles a program that uses both modules, with the options that `pulumi new typescript` writes. */
+  async function compileLikeTemplate(...flags: string[]): Promise<void> {
     const folder = path.join(project, "template");
-    cpSync(userProgram("released-script.ts"), path.join(folder, "released.ts"));
+    mkdirSync(folder, { recursive: true });
     const [hooks = ""] = codeBlocks(read("docs/scripts.md"), "ts");
     const program = readFileSync(example("library", "index.ts"), "utf8");
     writeFileSync(
@@ -256,28 +239,19 @@ describe("the npm package installed in an empty project", function () {
     };
     writeFileSync(
       path.join(folder, "tsconfig.json"),
-      JSON.stringify({ compilerOptions, files: ["index.ts", "released.ts"] }),
+      JSON.stringify({ compilerOptions, files: ["index.ts"] }),
     );
     const { code, stdout } = await outside(folder, [
       path.join(project, "node_modules", ".bin", "tsc"),
       ...flags,
     ]);
     assert.deepEqual({ code, stdout }, { code: 0, stdout: "" });
-    return folder;
   }
 
   it("has types for both modules under the tsconfig of pulumi new typescript", async () => {
     await compileLikeTemplate();
     // The template had these modules until 2026. With them, zod's declarations fail, so ours must not reach those.
     await compileLikeTemplate("--module", "commonjs", "--moduleResolution", "node");
-  });
-
-  it("runs a script with the options of every release, and prints nothing of its own @soak", async () => {
-    const { stdout, stderr } = await outside(await compileLikeTemplate("--skipLibCheck"), [
-      "node",
-      "bin/released.js",
-    ]);
-    assert.equal(stdout, "passed true 1.11.0\n", stderr);
   });
 
   it("provides a temporary cluster for the released Mocha example @soak", async () => {
@@ -288,10 +262,10 @@ describe("the npm package installed in an empty project", function () {
     assert.deepEqual(left, []);
   });
 
-  it("ships type declarations that work for current programs and for those of every release", async () => {
+  it("ships type declarations that accept inputs, settings in a const, and extended stack settings", async () => {
     const folder = path.join(project, "types");
     cpSync(example("library"), folder, { recursive: true });
-    const programs = ["released.ts", "settings.ts", "annotated.ts", "two-clusters.ts", "cluster.ts"];
+    const programs = ["cluster.ts", "const.ts"];
     for (const file of programs) cpSync(userProgram(file), path.join(folder, file));
     const config = { extends: "./tsconfig.json", files: ["index.ts", ...programs] };
     writeFileSync(path.join(folder, "all.json"), JSON.stringify(config));

@@ -1,9 +1,8 @@
-/* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { removeCluster } from "../../automation/clusters/removal/remove-cluster";
-import { clusterSpec, MesosCluster, prepareCluster } from "../../components/index";
+import { Cluster, clusterSpec } from "../../components/index";
 import { openStack } from "../../core/pulumi/stack";
 import { docker } from "../../core/engine/docker";
 import { patient, uniqueName } from "../helpers/harness";
@@ -24,7 +23,7 @@ describe("a Pulumi program that scales from three masters down to one", () => {
   it("makes the remaining master the leader before the update is applied, and at no other time", async () => {
     let count = 3;
     let leaderAtFirstChange: Promise<string> | undefined;
-    const { stack } = await openStack(name, async () => {
+    const { stack } = await openStack(name, () => {
       const spec = clusterSpec(
         {
           mesos: { version: "1.11.0", image: "apache" },
@@ -44,7 +43,8 @@ describe("a Pulumi program that scales from three masters down to one", () => {
         return { props, opts: { ...opts, dependsOn } };
       };
       new command.local.Command("other", {});
-      new MesosCluster("mesos", await prepareCluster(spec), { transformations: [observe] });
+      new Cluster("mesos", spec, { transformations: [observe] });
+      return Promise.resolve();
     });
     await stack.up();
     if ((await leader()) === "master-1") await docker(["restart", "--time", "1", `${name}-master-1`]);

@@ -263,9 +263,6 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--recovery <time>", "how long to wait for the claims to hold (default: 90s)", durationText)
     .option("--container <name>", "the container that scheduler-dies kills (default: scheduler)")
     .addOption(new Option("--waive <claim...>", "claims that must not fail the drill").choices(claimIds))
-    .addOption(
-      new Option("--strict", "has no effect: a claim that could not be checked always fails").hideHelp(),
-    )
     .option("--yes", "let agent-lost erase the data of a lasting cluster's agent")
     .addOption(json)
     .action((name: string, drill: string, options: DrillCommandOptions) =>

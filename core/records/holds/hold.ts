@@ -18,7 +18,6 @@ import {
 import { locksFolder, warmFolder } from "../../system/paths";
 import { isAncestor, livenessOf, ownProcess } from "../../system/process-name";
 import { readRecord } from "../cluster-record";
-import { earlierHolders, lockOutEarlierRelease } from "../../../legacy/data/locks";
 import { admits, isPurpose, purposeText, type Holder, type Purpose } from "./purpose";
 import { namesIn } from "../../system/try-read";
 
@@ -75,25 +74,9 @@ export function holdCluster(name: string, purpose: Purpose, options: HoldOptions
 function holdOnDisk(name: string, purpose: Purpose, { work = "", nested = false }: HoldOptions): Hold {
   // The gate makes checking the holders and joining them one step.
   using _gate = waitForLock(path.join(locksFolder(), `${name}.gate`), `about to hold ${name}`);
-  const holders = holdersOf(name);
-  refuseIfExcluded(name, purpose, holders, nested);
-  const earlier = lockOutEarlierRelease(name, purpose);
-  // An earlier release does not pass the gate, so it may have taken its lock just now.
-  if (
-    earlier !== undefined &&
-    "purpose" in earlier &&
-    !holders.some((one) => one.process === earlier.process)
-  )
-    refuseIfExcluded(name, purpose, [...holders, earlier], nested);
-  const locks = earlier !== undefined && "release" in earlier ? [earlier] : [];
-  const release = (): void => locks.forEach((lock) => lock.release());
-  try {
-    locks.push(takeLock(holdFile(locksFolder(), name, purpose), work));
-  } catch (error) {
-    release();
-    throw error;
-  }
-  return { release, [Symbol.dispose]: release };
+  refuseIfExcluded(name, purpose, holdersOf(name), nested);
+  const own = takeLock(holdFile(locksFolder(), name, purpose), work);
+  return { ...own, [Symbol.dispose]: () => own.release() };
 }
 
 /**
@@ -157,17 +140,13 @@ export function requireHoldable(name: string, purpose: Purpose): void {
 export function holdersOf(name: string): Holder[] {
   // A label on the engine may name a cluster that we could not have created.
   if (nameRule(name) !== undefined) return [];
-  // Read these first. A holder that has both kinds of lock releases this one first, so it is never mistaken for
-  // an earlier release while it lets go.
-  const earlier = earlierHolders(name);
   const holders = holdFiles(name).flatMap((file): Holder[] => {
     const purpose = path.extname(file).slice(1);
     if (!isPurpose(purpose)) return [];
     const holder = lockHolderOf(file);
     return holder === undefined ? [] : [{ ...holder, purpose, file }];
   });
-  const others = earlier.filter((one) => !holders.some(({ process }) => process === one.process));
-  return [...others, ...holders].sort((a, b) => a.since.localeCompare(b.since));
+  return holders.sort((a, b) => a.since.localeCompare(b.since));
 }
 
 /** Deletes the lock files that killed processes left for one cluster, or for all. */

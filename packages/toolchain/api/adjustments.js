@@ -19,24 +19,6 @@ function keepInputTypes(td, converter) {
 }
 
 /**
- * Replaces the deprecated exports with a list of their successors. The API reports still have them in full.
- * @type {Plugin}
- */
-function shortenDeprecated(td, converter) {
-  converter.on(td.Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
-    const page = new td.DocumentReflection("deprecated exports", project, [], {});
-    for (const one of project.children?.flatMap(({ children = [] }) => children) ?? []) {
-      const note = one.comment?.getTag("@deprecated");
-      if (note === undefined) continue;
-      page.content.push({ kind: "text", text: `\n- \`${one.name}\`: ` }, ...note.content);
-      project.removeReflection(one);
-    }
-    project.registerReflection(page, undefined, undefined);
-    project.addChild(page);
-  });
-}
-
-/**
  * An interface's table includes the inherited keys, so a base such as `Omit<PublicRunOptions, ...>` only distracts.
  * @type {Plugin}
  */
@@ -84,8 +66,7 @@ function addMentionedTypes(td, converter) {
             td.TypeScript.SymbolFlags.Type,
             true,
           );
-          if (symbol?.getJsDocTags().every(({ name }) => name !== "deprecated" && name !== "hidden") === true)
-            missing.add(symbol);
+          if (symbol !== undefined) missing.add(symbol);
         },
       });
       const search = () => {
@@ -104,4 +85,4 @@ function addMentionedTypes(td, converter) {
   );
 }
 
-module.exports = { addMentionedTypes, hideBases, keepInputTypes, shortenDeprecated };
+module.exports = { addMentionedTypes, hideBases, keepInputTypes };

@@ -7,7 +7,7 @@ const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 const { CompilerState, Extractor, ExtractorConfig } = require("@microsoft/api-extractor");
-const { addMentionedTypes, hideBases, keepInputTypes, shortenDeprecated } = require("./adjustments");
+const { addMentionedTypes, hideBases, keepInputTypes } = require("./adjustments");
 const { arrangePages } = require("./layout");
 
 const root = path.resolve(__dirname, "../../..");
@@ -22,16 +22,12 @@ async function writeReference(out) {
     options: path.join(__dirname, "typedoc.json"),
     out,
   });
-  for (const adjust of [keepInputTypes, shortenDeprecated, hideBases, addMentionedTypes])
-    adjust(td, typedoc.converter);
+  for (const adjust of [keepInputTypes, hideBases, addMentionedTypes]) adjust(td, typedoc.converter);
   const project = await typedoc.convert();
   if (project === undefined) throw new Error("TypeDoc could not read the declarations");
   arrangePages(td, project);
   await typedoc.generateOutputs(project);
 }
-
-/** These only word the compiler's errors. test/unit/advice/compiler.test.ts checks that they accept nothing new. */
-const adviceClass = /^\/\/ @public.*\nclass \w*Advice\b.*\n(?: .*\n)*\}\n\n/gm;
 
 /** @param {string} out */
 function writeReports(out) {
@@ -65,8 +61,6 @@ function writeReports(out) {
       },
     });
     if (!succeeded) throw new Error(`API Extractor could not read ${entry}.d.ts`);
-    const report = path.join(out, `${entry}.api.md`);
-    fs.writeFileSync(report, fs.readFileSync(report, "utf8").replaceAll(adviceClass, ""));
   }
 }
 
@@ -83,7 +77,7 @@ async function check() {
     const diff = ["--no-pager", "diff", "--no-index", "--unified=2", published, fresh];
     if (spawnSync("git", diff, { stdio: "inherit" }).status === 0) return;
     console.error(
-      "the public API differs from docs/api\nif released programs still compile and run, accept it with: npm run docs",
+      "the public API differs from docs/api\nif CHANGELOG.md has an upgrade step for each break, accept it with: npm run docs",
     );
     process.exitCode = 1;
   } finally {

@@ -138,13 +138,8 @@ function arrangePages(td, project) {
   });
 
   const others = project.children?.filter((one) => !entries.includes(one)) ?? [];
-  const documents = project.groups?.filter(({ title }) => title === "Documents") ?? [];
   project.addChild(plan);
-  project.groups = [
-    group("Modules", project, entries),
-    group("Inner types", project, [plan, ...others]),
-    ...documents,
-  ];
+  project.groups = [group("Modules", project, entries), group("Inner types", project, [plan, ...others])];
 }
 
 module.exports = { arrangePages };

@@ -132,7 +132,7 @@ const folders = {
 };
 
 /** The highest folder that each folder of legacy/ may import. @type {Record<string, string>} */
-const legacy = { "legacy/data": "core/change", "legacy/api": "automation/runs" };
+const legacy = { "legacy/data": "core/change" };
 
 /** The files in this folder and the lower ones are pure, unless their first comment ends with "Impure." */
 const lastPure = "core/update";

@@ -217,7 +217,6 @@ const subjects = {
   "images/preload/": [named("cgroup-v2"), "tls"],
   "images/resolver/": [services],
   "legacy/": [...basics, ...stored],
-  "legacy/api/": [named("library own-program package scripts"), "api"],
   "legacy/data/moved-helpers": [named("moved-helpers")],
   "legacy/data/declarations": hosts,
   "packages/simulator/": ["simulator-all"],

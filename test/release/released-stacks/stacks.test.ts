@@ -100,16 +100,16 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
         path.join(folder, "Pulumi.yaml"),
         "name: foreign\nruntime: { name: nodejs, options: { typescript: false } }\n",
       );
-      const program = (tree: string, first: string): void =>
+      const program = (tree: string, cluster: string, first = ""): void =>
         writeFileSync(
           path.join(folder, "index.js"),
-          `const { MesosCluster, clusterSpec, prepareCluster } = require(${JSON.stringify(createRequire(path.join(tree, "package.json")).resolve("mesos-matrix"))});
+          `const { Cluster, MesosCluster, clusterSpec, prepareCluster } = require(${JSON.stringify(createRequire(path.join(tree, "package.json")).resolve("mesos-matrix"))});
         const docker = require("@pulumi/docker");
         const settings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
         module.exports = async () => {
           ${first}
           const providers = [new docker.Provider("mine")];
-          new MesosCluster("mesos", await prepareCluster(clusterSpec(settings, "${name}")), { providers });
+          ${cluster};
         };`,
         );
       const pulumi = (tree: string, ...args: string[]): Promise<string> => {
@@ -119,12 +119,16 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
       await run(old, ["mesos-matrix", "versions"]);
       await pulumi(old, "stack", "init");
       try {
-        program(old, "");
+        program(
+          old,
+          `new MesosCluster("mesos", await prepareCluster(clusterSpec(settings, "${name}")), { providers })`,
+        );
         await pulumi(old, "up", "--yes", "--skip-preview");
         const before = await resources(name, folder);
         program(
           root,
-          `await new Promise((done) => new MesosCluster("new", { ...settings, name: "${name}-2" }).zookeeper.apply(done));`,
+          `new Cluster("mesos", { ...settings, name: "${name}" }, { providers })`,
+          `await new Promise((done) => new Cluster("new", { ...settings, name: "${name}-2" }).zookeeper.apply(done));`,
         );
         const output = await pulumi(root, "up", "--yes");
         assert.doesNotMatch(output, /\b(?:to replace|to delete|replaced|deleted)\b/);

@@ -108,7 +108,7 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
   const machines = { ...target, count: 2 };
   for (const [component, settings] of [
     ["GcpHosts", { ...machines, kind: undefined }],
-    ["MesosCluster", { mesos: "1.11.0", target: machines }],
+    ["Cluster", { mesos: "1.11.0", target: machines }],
   ] as const) {
     it(`reports an exceeded quota without a stack trace when a program uses ${component}`, async () => {
       const pulumi = await project(rig.user());

@@ -11,13 +11,7 @@ import {
   usageRemedy,
 } from "../../../automation/cli/usage";
 import { prepareTest } from "../../../automation/runs/test/test-program";
-import {
-  connectCluster,
-  previewCluster,
-  runMatrix,
-  withCluster,
-} from "../../../automation/library/automation";
-import { checkShape } from "../../../components/program/constructor-checks";
+import { connectCluster, runMatrix } from "../../../automation/library/automation";
 import { ttlRule } from "../../../core/validation/duration";
 import { Scratch } from "../../helpers/harness";
 import {
@@ -200,12 +194,6 @@ describe("settings in the wrong place", () => {
       remedy: /go under mesos-matrix:cluster:/,
     }));
 
-  it("include a resource option", () =>
-    assert.throws(
-      () => checkShape({ kind: "Cluster", name: "ci" }, { mesos: "1.11.0", protect: true }),
-      /third argument: new Cluster\("ci", settings, \{ protect: \.\.\. \}\)/,
-    ));
-
   it("include a file of the other kind, whose name is in the advice", () =>
     assertRefused(cluster, matrixFile(MESOS).replace("Matrix", "«Matrix"), {
       message: /describes a matrix/,
@@ -243,26 +231,11 @@ describe("a script's arguments", () => {
   it("get the rule for a cluster's name", () =>
     assert.rejects(connectCluster("my_cluster"), /not a valid name.*\n {2}write my-cluster$/));
 
-  it("get the place of an option that is a flag of the CLI", () =>
-    assert.rejects(
-      runMatrix({ axes: { mesos: ["1.11.0"] }, test: { command: ["a"] } }, { only: "a=b" } as object),
-      /write select: \{ only:/,
-    ));
-
-  it("are not taken for a path if they are a name", () =>
-    assert.rejects(previewCluster("staging"), /its settings with name: "staging"/));
-
   it("include a promise that was not awaited", async () => {
     const report = runMatrix("missing.yaml");
     assert.throws(() => Reflect.get(report, "exitCode"), /write await runMatrix\(\.\.\.\)/);
     await assert.rejects(report, /no such file/);
   });
-
-  it("are recognised in the wrong order", () =>
-    assert.rejects(
-      Reflect.apply(withCluster, undefined, [() => undefined, { mesos: "1.11.0" }]) as Promise<void>,
-      /write withCluster\(settings, fn\)/,
-    ));
 });
 
 describe("advice that keeps what the user meant", () => {
@@ -290,11 +263,4 @@ describe("advice that keeps what the user meant", () => {
     }));
 
   it("offers a lifetime that is long enough", () => assert.match(ttlRule("2")?.remedy ?? "", /^write 2h /));
-
-  it("uses the file or function that a program passes for the settings", () => {
-    const component = { kind: "Cluster", name: "ci" } as const;
-    assert.throws(() => checkShape(component, "c.yaml"), /readClusterFile\("c\.yaml"\)/);
-    assert.throws(() => checkShape(component, { file: "c.yaml" }), /readClusterFile\("c\.yaml"\)/);
-    assert.throws(() => checkShape(component, () => ({})), /call it/);
-  });
 });

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/records/holds/hold";
 import { newOwnership } from "../../../core/lifetime/ownership";
 import type { Purpose } from "../../../core/records/holds/purpose";
-import { lockHolderOf } from "../../../core/system/lock-file";
 import { locksFolder } from "../../../core/system/paths";
 import { ownProcess } from "../../../core/system/process-name";
 import { until } from "../../helpers/until";
@@ -136,36 +135,6 @@ describe("holding a cluster", () => {
     test.release();
     using _fault = holdCluster("a", "fault");
     await assert.rejects(holdWhenIdle("a", "test", impatient), /for a fault/);
-  });
-
-  describe("next to a process of release 8f4ca927", () => {
-    for (const [file, work, purpose] of [
-      ["locks/a.lock", "up a", "update"],
-      ["locks/a.lock", "cell a", "test"],
-      ["locks/a.lock", "down a", "removal"],
-      ["warm/a.claim", "reset", "reset"],
-      ["stacks/a/drills/lock", "leader-dies", "fault"],
-    ] as const)
-      it(`takes "${work}" in ${file} for ${purpose}`, () => {
-        scratch.file(`mesos-matrix/${file}`, { process: ownProcess(), work });
-        assert.deepEqual(
-          holdersOf("a").map((holder) => holder.purpose),
-          [purpose],
-        );
-        assert.ok(!canHold("removal"));
-        assert.equal(canHold("fault"), purpose === "test");
-      });
-
-    it("takes the lock that its caretaker checks, for a warm cluster that it created", async () => {
-      const lock = scratch.file("mesos-matrix/warm/a.json", {}).replace(/json$/, "claim");
-      const hold = holdCluster("a", "test");
-      assert.equal(lockHolderOf(lock)?.work, "test");
-      assert.ok(canHold("reset", { nested: true }));
-      assert.equal(await inChild('holdCluster("a", "fault")'), "held");
-      assert.equal((JSON.parse(readFileSync(lock, "utf8")) as { pid: number }).pid, process.pid);
-      hold.release();
-      assert.ok(!existsSync(lock));
-    });
   });
 });
 

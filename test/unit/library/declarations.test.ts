@@ -2,26 +2,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { z } from "zod";
-import type { clusterSchema, upgradeBuildSchema } from "../../../core/config/cluster/cluster-schema";
+import type { upgradeBuildSchema } from "../../../core/config/cluster/cluster-schema";
 import type { containerSettingsSchema } from "../../../core/config/containers/container-settings";
-import type { matrixFileSchema } from "../../../core/config/files/file-schema";
 import type * as inferred from "../../../core/config/inferred.generated";
-import type * as released from "../../../legacy/api/config-types";
 import { root } from "../../helpers/harness";
 
 type Same<A, B> = [A, B] extends [B, A] ? true : never;
 
-// These assertions stop compiling if a printed type differs from the one that earlier releases took from zod.
-true satisfies Same<
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- this is the released type
-  Omit<released.ClusterConfig, "containers">,
-  Omit<z.input<typeof clusterSchema>, "containers">
->;
-true satisfies Same<inferred.PlainCluster["containers"], z.input<typeof clusterSchema>["containers"]>;
-true satisfies Same<
-  inferred.PlainMatrix,
-  Omit<z.input<typeof matrixFileSchema>, "apiVersion" | "kind" | "cluster">
->;
+// These assertions stop compiling if a printed type differs from the one that zod infers.
 true satisfies Same<inferred.ContainerSettings, z.output<typeof containerSettingsSchema>>;
 true satisfies Same<inferred.UpgradeBuildInput, z.output<typeof upgradeBuildSchema>>;
 

@@ -91,23 +91,6 @@ describe("the library in a user's process", () => {
     assert.equal(readlinkSync(path.join(home.path, ".local/state/mesos-matrix/installation")), root);
   });
 
-  it("lets a script follow Node's advice after it has imported a function from the wrong module", async () => {
-    using home = new Scratch();
-    const code = `
-      const warnings = [];
-      process.on("warning", ({ message }) => warnings.push(message));
-      const { runMatrix } = require(${dependency("mesos-matrix")});
-      import(${dependency("mesos-matrix")}).then(async (named) => {
-        const error = await runMatrix("none.yaml").catch(({ name }) => name);
-        setImmediate(() => console.log(JSON.stringify([error, warnings, "runMatrix" in named])));
-      });`;
-    assert.deepEqual(JSON.parse((await script(code, home)) ?? ""), [
-      "ConfigError",
-      ['import runMatrix from "mesos-matrix/automation", not from "mesos-matrix"'],
-      false,
-    ]);
-  });
-
   it("loads nothing of automation/ for a Pulumi program", async () => {
     using home = new Scratch();
     const code = `require(${dependency("mesos-matrix")}); console.log(JSON.stringify(Object.keys(require.cache)));`;

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import * as library from "../../../automation/library/automation";
 import { clusterFrom, matrixFrom } from "../../../automation/library/spec-from-argument";
 
@@ -37,35 +36,22 @@ const mistakes: [keyof typeof library, unknown[], string][] = [
   ["destroyCluster", ["no-such.yaml"], "no-such.yaml: there is no such file"],
   ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
   ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],
-  ["clusterSpec", [circular], "clusterSpec: cluster.masters: this object contains itself"],
+  ["clusterSpec", [circular], "clusterSpec: masters: this object contains itself"],
   ["matrixSpec", [{ ...matrix, name: 1n }], "matrixSpec: name: a value of type BigInt"],
   ["formatReport", [{ cells: [undefined], exitCode: 0 }], "formatReport: report: a value of type Object"],
   ["readClusterFile", ["a.yaml", { version: 1.11 }], "readClusterFile: overrides.version: 1.11 was given"],
+  ["clusterSpec", [{ ...cluster, name: "a" }, "b"], "clusterSpec: name: "],
+  ["runMatrix", [matrix, { retries: 1 }], "runMatrix: options.retries: "],
+  ["runMatrix", [{ ...matrix, test: () => 0 }], "runMatrix: test: "],
+  ["runMatrix", [new URL("file:///matrix.yaml")], "runMatrix: a value of type URL"],
+  ["startCluster", ["1.11.0"], "1.11.0: "],
+  ["startCluster", [{ ...cluster, reuse: true }], "startCluster: reuse: "],
+  ["startCluster", [cluster, { idleTimeout: "soon" }], "startCluster: options.idleTimeout: "],
+  ["startCluster", [cluster, () => 0], "startCluster: options: "],
+  ["withCluster", [cluster, {}, () => 0], "withCluster: fn: "],
+  ["withCluster", [library.clusterSpec(cluster), () => 0, { mine: true }], "withCluster: options.mine: "],
+  ["upCluster", ["staging"], "staging: "],
   ["readClusterFile", [], "readClusterFile: path: undefined was given"],
-];
-
-const remedies: typeof mistakes = [
-  ["runMatrix", [new URL("file:///matrix.yaml")], "fileURLToPath(url)"],
-  ["startCluster", [{ ...cluster, agents: { count: 2 } }], "write agents: [{ count: 2 }]"],
-  [
-    "startCluster",
-    [{ ...cluster, agents: { count: 2, java: true } }],
-    "write agents: [{ count: 2, java: true }]",
-  ],
-  ["runMatrix", [{ ...matrix, cluster: "1.11.0" }], 'pass { mesos: "1.11.0" }'],
-  ["startCluster", ["1.11.0"], 'pass { mesos: "1.11.0" }'],
-  ["startCluster", [{ ...cluster, readyTimeout: 60000 }], 'write "60s" if you meant milliseconds'],
-  ["startCluster", [{ ...cluster, readyTimeout: 60 }], 'write "60s" for seconds'],
-  ["startCluster", [{ ...cluster, reuse: true }], "startCluster(settings, { reuse: ... })"],
-  ["startCluster", [cluster, { idleTimeout: "soon" }], 'such as "5m"'],
-  ["runMatrix", [{ ...matrix, retries: 1 }], "runMatrix(settings, { retries: ... })"],
-  ["runMatrix", [{ ...matrix, test: { command: "npm test" } }], 'command: ["npm", "test"]'],
-  ["runMatrix", [{ ...matrix, test: "go test ./..." }], 'test: { command: ["go", "test", "./..."] }'],
-  ["runMatrix", [{ ...matrix, test: () => 0 }], "pass the function to withCluster"],
-  ["runMatrix", [matrix, { reporter: "junit" }], "every run writes junit.xml"],
-  ["runMatrix", [matrix, { junit: "x.xml" }], "junit.xml in report.out"],
-  ["runMatrix", [matrix, { onProgress: () => 0 }], "pass onEvent, or reporter"],
-  ["clusterSpec", [{ ...cluster, name: "a" }, "b"], 'the settings name the cluster "a"'],
 ];
 
 describe("the arguments of a script in JavaScript", () => {
@@ -80,16 +66,6 @@ describe("the arguments of a script in JavaScript", () => {
           return true;
         },
       );
-    });
-  }
-
-  for (const [name, args, remedy] of remedies) {
-    it(`get the hint: ${remedy}`, async () => {
-      const call = library[name] as (...args: unknown[]) => unknown;
-      const said = await Promise.resolve()
-        .then(() => call(...args))
-        .then(() => "accepted", String);
-      assert.ok(said.includes(remedy), said);
     });
   }
 
@@ -109,13 +85,11 @@ describe("the arguments of a script in JavaScript", () => {
     assert.deepEqual(matrixFrom("test", matrix).cells[0]?.cluster, { ...spec, name: "matrix" });
   });
 
-  it("cause only a warning for an unknown option that an earlier release ignored", async () => {
-    const warned = once(process, "warning");
-    const options = { signal: AbortSignal.abort(), mine: true };
-    await assert.rejects(
-      library.withCluster(library.clusterSpec(cluster), () => 0, options),
-      { name: "AbortError" },
-    );
-    assert.match(String(await warned), /options\.mine: there is no such option/);
+  it("get the nearest option, else the place where it exists, else the list", async () => {
+    const options = { retrys: 1, only: ["mesos=1.11.0"], giveUp: true } as library.RunMatrixOptions;
+    await assert.rejects(library.runMatrix(matrix, options), ({ problems }: library.ConfigError) => {
+      assert.match(problems.map(({ cure }) => cure).join("\n"), /retry\?\n.*into select\n.*reporter, select/);
+      return true;
+    });
   });
 });

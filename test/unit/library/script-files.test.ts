@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as path from "node:path";
-import { mock } from "node:test";
-import { warnOfWrongNames } from "../../../automation/library/wrong-names";
 import { readClusterFile, startCluster, upCluster } from "../../../automation/library/automation";
 import { lastingName } from "../../../automation/library/lasting-cluster";
 import { clusterFrom, matrixFrom } from "../../../automation/library/spec-from-argument";
@@ -12,16 +10,6 @@ import { withEnv } from "../../helpers/with-env";
 const stackConfig = (cluster: string): string => `config:\n  mesos-matrix:cluster: ${cluster}\n`;
 const matrixOf = (cluster: string) =>
   matrixFrom("runMatrix", { cluster, axes: { mesos: ["1.9.0", "1.11.0"] }, test: { command: ["true"] } });
-
-function stderrOf(work: () => unknown): string[] {
-  const { mock: calls } = mock.method(process.stderr, "write", () => true);
-  try {
-    work();
-    return calls.calls.map(({ arguments: [text] }) => String(text));
-  } finally {
-    calls.restore();
-  }
-}
 
 describe("a stack's config in a script", () => {
   const settings =
@@ -99,31 +87,6 @@ describe("startCluster in a matrix", () => {
     using _cell = inCell(out.path);
     await using started = await startCluster(cluster, { useCell: true });
     assert.deepEqual([started.name, started.leaderUrl], ["cell", "http://127.0.0.1:9"]);
-  });
-
-  it("names the right member once for a guessed one, which stays undefined", async () => {
-    using out = new Scratch();
-    out.file("cluster.json", '{ "cluster": "cell" }');
-    using _cell = inCell(out.path);
-    await using started = await startCluster(cluster, { useCell: true });
-    const read = (name: string): unknown => Reflect.get(started, name);
-    assert.deepEqual(
-      stderrOf(() =>
-        assert.deepEqual(["destroy", "destroy", "url"].map(read), [undefined, undefined, undefined]),
-      ),
-      [
-        "warning: the result of startCluster has no destroy\n  write stop() instead\n",
-        "warning: the result of startCluster has no url\n  write leaderUrl instead\n",
-      ],
-    );
-    assert.equal("close" in started, false);
-  });
-
-  it("does the same for a report, which stays plain data", () => {
-    const report = warnOfWrongNames("runMatrix", { exitCode: 0 });
-    assert.match(stderrOf(() => Reflect.get(report, "passed")).join(), /write exitCode === 0 instead/);
-    assert.deepEqual([report, structuredClone(report)], [{ exitCode: 0 }, { exitCode: 0 }]);
-    assert.equal(Object.assign(report, { ok: true }).ok, true);
   });
 
   it("otherwise warns that the cell is not tested", async () => {

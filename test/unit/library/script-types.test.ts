@@ -67,18 +67,34 @@ describe("the types of mesos-matrix/automation", () => {
     assert.deepEqual(errorsIn(code), []);
   });
 
-  it("accept our own options, but do not complete them", () => {
+  it("offer none of our own options", () => {
+    const offered = completions('mm.runMatrix("matrix.yaml", { re| })');
     assert.deepEqual(
-      errorsIn('mm.runMatrix(mm.readMatrixFile("a"), { onFolder: (folder) => folder.trim() })'),
-      [],
+      offered?.filter((name) => /reporter|retries|hostsProgram|giveUp/.test(name)),
+      ["reporter"],
     );
-    for (const typed of ["|", "re|"]) {
-      const offered = completions(`mm.runMatrix("matrix.yaml", { ${typed} })`);
-      assert.deepEqual(
-        offered?.filter((name) => /reporter|hostsProgram|giveUp/.test(name)),
-        ["reporter"],
+  });
+
+  it("offer the keys of a cluster file as arguments, and none that only a spec has", () => {
+    const calls = ['new Cluster("ci", $)', "mm.startCluster($)"];
+    const offered = (settings: string): unknown[] =>
+      calls.map((call) =>
+        completions(`import { Cluster } from "mesos-matrix"; ${call.replace("$", settings)}`)
+          // These are the methods of a Pulumi output.
+          ?.filter((key) => !["apply", "get"].includes(key)),
       );
+    for (const [settings, place] of [
+      ["{ x| }", []],
+      ['{ mesos: { version: "1.11.0" }, masters: { x| } }', ["masters"]],
+      ["{ agents: [{ x| }] }", ["agents", 0]],
+    ] as const) {
+      const keys = schemasAt(clusterSchema, place).flatMap(keysOf).sort();
+      assert.deepEqual(offered(settings), [keys, keys]);
     }
+    assert.deepEqual(
+      offered('{ timings: "|" }'),
+      calls.map(() => ["default", "fast"]),
+    );
   });
 
   it("have the keys of a matrix file", () => {

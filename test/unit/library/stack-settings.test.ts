@@ -21,7 +21,7 @@ const given = {
 const expires = "2030-01-01T00:00:00Z";
 
 interface Declared {
-  readonly settings: { name: string; ownership: object };
+  readonly settings: { name: string; ownership: object; mesos: unknown };
   /** The inputs of the resources, as JSON, for each expression. */
   readonly clusters: string[];
   readonly hasDebugLog: boolean;
@@ -70,6 +70,18 @@ describe("readStackSettings", () => {
     assert.match(clusters[0] ?? "", /"SINCE=2020-01-31"/);
     assert.match(clusters[0] ?? "", /elsewhere\/acls\.json/);
     assert.equal(clusters[1], clusters[0]);
+  });
+
+  it("returns every section as an object, which declares the same cluster and can be extended", async () => {
+    using scratch = new Scratch();
+    const { settings, clusters } = await declare(scratch, "Pulumi.dev.yaml", [
+      "settings",
+      '{ ...settings, mesos: "1.11.0" }',
+      "{ ...settings, agents: [...settings.agents, { count: 2 }] }",
+    ]);
+    assert.deepEqual(settings.mesos, { version: "1.11.0" });
+    assert.equal(clusters[1], clusters[0]);
+    assert.equal(clusters[2]?.match(/"mesos-agent"/g)?.length, 3);
   });
 
   it("declares the same resources whether relative paths start at the file or at the working directory", async () => {

@@ -25,13 +25,12 @@ type Mistakes = readonly (readonly [key: string, code: string])[];
 
 /** Keys that are missing, misspelt or misplaced. The message itself names them, so a CI log does too. */
 const wrongKeys: Mistakes = [
-  ["mesos", 'new mesos.Cluster("ci", {})'],
+  ["mesos", 'new mesos.Cluster("ci", { agents: [{ count: 2 }] })'],
   ["version", 'new mesos.Cluster("ci", { version: "1.11.0" })'],
   ["agent", cluster("agent: [{ count: 2 }]")],
   ["cuont", cluster("agents: [{ cuont: 2 }]")],
   ["resources", cluster('masters: { resources: "cpus:1" }')],
   ["dependsOn", cluster("dependsOn: []")],
-  ["region", cluster('target: { kind: "gcp" }')],
   ["kind", cluster('target: { hosts: ["a"] }')],
   ["host", cluster('target: { kind: "ssh", host: ["a"] }')],
   ["port", cluster('containers: { db: { image: "postgres:16", port: 5432 } }')],
@@ -52,13 +51,10 @@ const wrongKeys: Mistakes = [
 
 /** For a wrong value, the compiler names the key in a note, which terminals and editors show. */
 const wrongValues: Mistakes = [
-  ["mesos", 'new mesos.Cluster("ci", { mesos: 1.11 })'],
   ["masters", cluster("masters: 3")],
   ["agents", cluster("agents: { count: 2 }")],
   ["tls", cluster('tls: "true"')],
-  ["timings", cluster('timings: "quick"')],
-  ["readyTimeout", cluster("readyTimeout: 60_000")],
-  ["target", cluster('target: "gcp"')],
+  ["ttl", cluster("ttl: true")],
   ["timeout", "mm.runMatrix({ axes, test: { ...test, timeout: 600 } })"],
   ["command", 'mm.runMatrix({ axes, test: { command: "npm test" } })'],
   ["count", 'mm.startCluster({ mesos: "1.11.0", agents: [{ count: "2" }] })'],
@@ -66,17 +62,13 @@ const wrongValues: Mistakes = [
 
 /** The compiler has no such note inside a list or a union, such as a Pulumi input. It underlines the key or the item. */
 const nestedValues: Mistakes = [
-  ["image", 'new mesos.Cluster("ci", { mesos: { version: "1.11.0", image: "apach" } })'],
+  ["mesos", 'new mesos.Cluster("ci", { mesos: 1.11 })'],
   ["count", cluster('agents: [{ count: "2" }]')],
-  ["containerizers", cluster('agents: [{ containerizers: "docker, mesos" }]')],
-  ['"task-lost"', cluster('confirm: ["task-lost"]')],
+  ["timings", '({ mesos: "1.11.0", timings: "quick" }) satisfies mesos.ClusterSettings'],
   ["password", cluster('registry: { address: "a.example", username: "ann", password: "clear" }')],
-  ['"leader-die"', 'mm.runMatrix({ axes: { drill: ["leader-die"] }, test })'],
   ["reporter", 'mm.runMatrix("matrix.yaml", { reporter: "console" })'],
   ["mesos", "mm.startCluster({ mesos: 1.11 })"],
   ["masters", 'mm.startCluster({ mesos: "1.11.0", masters: 3 })'],
-  ["call", 'mm.runMatrix({ axes, test: { ...test, drill: { when: { call: "accept" } } } })'],
-  ["image", 'mm.startCluster({ mesos: { version: "1.11.0", image: "apach" } })'],
   ['"task-lost"', 'mm.upCluster("cluster.yaml", { confirm: ["task-lost"] })'],
 ];
 
@@ -100,12 +92,11 @@ const everyMember = (type: string, values: readonly string[]): string =>
   `const all: Record<Extract<${type}, string>, 1> = ${JSON.stringify(Object.fromEntries(values.map((one) => [one, 1])))}`;
 
 describe("the library's types", () => {
-  const correct = readFileSync(
-    path.join(packageRoot, "test/fixtures/library-programs/cluster.ts.txt"),
-    "utf8",
+  const correct = ["cluster", "const"].map((name) =>
+    readFileSync(path.join(packageRoot, `test/fixtures/library-programs/${name}.ts.txt`), "utf8"),
   );
   const sources = [
-    correct,
+    ...correct,
     ...[...wrongKeys, ...wrongValues, ...nestedValues].map(([, code]) => code),
     ...Object.entries(unions).map((one) => everyMember(...one)),
   ];
@@ -126,7 +117,10 @@ describe("the library's types", () => {
   /** The output of `tsc` when piped, which has no source excerpts. */
   const errorsOf = (code: string): string => ts.formatDiagnostics(diagnosticsOf(code), host);
 
-  it("accept inputs at any depth, and plain settings", () => assert.equal(errorsOf(correct), ""));
+  it("have one signature for Cluster", () => {
+    const declared = program.getSourceFile(path.join(packageRoot, "dist/components/cluster.d.ts"));
+    assert.equal(declared?.text.match(/constructor\(/g)?.length, 1);
+  });
 
   for (const [key, code] of wrongKeys)
     it(`name ${key} in the message for ${code}`, () => {
@@ -147,6 +141,11 @@ describe("the library's types", () => {
         diagnosticsOf(code).map(({ file, start = 0, length = 0 }) => file!.text.slice(start, start + length)),
         [key],
       ));
+
+  it("accept inputs at any depth, and plain settings", () => assert.equal(errorsOf(correct[0]!), ""));
+
+  it("accept settings in a const, and extended settings of a stack", () =>
+    assert.equal(errorsOf(correct[1]!), ""));
 
   for (const [type, values] of Object.entries(unions))
     it(`have exactly the valid values in ${type}`, () =>

@@ -1,21 +1,12 @@
-/* eslint-disable @typescript-eslint/no-deprecated -- released programs use these forms */
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
-// Import only what the package exports, so that each test is a program that a user could write.
+import { plannedCluster } from "../../../components/cluster";
 import * as library from "../../../components/index";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
 
-const {
-  Cluster,
-  ClusterInfrastructure,
-  GcpHosts,
-  MesosAgent,
-  MesosCluster,
-  MesosMaster,
-  SshHost,
-  ZookeeperEnsemble,
-} = library;
+const { Cluster, ClusterInfrastructure, GcpHosts, MesosAgent, MesosMaster, SshHost, ZookeeperEnsemble } =
+  library;
 
 const image: library.ResolvedImage = {
   ...{ asked: "mine", reference: "mine:1", id: `sha256:${"ab".repeat(32)}`, digest: undefined },
@@ -48,7 +39,7 @@ describe("the diff of a cluster", () => {
   it("hides the plan in the component's outputs and in the input of the command that stores it", async () => {
     const graph = await graphOf(() => {
       new Cluster("a", { mesos: "1.11.0" }, { hideDiffs: ["settings"] });
-      new MesosCluster("b", planned("b"));
+      plannedCluster("b", planned("b"));
     });
     const hidden = (is: (one: Registered) => boolean): string[] =>
       graph
@@ -70,8 +61,8 @@ describe("resource naming in a stack with several components", () => {
   it("gives the resources of two clusters different URNs", async () => {
     const settings = { marathon: "1.8.222", apps: [{ id: "/web", cmd: "sleep 9" }] };
     const graph = await graphOf(() => {
-      new MesosCluster("a", planned("a", settings));
-      new MesosCluster("b", planned("b", settings));
+      plannedCluster("a", planned("a", settings));
+      plannedCluster("b", planned("b", settings));
     });
     assert.equal(containers(graph).length, 8);
     assert.deepEqual(repeated(graph.map(({ urn }) => urn)), []);
@@ -93,7 +84,7 @@ describe("resource naming in a stack with several components", () => {
     const children = async (adoptUnprefixed: boolean): Promise<Registered[]> =>
       (
         await graphOf(() => {
-          new MesosCluster("mesos", { ...args, adoptUnprefixed });
+          plannedCluster("mesos", { ...args, adoptUnprefixed });
         })
       ).filter(({ name, urn }) => name !== "mesos" && !isNewer.test(urn));
     for (const { name, options } of await children(true)) assert.deepEqual(options.aliases, [{ name }]);
@@ -107,7 +98,7 @@ describe("resource naming in a stack with several components", () => {
     const urns = async (name: string): Promise<string[]> =>
       (
         await graphOf(() => {
-          new MesosCluster(name, planned("a"));
+          plannedCluster(name, planned("a"));
         })
       )
         // The stored plan has the component's name, and is simply stored again.
@@ -122,37 +113,24 @@ describe("component construction through the package's public exports", () => {
   const args = planned("own");
   const programs: Record<string, () => Promise<void>> = {
     async Cluster() {
-      const settings = { name: "own", mesos: "1.11.0" };
-      const graphFor = async (make: () => Pick<library.Cluster, "leader">): Promise<object> => {
-        const graph = await graphOf(async () => {
-          await promiseOf(make().leader);
-        });
-        assert.equal(containers(graph).length, 3);
-        return Object.fromEntries(graph.map(({ urn, inputs }) => [urn, inputs]));
-      };
       let cluster!: library.Cluster;
-      assert.deepEqual(
-        await graphFor(() => (cluster = new Cluster("ci", settings))),
-        await graphFor(() => new MesosCluster("ci", settings)),
-      );
+      const graph = await graphOf(async () => {
+        cluster = new Cluster("ci", { name: "own", mesos: "1.11.0" });
+        await promiseOf(cluster.leader);
+      });
+      assert.deepEqual(containers(graph), ["own-agent-1", "own-master-1", "own-zookeeper-1"]);
       assert.equal(await promiseOf(cluster.connectCommand), "mesos-matrix connect own --open");
       assert.deepEqual(await promiseOf(pulumi.all([cluster.mesosVersion, cluster.leaderUrl])), [
         "1.11.0",
         "http://127.0.0.1:32768",
       ]);
       assert.equal(await promiseOf(cluster.masterUrl), "http://127.0.0.1:32768");
-    },
-    async MesosCluster() {
-      let cluster!: library.MesosCluster;
-      const graph = await graphOf(() => void (cluster = new MesosCluster("mesos", args)));
-      assert.deepEqual(containers(graph), ["own-agent-1", "own-master-1", "own-zookeeper-1"]);
-      assert.deepEqual(Object.keys(cluster.containers), ["zookeeper-1", "master-1", "agent-1"]);
-      assert.equal(await promiseOf(cluster.containers["agent-1"]!.name), "own-agent-1");
-      assert.equal(cluster.zookeeper, "zk://10.192.0.11:2181/mesos");
+      assert.ok(Object.keys(cluster).includes("masterUrl"));
     },
     async ClusterInfrastructure() {
-      const graph = await graphOf(() => {
-        new ClusterInfrastructure("base", args);
+      const graph = await graphOf(async () => {
+        const spec = library.clusterSpec({ mesos: "1.11.0" }, "own");
+        new ClusterInfrastructure("base", await library.prepareCluster(spec));
       });
       assert.deepEqual(values(graph, "docker:index/network:Network", "name"), ["own-net"]);
     },
@@ -172,10 +150,9 @@ describe("component construction through the package's public exports", () => {
     },
     async MesosAgent() {
       const graph = await graphOf(() => {
-        // `ground` is the former name of the `infrastructure` argument, and must still work.
         new MesosAgent("agent", {
           plan: withRole(args, "agent")[0]!,
-          ground: new ClusterInfrastructure("base", args),
+          infrastructure: new ClusterInfrastructure("base", args),
         });
       });
       assert.deepEqual(containers(graph), ["own-agent-1"]);
@@ -279,12 +256,8 @@ describe("a wrong argument from JavaScript", () => {
   const circular: Record<string, unknown> = {};
   circular.self = circular;
   const mesos = "1.11.0";
-  const cases: [typeof Cluster | typeof GcpHosts | typeof MesosCluster, () => unknown[], RegExp][] = [
-    [
-      Cluster,
-      () => [{ mesos }],
-      /^Cluster: the first argument must be the resource's name\s+put a name before/,
-    ],
+  const cases: [typeof Cluster | typeof GcpHosts, () => unknown[], RegExp][] = [
+    [Cluster, () => [{ mesos }], /^Cluster: the first argument must be the resource's name/],
     [Cluster, () => ["ci"], /^Cluster "ci": the second argument must be an object/],
     [Cluster, () => ["ci", mesos], /^Cluster "ci": the second argument must be an object/],
     [Cluster, () => ["ci", {}], /^Cluster "ci": mesos/],
@@ -303,7 +276,7 @@ describe("a wrong argument from JavaScript", () => {
       () => ["ci", { mesos, target: new pulumi.ComponentResource("a:b:C", "vm") }],
       /^Cluster "ci": target: a resource/,
     ],
-    [MesosCluster, () => ["ci", null], /^MesosCluster "ci": the second argument/],
+    [Cluster, () => ["ci", null], /^Cluster "ci": the second argument/],
     [GcpHosts, () => ["pool"], /^GcpHosts "pool": the second argument/],
     [
       GcpHosts,
@@ -326,21 +299,6 @@ describe("a wrong argument from JavaScript", () => {
 
 describe("an output of a cluster", () => {
   afterEach(() => mock.restoreAll());
-
-  it("leaves masterUrl to a subclass that has its own", async () => {
-    class WithGetter extends library.Cluster {
-      override get masterUrl(): pulumi.Output<string> {
-        return pulumi.output("mine");
-      }
-    }
-    await graphOf(async () => {
-      const assigned = Object.assign(new library.Cluster("b", { mesos: "1.11.0" }), {
-        masterUrl: pulumi.output("set"),
-      });
-      const urls = [new WithGetter("a", { mesos: "1.11.0" }).masterUrl, assigned.masterUrl];
-      assert.deepEqual(await promiseOf(pulumi.all(urls)), ["mine", "set"]);
-    });
-  });
 
   it("warns if it is used as a string, and only then", async () => {
     const warnings: string[] = [];

@@ -22,7 +22,7 @@ async function unitTest(program: string): Promise<Result> {
   mkdirSync(home);
   const script = `
     const pulumi = require("@pulumi/pulumi");
-    const { Cluster, MesosCluster, GcpHosts, clusterSpec, prepareCluster, readClusterFile } = require("./dist/components/index.js");
+    const { Cluster, GcpHosts, clusterSpec, readClusterFile } = require("./dist/components/index.js");
     const result = { outputs: {}, secrets: [] };
     const newResource = ({ type, name, inputs }) => {
       if (type.endsWith(":MesosCluster")) result.inputs = inputs;
@@ -43,9 +43,9 @@ async function unitTest(program: string): Promise<Result> {
   return JSON.parse(stdout) as Result;
 }
 
-describe("a MesosCluster in a user's unit test", () => {
+describe("a Cluster in a user's unit test", () => {
   it("has all outputs and inputs of a secured cluster, and no secret among the inputs", async () => {
-    const { outputs, secrets, inputs } = await unitTest(`new MesosCluster("ci", {
+    const { outputs, secrets, inputs } = await unitTest(`new Cluster("ci", {
       mesos: { version: "1.11.0", image: "apache" }, tls: true, authentication: true, ttl: "1h",
       masters: { count: 3, env: { TOKEN: "planted-plain" }, flags: { offer_timeout: "9mins", acls: pulumi.secret('{"planted":1}') } },
       containers: { db: { image: "postgres:16", ports: ["5432"], environment: { KEY: pulumi.secret("planted-key") } } },
@@ -65,17 +65,15 @@ describe("a MesosCluster in a user's unit test", () => {
   });
 
   it("neither writes a host's key nor logs in", async () => {
-    const { outputs, inputs } = await unitTest(`new MesosCluster("ci", {
+    const { outputs, inputs } = await unitTest(`new Cluster("ci", {
       mesos: "1.11.0", target: { kind: "ssh", hosts: [{ address: "127.0.0.1", port: 9, privateKey: "planted" }] },
     })`);
     assert.deepEqual(outputs.masterUrls, { "master-1": "http://127.0.0.1:5050" });
     assert.doesNotMatch(JSON.stringify(inputs), /planted/);
   });
 
-  it("can be prepared from a spec", async () => {
-    const { outputs, inputs } = await unitTest(
-      'new MesosCluster("ci", await prepareCluster(clusterSpec({ mesos: "1.8.1" })))',
-    );
+  it("can be created from a spec", async () => {
+    const { outputs, inputs } = await unitTest('new Cluster("ci", clusterSpec({ mesos: "1.8.1" }))');
     assert.deepEqual([outputs.scheme, outputs.login, inputs.version], ["http", undefined, "1.8.1"]);
   });
 
@@ -101,7 +99,7 @@ describe("a MesosCluster in a user's unit test", () => {
   });
 
   it("can run on a pool of Google Cloud machines", async () => {
-    const { outputs } = await unitTest(`new MesosCluster("ci", {
+    const { outputs } = await unitTest(`new Cluster("ci", {
       mesos: "1.11.0", target: { kind: "ssh", hosts: new GcpHosts("pool", { region: "europe-west1", count: 2 }) },
     })`);
     assert.match(JSON.stringify(outputs.masterUrls), /"master-1":"http:\/\/10\.[\d.]+:5050"/);
