@@ -139,10 +139,15 @@ export function startedCluster(
       return Promise.reject(
         new PreconditionError(`${name} has been stopped\ncall startCluster for a new cluster`),
       );
-    const result = work().catch((error: unknown) => rethrowForThisShell(withScriptRemedy(error)));
+    const result = work().catch(rethrowForThisShell);
     const settled: Promise<unknown> = result.catch(() => undefined).then(() => pending.delete(settled));
     pending.add(settled);
     return result;
+  };
+  // The operations refuse this too, but recommend the CLI's command.
+  const refuseIfKilled = (node: string): void => {
+    if (killed.has(node))
+      throw new PreconditionError(`${node} is down\nstart it with startNode(${JSON.stringify(node)})`);
   };
   const update = ({ env, endpoints }: typeof access): void => {
     access = { env, endpoints: [...killed].reduce(withNodeDown, endpoints) };
@@ -187,6 +192,7 @@ export function startedCluster(
       whileRunning(async () => {
         checkArgument("killNode", "node", node, text);
         checkArgument("killNode", "options", options, objectOf<KillOptions>({ whenTaskRuns: flag }));
+        refuseIfKilled(node);
         const { killNode } = await import("../operations/kill.js");
         const request = { node, whenTaskRuns: options.whenTaskRuns === true, restart: false };
         const outcome = await killNode(await loan.plan(), request, caller);
@@ -210,6 +216,7 @@ export function startedCluster(
     drill: (config, options = {}) =>
       whileRunning(async () => {
         checkArgument("drill", "options", options, objectOf<DrillOptions>({ yes: flag }));
+        killed.forEach(refuseIfKilled);
         const { drillInProgram } = await import("./drill.js");
         const { signal, onProgress, isSilent } = caller;
         return drillInProgram(await loan.plan(), config, {
@@ -241,14 +248,4 @@ function withNodeDown(endpoints: Endpoints, key: string): Endpoints {
     node.key === key ? { ...node, published: undefined } : node;
   const { leader, masters, agents } = endpoints;
   return { ...endpoints, leader: now(leader), masters: masters.map(now), agents: agents.map(now) };
-}
-
-/** The operations suggest the CLI's command if a node is down. */
-function withScriptRemedy(error: unknown): unknown {
-  if (!(error instanceof PreconditionError)) return error;
-  const message = error.message.replace(
-    /with: mesos-matrix start \S+(?: (\S+))?$/m,
-    (_, node?: string) => `with startNode(${node === undefined ? "" : JSON.stringify(node)})`,
-  );
-  return message === error.message ? error : new PreconditionError(message);
 }

@@ -91,7 +91,9 @@ export function readStackSettings(): StackSettings {
 function inLongForm(settings: unknown): Decrypted<LongForm> {
   const expanded = Object.entries(shortForms).flatMap(([section, key]) => {
     const value = valueAt(settings, [section]);
-    return typeof value === "string" ? [[section, { [key]: value }] as const] : [];
+    // YAML reads a version such as 3.8 as a number.
+    const isShort = typeof value === "string" || typeof value === "number";
+    return isShort ? [[section, { [key]: String(value) }] as const] : [];
   });
   return { ...(settings as Decrypted<LongForm>), ...Object.fromEntries(expanded) };
 }

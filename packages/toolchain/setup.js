@@ -93,14 +93,6 @@ const steps = [
     byNameOnly: true,
   },
   {
-    // Scripts that were written for 0.5.0 may still name this step.
-    name: "mesos-dns",
-    why: "nothing to do: the first cluster that needs Mesos-DNS builds it",
-    present: () => false,
-    provide: () => undefined,
-    byNameOnly: true,
-  },
-  {
     name: "lab-base",
     why: "the file systems of the tests' ssh hosts",
     present: labBasePresent,

@@ -7,11 +7,13 @@ import { root, Scratch } from "../../helpers/harness";
 
 const cluster = `
     mesos: 1.11.0
+    zookeeper: 3.6
     masters: { env: { SINCE: 2020-01-31 }, flags: { acls: { file: acls.json }, credentials: { secret: { file: logins } } } }
     agents: [{ mounts: [{ source: "./acls.json", target: "/acls.json" }] }]`;
 /** The same cluster as Pulumi passes it to a program. */
 const given = {
   mesos: "1.11.0",
+  zookeeper: 3.6,
   masters: {
     env: { SINCE: "2020-01-31T00:00:00Z" },
     flags: { acls: { file: "acls.json" }, credentials: { secret: { file: "logins" } } },
@@ -21,7 +23,7 @@ const given = {
 const expires = "2030-01-01T00:00:00Z";
 
 interface Declared {
-  readonly settings: { name: string; ownership: object; mesos: unknown };
+  readonly settings: { name: string; ownership: object; mesos: unknown; zookeeper: unknown };
   /** The inputs of the resources, as JSON, for each expression. */
   readonly clusters: string[];
   readonly hasDebugLog: boolean;
@@ -76,10 +78,10 @@ describe("readStackSettings", () => {
     using scratch = new Scratch();
     const { settings, clusters } = await declare(scratch, "Pulumi.dev.yaml", [
       "settings",
-      '{ ...settings, mesos: "1.11.0" }',
+      '{ ...settings, mesos: "1.11.0", zookeeper: "3.6" }',
       "{ ...settings, agents: [...settings.agents, { count: 2 }] }",
     ]);
-    assert.deepEqual(settings.mesos, { version: "1.11.0" });
+    assert.deepEqual([settings.mesos, settings.zookeeper], [{ version: "1.11.0" }, { version: "3.6" }]);
     assert.equal(clusters[1], clusters[0]);
     assert.equal(clusters[2]?.match(/"mesos-agent"/g)?.length, 3);
   });

@@ -83,7 +83,7 @@ describe("setup.js command line", () => {
     assert.equal(step.code, 2);
     assert.match(
       step.stderr,
-      /no step "engin"; there are packages, engine, pulumi, state, base-image, images, mesos-dns, lab-base, test-tools, foreign-clients/,
+      /no step "engin"; there are packages, engine, pulumi, state, base-image, images, lab-base, test-tools, foreign-clients/,
     );
     assert.equal((await machine.setup(debianRoot, ["--test"])).code, 2);
     assert.equal((await machine.setup(debianRoot, ["--only"])).code, 2);
