@@ -16,7 +16,7 @@ cluster:
     # `mesos-matrix versions --rc` lists all versions.
     version: "1.11.0"
     # The Mesos image. By default, a published image is pulled if one exists, and otherwise `apache` is built locally.
-    # To use your own image: { custom: { repository: my/mesos, tag: "{version}" } }
+    # To use your own image: "my/mesos:{version}"
     # image: apache
   zookeeper:
     # The number of ZooKeeper servers: 1, 3 or 5.

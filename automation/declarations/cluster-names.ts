@@ -53,7 +53,11 @@ export const clusterTypes: PublicTypes = {
       "Where Mesos comes from (docs/images.md). `apache` is built from Apache's published files and needs no registry, `clusterd` is the fork of that name, and `simulator` is not Mesos. The other names are publishers on Docker Hub.",
     of: z.enum(IMAGES),
   },
-  MesosImage: { about: "A named source of Mesos, or your own image or build.", of: nodeKeys.image.unwrap() },
+  MesosImage: {
+    about:
+      "An image with its tag or digest, such as `my/mesos:{version}`, a named source of Mesos, or your own build.",
+    of: nodeKeys.image.unwrap(),
+  },
   OwnImage: {
     about:
       "Your own image. Give exactly one key. In a path, tag or build argument, `{version}` stands for the version.",

@@ -28,7 +28,7 @@ const howToWrite: Readonly<Record<string, string>> = {
   apache: "image: apache",
   clusterd: "image: clusterd",
   simulator: "image: simulator",
-  custom: 'image: { custom: { repository: my/mesos, tag: "{version}" } }',
+  custom: 'image: "my/mesos:{version}"',
   archive: 'image: { archive: "img/mesos-{version}.tar" }',
   build: "image: { build: { context: mesos } }",
   deb: 'image: { deb: "mesos_{version}_amd64.deb" }',

@@ -13,6 +13,7 @@ import { type EngineImage, findImage, sentName } from "./engine-images";
 import { onLocalEngine, sharedImage } from "./from-this-machine";
 import type { PullOptions } from "./registry/pull";
 import { listedName, spellingsOf, tagStamps, userTags } from "./tags";
+import { testImageOf } from "../config/images/image-source";
 
 /** One of the user's images on this machine. */
 export interface TaskImage extends Pick<EngineImage, "content" | "digests"> {
@@ -70,7 +71,7 @@ export function mentionedNames(clusters: readonly ClusterSpec[], test: TestSpec)
   return [
     ...values,
     ...words.filter((word) => /[:/]/.test(word)),
-    ...(typeof test.image === "string" ? [test.image] : []),
+    ...clusters.map((cluster) => testImageOf(test, cluster)).filter((image) => typeof image === "string"),
   ];
 }
 

@@ -1,6 +1,5 @@
 import { type Rule, show } from "./fault";
-import { filled } from "./image-rules";
-import { printable } from "../base/text";
+import { filled, placeholderRule } from "./image-rules";
 
 /*
  * Docker's grammar of image references: https://pkg.go.dev/github.com/distribution/reference. The first part is a
@@ -15,26 +14,9 @@ const TAG = /^\w[\w.-]{0,127}$/;
  */
 export const repositoryRule: Rule<string> = (repository) => {
   if (isRepository(filled(repository, "1.0.0"))) return undefined;
-  const [, scheme] = /^([a-z]+:\/\/)/.exec(repository) ?? [];
-  if (scheme !== undefined) {
-    return {
-      message: `${show(repository)} begins with ${scheme}, which no image name does`,
-      remedy: `write ${printable(repository.slice(scheme.length))}`,
-    };
-  }
-  const colon = repository.lastIndexOf(":");
-  if (colon > repository.lastIndexOf("/") && isRepository(repository.slice(0, colon))) {
-    return {
-      message: `${show(repository)} contains a tag`,
-      remedy: `write repository: ${repository.slice(0, colon)} and tag: ${show(repository.slice(colon + 1))}`,
-    };
-  }
-  const lower = repository.toLowerCase();
   return {
     message: `${show(repository)} is not a valid repository name (an optional registry host, then lower-case words joined by / . _ or -)`,
-    remedy: isRepository(lower)
-      ? `write ${lower}`
-      : "write it like my/mesos or registry.example.com:5000/my/mesos",
+    remedy: "write it like my/mesos or registry.example.com:5000/my/mesos, without a tag",
   };
 };
 
@@ -66,8 +48,27 @@ export const referenceRule: Rule<string> = (reference) => {
   const isValid = named === "" ? digest.test(reference) : isRepository(repository) && TAG.test(tag);
   return isValid
     ? undefined
-    : { message: `${show(reference)} is not a valid image name`, remedy: 'write it like "node:26"' };
+    : {
+        message: `${show(reference)} is not a valid image name`,
+        remedy:
+          "write REPOSITORY:TAG or REPOSITORY@sha256:DIGEST, with a lower-case repository and no scheme",
+      };
 };
+
+/** Checks an image reference in which `{version}` is filled in. */
+export const versionedReferenceRule: Rule<string> = (reference) => {
+  const isValid = referenceRule(filled(reference, "1.0.0")) === undefined;
+  return placeholderRule(reference) ?? (isValid ? undefined : referenceRule(reference));
+};
+
+/** Tells Docker's name of an image from the name of one of our sources, which is a single word. */
+export const referencePattern = /[/:]/;
+
+/** Splits a reference at its last colon. Joining the parts with a colon also restores a digest. */
+export function splitReference(reference: string): { readonly repository: string; readonly tag: string } {
+  const [, repository = reference, tag = "latest"] = /^(.+):([^:/]+)$/.exec(reference) ?? [];
+  return { repository, tag };
+}
 
 /** Whether the text is a valid Docker repository name, with or without a registry host. */
 export function isRepository(repository: string): boolean {

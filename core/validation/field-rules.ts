@@ -2,7 +2,7 @@ import { meantBy, sharingWords } from "./other-words";
 import { dangers } from "../mesos/dangers";
 import { vendors } from "../mesos/images/images";
 import { findVersion, isVersion, nearestVersions, newestRelease } from "../mesos/versions";
-import { type Finding, type Rule, show, yamlText } from "./fault";
+import { type Finding, type Rule, show } from "./fault";
 import { nearest } from "../base/nearest";
 import { oneOf } from "../base/text";
 
@@ -92,34 +92,6 @@ export const agentGroupsRule: Rule<readonly unknown[]> = (groups) => {
     remedy: `write ${MAX_GROUPS} groups or less, by merging identical agents into one group with a count`,
   };
 };
-
-export const imageNameRule: Rule<string> = (name) => imageSourceFinding(name, IMAGES, "my/mesos");
-
-/** Checks the name of an image source. `custom` is never suggested alone, because it needs a repository. */
-export function imageSourceFinding(
-  name: string,
-  names: readonly string[],
-  example: string,
-): Finding | undefined {
-  if (names.includes(name)) return undefined;
-  const [, repository = example, tag = "{version}"] =
-    (/[/:]/.test(name) ? /^([\w.:/-]{1,100}?)(?::([\w.{}-]{1,60}))?$/.exec(name) : null) ?? [];
-  const short = repository.replace(/^apache\/mesos$/, "apache");
-  if (names.includes(short))
-    return {
-      message: `${show(name)} is not an image source, which has neither repository nor tag`,
-      remedy: `write ${short}`,
-    };
-  const custom = `image: { custom: { repository: ${yamlText(repository)}, tag: "${tag}" } }`;
-  if (/[/:]/.test(name) || nearest(name, [...names, "custom"]) === "custom") {
-    return {
-      message: `${show(name)} is not an image source: an image of your own needs its repository`,
-      remedy: `write ${custom}`,
-    };
-  }
-  const { message, remedy } = notOneOf(name, names, "an image source");
-  return { message, remedy: remedy.startsWith("write") ? `${remedy}, or ${custom}` : remedy };
-}
 
 export const timingsRule: Rule<string> = (timings) =>
   timings === "default" || timings === "fast"

@@ -35,8 +35,8 @@ const mesos = new Option(
   "version, such as 1.8.1 or 1.8.0-rc3 (default: the file's, or the newest release)",
 );
 const image = new Option(
-  "--image <source>",
-  "where Mesos comes from: apache, clusterd, simulator, mesosphere, redjack or mesos",
+  "--image <image>",
+  "where Mesos comes from: an image such as my/mesos:{version}, or apache, clusterd, simulator, mesosphere, redjack or mesos",
 );
 const masters = new Option(
   "--masters <n>",

@@ -20,7 +20,7 @@ export async function jobOf(attempt: Attempt, { change, checkout }: AttemptClust
     out: attempt.folder,
     key: run.key,
     policy: { ...policyOf(run), allow: change.after.spec.allow },
-    testImage: images.testImage,
+    testImage: images.testImages.get(source),
     copies: await copiesFor(attempt, change.after.spec),
     taskImages: images.taskImages,
     keptWriter: keptWriterOf(run),

@@ -27,6 +27,7 @@ import type { VolumeOwner } from "../../../core/images/copies/volumes";
 import type { TaskImage } from "../../../core/images/task-images";
 import { listedName } from "../../../core/images/tags";
 import { hasDockerTasks } from "../../../core/model/spec/nodes";
+import { testImageOf } from "../../../core/config/images/image-source";
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;
@@ -35,8 +36,8 @@ export type Prepared = PlanInputs["images"] | string;
 export interface Preparation {
   /** The images of the cells that have been prepared, keyed by cell index. */
   readonly images: ReadonlyMap<number, Prepared>;
-  /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
-  readonly testImage: string | undefined;
+  /** The id of the image that each cell's test runs in, keyed by cell index. Undefined for a test on this machine. */
+  readonly testImages: ReadonlyMap<number, string | undefined>;
   /** Set on another machine: the folders that were sent to it, keyed by cell index. */
   readonly sent?: ReadonlyMap<number, readonly SentFolder[]> | undefined;
   /** This machine's images. Set if Docker tasks can run on another machine. */
@@ -113,12 +114,12 @@ async function prepareOnEngine(
   };
   const images = new Map<number, Prepared>();
   const libmesos = new Map<number, TestLibmesos | undefined>();
-  const found = { images, libmesos, keyLogs: new Map<number, Preloads>() };
+  const testImages = new Map<number, string | undefined>();
+  const found = { images, testImages, libmesos, keyLogs: new Map<number, Preloads>() };
   const wanted = cells.filter(({ cell }) => cell.refused.length === 0);
   const secrets = wanted.flatMap(({ cell }) => contentsOf(cell.cluster)).filter(({ secret }) => secret);
   readContents([...secretVariables(test.env, "test"), ...secrets]);
-  if (wanted.length === 0)
-    return { ...found, testImage: undefined, prepare: () => Promise.resolve(undefined), close };
+  if (wanted.length === 0) return { ...found, prepare: () => Promise.resolve(undefined), close };
   const clusters = wanted.map(({ cell }) => cell.cluster);
   const platform = await platformOf(clusters, options);
   const resolving = { ...options, platform, known: new Map<string, Promise<ImageAnswer>>() };
@@ -126,19 +127,25 @@ async function prepareOnEngine(
   const mayStart = refusals.some(({ status }) => status === "fulfilled");
   const emulated =
     clusters.some(({ libmesos: version }) => version !== undefined) && (await enginePlatform()) !== x86;
-  const testImage = await prepareTest(test, run, { ...options, platform: emulated ? x86 : undefined });
+  for (const [image, users] of Map.groupBy(wanted, ({ cell }) => testImageOf(test, cell.cluster))) {
+    const id = await prepareTest({ ...test, image }, run, {
+      ...options,
+      platform: emulated ? x86 : undefined,
+    });
+    for (const { index } of users) testImages.set(index, id);
+  }
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
   const taskImages = await imagesOfTasks(clusters, test, builtImages, options);
   const sent =
     owner && (await (await import("../test/test-copies.js")).sendFiles(wanted, test, owner, options));
-  const libmesosOf = libmesosOnce(test, { image: testImage, owner }, options);
+  const libmesosOf = libmesosOnce(test, owner, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {
     if (stopped()) return;
     try {
-      libmesos.set(index, await libmesosOf(cell.cluster));
+      libmesos.set(index, await libmesosOf(cell.cluster, testImages.get(index)));
       if (!withImages) return;
       const kept = await resolveImages(cell.cluster, resolving);
       if (recorder !== undefined)
@@ -178,7 +185,6 @@ async function prepareOnEngine(
   };
   const prepared = {
     ...found,
-    testImage,
     sent,
     taskImages,
     recorder: await recorder,
@@ -234,22 +240,26 @@ async function platformOf(
 /** Prepares each release of libmesos once, however many cells use it. */
 function libmesosOnce(
   test: TestSpec,
-  { image, owner }: Omit<TestPlace, "env">,
+  owner: TestPlace["owner"],
   work: WorkOptions,
-): (cluster: ClusterSpec) => Promise<TestLibmesos | undefined> {
+): (cluster: ClusterSpec, image: string | undefined) => Promise<TestLibmesos | undefined> {
   const known = new Map<string, Promise<TestLibmesos | undefined>>();
-  const prepare = async (cluster: ClusterSpec): Promise<TestLibmesos | undefined> => {
+  const prepare = async (
+    cluster: ClusterSpec,
+    image: string | undefined,
+  ): Promise<TestLibmesos | undefined> => {
     const inherited = image === undefined ? process.env : await impliedEnvironment(image);
     return prepareLibmesos(cluster, { image, owner, env: { ...inherited, ...test.env } }, work);
   };
-  return async (cluster) => {
+  return async (cluster, image) => {
     // A service gets the library as every container does.
     if (cluster.libmesos === undefined || test.service !== undefined) return undefined;
     // The library is then meant for the user's containers, since no master could call back a test on this machine.
     if (selectedMachine() !== undefined && image === undefined && !("LIBPROCESS_IP" in test.env))
       return undefined;
-    const prepared = known.get(cluster.libmesos) ?? prepare(cluster);
-    known.set(cluster.libmesos, prepared);
+    const key = `${cluster.libmesos} ${image ?? ""}`;
+    const prepared = known.get(key) ?? prepare(cluster, image);
+    known.set(key, prepared);
     return prepared;
   };
 }

@@ -3,6 +3,7 @@ import { isMapping, valueAt } from "../../base/json";
 import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 import { withValue } from "./axis-names";
+import { isOwnImage } from "../images/image-source";
 
 /** An axis value that brings its own source: the keys of `cluster.mesos`, as the user wrote them. */
 export type BuildValue = Readonly<Record<string, unknown>>;
@@ -54,7 +55,7 @@ export function commitName(commit: string, base: string | undefined): string {
 
 /** Names a build that shares its version with another value of the axis: `1.11.0+installTree`. */
 export function withSourceName(name: string, { image }: BuildValue): string {
-  const [source] = isMapping(image) ? Object.keys(image) : [image];
+  const [source] = isMapping(image) ? Object.keys(image) : [isOwnImage(image) ? "custom" : image];
   return typeof source === "string" && /^\w{1,20}$/.test(source) ? `${name}+${source}` : name;
 }
 

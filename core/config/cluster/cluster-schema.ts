@@ -68,7 +68,8 @@ export const mesosBuildSchema = z.strictObject({
     about: "A release or candidate, such as `1.11.0` or `1.8.0-rc3`. Give this, or `commit` and `base`.",
   }),
   image: optional(mesosImageSchema, {
-    about: "Where Mesos comes from.",
+    about:
+      "Where Mesos comes from. Give an image such as `my/mesos:{version}`, a source such as `apache`, or your own build.",
     otherwise: 'a published image, else "apache"',
     see: "images.md",
   }),

@@ -12,7 +12,7 @@ import { buildMounts } from "../fields/mounts";
 import { parseDuration } from "../../validation/duration";
 import { type Fault, type Path, type View, viewAt } from "../../validation/fault";
 import { checkFlags, type FlagCheckOptions } from "../flags/flag-check";
-import { buildImage, buildOwnImage } from "../images/image-source";
+import { buildImage, serviceImage } from "../images/image-source";
 import { withCoercedValues } from "../../validation/coercion";
 import { inexactTexts } from "../../model/spec/app-values";
 import { checkSchema } from "../../validation/schema-check";
@@ -30,6 +30,7 @@ import { containerFaults } from "../containers/container-rules";
 import { emptyVariables } from "../../model/spec/container-variables";
 import { buildContainers } from "../containers/containers";
 import { sum } from "../../base/collections";
+import { ZOOKEEPER_IMAGES } from "../services/service-rules";
 
 const READY_TIMEOUT = 120;
 /** Clusters with Marathon need a longer readiness timeout. On a busy machine, two instances took 113 s to start. */
@@ -152,12 +153,7 @@ export function buildCluster(
       count: servers,
       version: zookeeper.version,
       ...((zookeeper.path ?? defaultZookeeperPath) === defaultZookeeperPath ? {} : { path: zookeeper.path }),
-      image:
-        zookeeper.image === undefined
-          ? undefined
-          : typeof zookeeper.image === "string"
-            ? { kind: "apache" }
-            : buildOwnImage(zookeeper.image, zookeeper.version ?? defaultZookeeper),
+      image: serviceImage(zookeeper.image, zookeeper.version ?? defaultZookeeper, ZOOKEEPER_IMAGES),
     },
     masters,
     agents,

@@ -1,6 +1,7 @@
 import type { ClusterInput } from "./cluster-schema";
 import { type Fault, formatPath, type Path, type View } from "../../validation/fault";
-import { isMapping, valueAt } from "../../base/json";
+import { valueAt } from "../../base/json";
+import { isOwnImage } from "../images/image-source";
 
 /** An image used by one part of a cluster, and the version that it must contain. */
 export interface ImageUse {
@@ -27,7 +28,7 @@ export function imageUses(input: ClusterInput, view: View): ImageUse[] {
   const mesos = typeof input.mesos === "object" ? input.mesos : { version: input.mesos };
   const use = (path: Path, program: string, version: string | undefined): ImageUse[] => {
     const source = at(path);
-    return isCustom(source) ? [{ path: view.toDocument(path), source, program, version }] : [];
+    return isOwnImage(source) ? [{ path: view.toDocument(path), source, program, version }] : [];
   };
   const node = (path: Path, version: string | undefined): ImageUse[] => {
     const own = at([...path, "image"]) !== undefined;
@@ -63,26 +64,17 @@ export function unversionedImageFaults(uses: readonly ImageUse[]): Fault[] {
     const others = more.length === 0 ? "" : ` and ${more.length} more`;
     const message = `one image cannot be ${program} ${first ?? ""}, ${second ?? ""}${others}, and {version} does not appear in this one`;
     return [
-      { path, at: "value", message, remedy: `write {version} where the version belongs: ${example(source)}` },
+      {
+        path,
+        at: "value",
+        message,
+        remedy: "write {version} where the version belongs, in its tag, path or build arguments",
+      },
     ];
   });
 }
 
 /** Whether an image, as the user wrote it, is the same whichever version is asked for. */
 export function holdsOneVersion(source: unknown): boolean {
-  return isCustom(source) && !JSON.stringify(source).includes("{version}");
-}
-
-/** A `clusterd` source needs no `{version}` placeholder, because its package repository contains every version. */
-function isCustom(source: unknown): boolean {
-  return isMapping(source) && source.clusterd === undefined;
-}
-
-/** Returns an example config line that shows how to use a `{version}` placeholder with this kind of image source. */
-function example(source: unknown): string {
-  if (valueAt(source, ["custom"]) !== undefined) return 'tag: "{version}"';
-  if (valueAt(source, ["build"]) !== undefined) return 'args: { VERSION: "{version}" }';
-  if (valueAt(source, ["deb"]) !== undefined) return 'deb: "mesos_{version}_amd64.deb"';
-  const tree = valueAt(source, ["installTree"]) !== undefined;
-  return tree ? 'installTree: "builds/{version}"' : 'archive: "img/mesos-{version}.tar"';
+  return isOwnImage(source) && !JSON.stringify(source).includes("{version}");
 }

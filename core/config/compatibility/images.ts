@@ -48,7 +48,7 @@ export const imageRules: readonly ClusterRule[] = [
           {
             path,
             why: `unless your registry has ${repository}:${version}, this is the branch ${tag}, which usually reports a later version, and is then refused`,
-            remedy: `to test the branch, write { version: "${nextRelease(tag)}", image: { custom: { repository: ${repository}, tag: "${tag}" } } }; to test ${version}, remove image`,
+            remedy: `to test the branch, write { version: "${nextRelease(tag)}", image: "${repository}:${tag}" }; to test ${version}, remove image`,
           },
         ];
       }),

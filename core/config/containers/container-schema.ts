@@ -4,8 +4,8 @@ import { envNameRule } from "../../validation/env-names";
 import { filePathRule, processTextRule } from "../../validation/field-rules";
 import { secretSourceSchema } from "../../validation/field-schemas";
 import { mountTargetRule } from "../fields/mounts";
-import { referenceRule } from "../../validation/docker-names";
-import { buildArgNameRule, filled, placeholderRule, sourcePathRule } from "../../validation/image-rules";
+import { versionedReferenceRule } from "../../validation/docker-names";
+import { buildArgNameRule, placeholderRule, sourcePathRule } from "../../validation/image-rules";
 import { type Finding, show } from "../../validation/fault";
 import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../../validation/hints";
 import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
@@ -289,10 +289,8 @@ export type BuildInput = z.output<typeof buildSchema>;
 export const containerSchema: z.ZodType<ContainerInput> = container;
 
 function imageRule(image: string): Finding | undefined {
-  return noVariableRule(image) ?? placeholderRule(image) ?? referenceRule(filled(image, "1.0.0"));
+  return noVariableRule(image) ?? versionedReferenceRule(image);
 }
-
-export const versionRemedy = "write {version} in an image or a build";
 
 /** An image or a path is needed before there is a cluster, so it cannot use the cluster's variables either. */
 function noVariableRule(written: string): Finding | undefined {
@@ -302,7 +300,7 @@ function noVariableRule(written: string): Finding | undefined {
     message: `${show(`\${${name}}`)} is not filled in here`,
     remedy:
       name === "MESOS_MATRIX_MESOS_VERSION"
-        ? versionRemedy
+        ? "write {version} in an image or a build"
         : "write its value, or $$ for a dollar sign; only a Compose file takes values from the shell",
   };
 }

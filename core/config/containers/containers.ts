@@ -10,6 +10,7 @@ import { ignoredKeys, portEntries } from "./ignored-keys";
 import { readLogging } from "../../model/spec/container-logging";
 import { interpolated, unescaped } from "../../model/spec/container-variables";
 import { nonEmpty } from "../../base/json";
+import { buildOwnImage } from "../images/image-source";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;
 
@@ -41,7 +42,8 @@ export function buildContainers(
       .map(({ source = "", target, read_only: readOnly = true }) => ({ source, target, readOnly }));
     return {
       name,
-      image: one.build === undefined ? namedImage(one.image ?? "", version) : builtImage(one.build, version),
+      image:
+        one.build === undefined ? buildOwnImage(one.image ?? "", version) : builtImage(one.build, version),
       ...programOf(one, empty),
       env: environmentOf(one, (variable) => secretAt(["containers", name, "environment", variable])),
       volumes: volumes
@@ -137,12 +139,6 @@ function aliasesOf(name: string, all: Inputs): string[] {
     .flatMap(([target, alias]) => (target === name ? alias : undefined));
   const names = [...onNetworks, own, hostname, ...linked].filter((one) => one !== undefined);
   return [...new Set(names)].filter((alias) => alias !== name);
-}
-
-function namedImage(written: string, version: string): OwnImage {
-  const reference = filled(written, version);
-  const [, repository = reference, tag = "latest"] = /^(.+):([^:/]+)$/.exec(reference) ?? [];
-  return { kind: "custom", repository, tag };
 }
 
 function environmentOf(

@@ -1,5 +1,6 @@
 import { type Finding, type Path, type Rule, show } from "../../validation/fault";
 import { isMapping } from "../../base/json";
+import { isOwnImage } from "../images/image-source";
 
 /** Checks that the value looks like a git commit hash. */
 export const commitRule: Rule<string> = (commit) => {
@@ -44,9 +45,10 @@ export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string
     const remedy = 'add the version that it is based on, such as base: "1.11.0" or base: master';
     return fault("commit", message, remedy);
   }
-  if (isMapping(image) && image.clusterd === undefined) return [];
+  if (isOwnImage(image)) return [];
   const what = image === undefined ? "the default image" : show(image);
-  const remedy = 'write image: { installTree: "builds/{version}" }, or deb:, custom:, archive: or build:';
+  const remedy =
+    'name your own build, such as image: "my/mesos:{version}" or { installTree: "builds/{version}" }';
   return fault(image === undefined ? "commit" : "image", `${what} does not contain commit ${commit}`, remedy);
 }
 

@@ -1,8 +1,8 @@
 import { nearestVersionsOf } from "../../mesos/images/availability";
 import { isVersion, findVersion, tagKind, nearestVersions } from "../../mesos/versions";
-import { sourceName } from "../images/image-source";
+import { sourceName, isOwnImage } from "../images/image-source";
 import { type Fault, formatPath, type Path, show, type View } from "../../validation/fault";
-import { isMapping, valueAt } from "../../base/json";
+import { valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
 import { commonVersionPath } from "./mesos-commit";
 import { withoutTagPrefixes } from "./version-tags";
@@ -51,10 +51,10 @@ export function unlistedVersionFaults(view: View): Fault[] {
     if (version === undefined || findVersion(version) !== undefined || versionPath.at(-1) === "base")
       return [];
     const isClusterd = tagKind(version) === "clusterd";
-    if (sourceName(image) === "clusterd" ? isClusterd : isMapping(image)) return [];
+    if (sourceName(image) === "clusterd" ? isClusterd : isOwnImage(image)) return [];
     const source =
       image === undefined ? "there is no default image of it" : `image: ${imageName(image)} lacks it`;
-    const example = isClusterd ? "clusterd" : '{ custom: { repository: my/mesos, tag: "{version}" } }';
+    const example = isClusterd ? "clusterd" : '"my/mesos:{version}"';
     const nearest =
       sourceName(image) === "clusterd" ? nearestVersionsOf("clusterd", version) : nearestVersions(version);
     const overridden = valueAt(view.value, [...node.path, "image"]) !== undefined;

@@ -5,7 +5,7 @@ import { clusterSchema, upgradeBuildSchema, mesosBuildSchema, nameSchema } from 
 import { drillSchema } from "../../drills/drill-schema";
 import { durationSchema, envSchema } from "../../validation/field-schemas";
 import { mountsSchema } from "../fields/mounts";
-import { referenceRule } from "../../validation/docker-names";
+import { versionedReferenceRule } from "../../validation/docker-names";
 import { testEnvNameRule } from "../../validation/env-names";
 import { testValueRule } from "../fields/test-variables";
 import { type Finding, type Rule, show, yamlText } from "../../validation/fault";
@@ -59,16 +59,17 @@ const word = field(withRule(z.string(), processTextRule), {
   example: "node",
 });
 
-export const imagePerVersionRemedy =
-  "for an image per version, move the build to a container under cluster.containers, where {version} works, and name that in test.service";
-
 const testBuild = withRule(
   z.strictObject({
     build: required(buildSchema, { about: "A folder with a Dockerfile, or the settings of a build." }),
   }),
   (image) =>
     JSON.stringify(image).includes("{version}")
-      ? { message: "all cells share the test's image, so it has no {version}", remedy: imagePerVersionRemedy }
+      ? {
+          message: "all cells share the test's build, so it has no {version}",
+          remedy:
+            'build an image for each version in test.build, and name them like image: "my/tests:{version}"',
+        }
       : undefined,
 );
 
@@ -99,8 +100,9 @@ const testSchema = field(
         example: "[mvn, test-compile]",
         remedyFor: argumentListRemedy,
       }),
-      image: optional(z.union([withRule(z.string(), referenceRule), testBuild]), {
-        about: "The test's Docker image, or `{ build: FOLDER }`.",
+      image: optional(z.union([withRule(z.string(), versionedReferenceRule), testBuild]), {
+        about:
+          "The test's Docker image, or `{ build: FOLDER }`. In an image's name, `{version}` stands for the masters' version.",
         otherwise: "this machine",
         wanted: "the name of a Docker image to run the command in, or { build: FOLDER }",
         example: "node:26",

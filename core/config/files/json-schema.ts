@@ -6,6 +6,7 @@ import { containerSchema, containersSchema } from "../containers/container-schem
 import { clusterFileSchema, clusterPath, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "../../validation/coercion";
 import { docOf, hintOf } from "../../validation/hints";
+import { referencePattern } from "../../validation/docker-names";
 
 /**
  * Editors accept an enum value in any letter case only if the enum has at most this many values. Larger enums, such as
@@ -56,7 +57,9 @@ const having = (key: string, schema: object): object => ({
   properties: { [key]: schema },
 });
 const containing = (schema: object): object => ({ type: "array", contains: schema });
-const ownImage = having("image", { anyOf: [{ type: "object" }, { const: "clusterd" }] });
+const ownImage = having("image", {
+  anyOf: [{ type: "object" }, { const: "clusterd" }, { type: "string", pattern: referencePattern.source }],
+});
 
 /** Matches a file with an image source that may hold a build which our tables do not describe. */
 const bringsBuild = {
@@ -106,7 +109,8 @@ function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unkno
     delete json.enum;
     delete json.const;
     // Put the enum before the pattern, so that editors offer its values as completions.
-    json.anyOf = [{ enum: words }, { pattern: anyCase(words) }];
+    json.anyOf = [{ enum: words }, { pattern: [anyCase(words), json.pattern ?? []].flat().join("|") }];
+    delete json.pattern;
   }
   if (json.enum !== undefined && json.pattern !== undefined) {
     // The values are only the known ones among those that match the pattern.

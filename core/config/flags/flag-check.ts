@@ -167,8 +167,7 @@ export function buildFinding(
     if (image === "clusterd" && option === "--enable-ssl") continue;
     return {
       message: `--${name} needs a Mesos configured with ${option}, and ${image}'s image may lack it`,
-      remedy:
-        "use an image that was built with it (image: { custom: { repository: ..., tag: ... } }), or remove it",
+      remedy: "set image to a build that has it, or remove it",
     };
   }
   return undefined;

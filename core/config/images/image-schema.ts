@@ -1,7 +1,20 @@
 import { z } from "zod";
-import { repositoryRule, tagRule } from "../../validation/docker-names";
-import type { Finding } from "../../validation/fault";
-import { customIssue, field, optional, required, withRule, recordWithKeyRule } from "../../validation/hints";
+import {
+  repositoryRule,
+  tagRule,
+  referencePattern,
+  versionedReferenceRule,
+} from "../../validation/docker-names";
+import { type Rule, show } from "../../validation/fault";
+import {
+  customIssue,
+  field,
+  optional,
+  required,
+  withRule,
+  recordWithKeyRule,
+  type Hint,
+} from "../../validation/hints";
 import {
   buildArgNameRule,
   keyRule,
@@ -9,7 +22,7 @@ import {
   placeholderRule,
   sourcePathRule,
 } from "../../validation/image-rules";
-import { imageNameRule, IMAGES } from "../../validation/field-rules";
+import { IMAGES } from "../../validation/field-rules";
 import { oneOf } from "../../base/text";
 
 const path = (example: string): z.ZodString =>
@@ -61,7 +74,6 @@ const build = field(
   {
     wanted: "a folder with a Dockerfile, and what to build it with",
     example: '{ context: images/mesos, args: { MESOS_VERSION: "{version}" } }',
-    remedyFor: (value) => (typeof value === "string" ? "{ context: ... } with this path" : undefined),
   },
 );
 
@@ -70,7 +82,7 @@ const installTree = field(
     path('"builds/{version}"'),
     z.strictObject({
       folder: required(path('"builds/{version}"'), { about: "The folder's path." }),
-      base: optional(withRule(z.string(), baseImageRule), {
+      base: optional(withRule(z.string(), versionedReferenceRule), {
         about: "An image of the system on which Mesos was built, such as `ubuntu:22.04`.",
         otherwise: "Debian 12",
         wanted: "an existing base image with the system on which Mesos was built",
@@ -86,7 +98,7 @@ const deb = field(
     path('"mesos_{version}_amd64.deb"'),
     z.strictObject({
       file: required(path('"mesos_{version}_amd64.deb"'), { about: "The package's path." }),
-      base: optional(withRule(z.string(), baseImageRule), {
+      base: optional(withRule(z.string(), versionedReferenceRule), {
         about: "An image of the system for which the package was built, such as `ubuntu:24.04`.",
         otherwise: "Debian 12",
         wanted: "an image of the system for which the package was built",
@@ -111,7 +123,7 @@ const clusterd = field(
       wanted: "where the packages are, as apt expects it: URL, suite, component",
       example: '"http://mirror.example.com/Ubuntu/noble noble main"',
     }),
-    base: optional(withRule(z.string(), baseImageRule), {
+    base: optional(withRule(z.string(), versionedReferenceRule), {
       about: "An image of the system for which the packages were built.",
       otherwise: "that of Clusterd's publisher",
       wanted: "an image of the system for which the packages were built",
@@ -126,7 +138,7 @@ const clusterd = field(
 
 const own = (program: string) => ({
   custom: optional(custom(program), {
-    about: "An existing image. It is in a registry or on the Docker engine.",
+    about: "An existing image. This is the long form of `repository:tag`.",
   }),
   archive: optional(path(`"img/${program}-{version}.tar"`), {
     about: "A file from `docker save`.",
@@ -134,8 +146,40 @@ const own = (program: string) => ({
   build: optional(build, { about: "A Dockerfile to build." }),
 });
 
-/** Builds the schema for a component's custom image, which comes from a registry, an archive or a Dockerfile. */
-export const ownImageSchema = (program: string) => onlyOne(z.strictObject(own(program)));
+/** Builds the schema for an `image` that is text: Docker's name of an image, or one of our `sources`. */
+function imageName(sources: readonly string[], program: string, type = sources.map(show).join(" | ")) {
+  const example = `"my/${program}:{version}"`;
+  const rule: Rule<string> = (name) => {
+    if (referencePattern.test(name)) return versionedReferenceRule(name);
+    if (sources.includes(name)) return undefined;
+    return {
+      message: `${show(name)} is neither an image with its tag nor an image source`,
+      remedy: `write it like ${example}, or ${oneOf(sources)}`,
+    };
+  };
+  return field(withRule(z.string(), rule), {
+    wanted: `an image with its tag or digest, or ${oneOf(sources)}`,
+    example,
+    // `string & {}` accepts any text, while an editor still offers the sources.
+    type: `${type} | (string & {})`,
+    editor: { enum: sources, pattern: referencePattern.source },
+  });
+}
+
+const imageHint = (program: string): Hint => ({
+  wanted: "an image with its tag or digest, an image source, or a mapping such as { build: ... }",
+  example: `"my/${program}:{version}"`,
+});
+
+const ownImageSchema = (program: string) => onlyOne(z.strictObject(own(program)));
+
+/** Builds the schema for the image of a program other than Mesos. */
+export function serviceImageSchema(
+  program: string,
+  sources: readonly string[],
+): z.ZodType<string | OwnImageInput> {
+  return field(z.union([imageName(sources, program), ownImageSchema(program)]), imageHint(program));
+}
 
 const ownMesosImage = onlyOne(
   z.strictObject({
@@ -146,12 +190,10 @@ const ownMesosImage = onlyOne(
   }),
 );
 
-/** The schema for a Mesos image, which is either the name of a built-in source or a custom image. */
 export const mesosImageSchema = field(
-  z.union([withRule(z.string(), imageNameRule).meta({ enum: IMAGES }), ownMesosImage]),
+  z.union([imageName(IMAGES, "mesos", "MesosImageName"), ownMesosImage]),
   {
-    wanted: "an image source such as simulator or mesosphere",
-    example: "apache",
+    ...imageHint("mesos"),
     type: "MesosImage",
   },
 );
@@ -169,9 +211,4 @@ function onlyOne<S extends z.ZodObject>(schema: S): S {
     const message = given.length === 0 ? "the image has no source" : `the image has ${given.length} sources`;
     context.addIssue(customIssue({ message, remedy: `give it exactly one of the keys ${oneOf(names)}` }));
   });
-}
-
-function baseImageRule(reference: string): Finding | undefined {
-  const [, repository = reference, tag = "latest"] = /^(.+):([^:/]+)$/.exec(reference) ?? [];
-  return repositoryRule(repository) ?? tagRule(tag);
 }

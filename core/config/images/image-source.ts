@@ -2,20 +2,29 @@ import type { ImageVendor } from "../../mesos/images/images";
 import { isMapping } from "../../base/json";
 import { filled } from "../../validation/image-rules";
 import type { OwnImageInput, OwnMesosImageInput } from "./image-schema";
-import type { AgentGroupSpec, ImageSource, OwnImage } from "../../model/spec/spec";
+import type { AgentGroupSpec, ClusterSpec, ImageSource, OwnImage, TestSpec } from "../../model/spec/spec";
+import { referencePattern, splitReference } from "../../validation/docker-names";
 
 /**
  * Returns the name of a built-in image source, whether it is written as a string or as a mapping. Returns undefined for
  * a custom or missing image.
  */
 export function sourceName(image: unknown): string | undefined {
-  if (typeof image === "string") return image;
+  if (typeof image === "string") return referencePattern.test(image) ? undefined : image;
   return isMapping(image) && image.clusterd !== undefined ? "clusterd" : undefined;
+}
+
+/** Whether an `image` setting is the user's own image or build, instead of one of our sources. */
+export function isOwnImage(image: unknown): boolean {
+  return (typeof image === "string" || isMapping(image)) && sourceName(image) === undefined;
 }
 
 /** Converts an `image` setting to a Mesos image source, filling in the version. */
 export function buildImage(input: string | OwnMesosImageInput, version: string): ImageSource {
-  if (typeof input === "string") return { kind: input as "apache" | "clusterd" | "simulator" | ImageVendor };
+  if (typeof input === "string")
+    return referencePattern.test(input)
+      ? buildOwnImage(input, version)
+      : { kind: input as "apache" | "clusterd" | "simulator" | ImageVendor };
   const { clusterd, deb, installTree } = input;
   if (clusterd !== undefined) return { kind: "clusterd", ...clusterd };
   if (deb !== undefined) {
@@ -49,8 +58,21 @@ export function isPortable({
   return isOnDebian && install === undefined && java === undefined;
 }
 
+/** Converts the `image` setting of a program other than Mesos, which has these `sources`. */
+export function serviceImage<Source extends string>(
+  input: string | OwnImageInput | undefined,
+  version: string,
+  sources: readonly Source[],
+): OwnImage | { readonly kind: Source } | undefined {
+  if (input === undefined) return undefined;
+  const kind = sources.find((source) => source === input);
+  return kind === undefined ? buildOwnImage(input, version) : { kind };
+}
+
 /** Builds the source of a custom image, substituting the version. */
-export function buildOwnImage({ custom, archive, build }: OwnImageInput, version: string): OwnImage {
+export function buildOwnImage(input: string | OwnImageInput, version: string): OwnImage {
+  if (typeof input === "string") return { kind: "custom", ...splitReference(filled(input, version)) };
+  const { custom, archive, build } = input;
   if (custom !== undefined) {
     const { repository, tag } = custom;
     return { kind: "custom", repository: filled(repository, version), tag: filled(tag, version) };
@@ -65,4 +87,9 @@ export function buildOwnImage({ custom, archive, build }: OwnImageInput, version
     };
   }
   return { kind: "archive", file: filled(archive ?? "", version) };
+}
+
+/** Returns the image in which a cluster's test runs. As in a container's, `{version}` is that of the masters. */
+export function testImageOf({ image }: TestSpec, { masters }: ClusterSpec): TestSpec["image"] {
+  return typeof image === "string" ? filled(image, masters.version) : image;
 }

@@ -2,7 +2,6 @@
 import { isVersion } from "../../mesos/versions";
 import { inlineYaml } from "../../validation/reshape";
 import { IMAGES } from "../../validation/field-rules";
-import { versionRemedy } from "../containers/container-schema";
 import { advise } from "../../base/advice";
 import { mergeSimilar } from "../../validation/repeated-faults";
 import { type Axis, cellView, readAxes } from "../axes/axes";
@@ -15,8 +14,8 @@ import { buildMounts } from "../fields/mounts";
 import { unlistedNodes } from "../fields/unlisted-versions";
 import type { FlagCheckOptions } from "../flags/flag-check";
 import { parseDuration } from "../../validation/duration";
-import { type Fault, viewAt, startsWith } from "../../validation/fault";
-import { matrixFileSchema, matrixFrame, type TestInput, imagePerVersionRemedy } from "../files/file-schema";
+import { type Fault, viewAt } from "../../validation/fault";
+import { matrixFileSchema, matrixFrame, type TestInput } from "../files/file-schema";
 import { equivalentValues, ineffectiveAxes, replacedFaults } from "../axes/axes-without-effect";
 import { withLocatedFiles } from "../files/files-beside";
 import { clusterFileOf, type NamedCluster, secretsIn, withNamedCluster } from "../files/named-cluster";
@@ -84,7 +83,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const name = frame.output?.name ?? nearestName(stemOf(file));
   const faults = [
     ...source.faults,
-    ...frame.faults.map(inTestImage).map((fault) => withOwnVersions(fault, source.value)),
+    ...frame.faults.map((fault) => withOwnVersions(fault, source.value)),
     ...axisFaults,
     ...cellFaults,
     ...runOnFaults(viewAt(source, ["runOn"])),
@@ -229,12 +228,6 @@ function gradleWarnings([program = "", ...args]: readonly string[]): string[] {
   return [
     `test.command: Gradle may replay cached tests despite cleanTest, and parallel cells delete each other's results\n  copy command, build and junit from a new file: ${advise("init", "new-matrix.yaml")}`,
   ];
-}
-
-/** The test's build has the rules of a container's build, but cannot use `{version}` either. */
-function inTestImage(fault: Fault): Fault {
-  const isCircular = fault.remedy === versionRemedy && startsWith(fault.path, ["test", "image"]);
-  return isCircular ? { ...fault, remedy: imagePerVersionRemedy } : fault;
 }
 
 /** An axis replaces the short form of `mesos`, so an image's name there would go unnoticed. */

@@ -13,6 +13,7 @@ import { nearest } from "../../base/nearest";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
 import { mesosDnsVersionRule } from "./service-rules";
+import { isOwnImage, sourceName } from "../images/image-source";
 
 /** The Mesos-DNS config keys that are reserved for mesos-matrix. Each entry says where the key's value comes from. */
 const RESERVED: Readonly<Record<string, string>> = {
@@ -59,7 +60,7 @@ export function mesosDnsFaults(view: View): Fault[] {
   return [...missing, ...faults, ...resolverFaults(view, version, config)];
 }
 
-export const customImageExample = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
+export const customImageExample = 'image: "my/mesos-dns:{version}"';
 
 /** Reports a version that its source is known to have no image of. */
 export function missingImageFinding(
@@ -81,10 +82,8 @@ function imageFaults(
   version: string,
   dns: Readonly<Record<string, unknown>> | undefined,
 ): Fault[] {
-  const source = dns?.image;
-  const isValid =
-    mesosDnsVersionRule(version) === undefined && (source === undefined || typeof source === "string");
-  const finding = isValid ? missingImageFinding(version, source) : undefined;
+  if (mesosDnsVersionRule(version) !== undefined || isOwnImage(dns?.image)) return [];
+  const finding = missingImageFinding(version, sourceName(dns?.image));
   const path = view.toDocument(dns === undefined ? ["mesosDns"] : ["mesosDns", "version"]);
   return finding === undefined ? [] : [{ path, at: "value", ...finding }];
 }

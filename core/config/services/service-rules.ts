@@ -1,14 +1,14 @@
 import { mesosDnsReleases, mesosDnsBuilt } from "../../mesos/services/mesos-dns";
 import { type Rule, show } from "../../validation/fault";
-import { imageSourceFinding, notOneOf } from "../../validation/field-rules";
+import { notOneOf } from "../../validation/field-rules";
 
 const MAX_MARATHONS = 9;
 
 /** The image source names that each service accepts under `image`. */
-export const ZOOKEEPER_IMAGES = ["apache"];
-export const MARATHON_IMAGES = ["simulator", "mesosphere"];
-export const MESOS_DNS_IMAGES = ["go", "mesosphere"];
-export const LOAD_BALANCER_IMAGES = ["haproxy", "marathon-lb"];
+export const ZOOKEEPER_IMAGES = ["apache"] as const;
+export const MARATHON_IMAGES = ["simulator", "mesosphere"] as const;
+export const MESOS_DNS_IMAGES = ["go", "mesosphere"] as const;
+export const LOAD_BALANCER_IMAGES = ["haproxy", "marathon-lb"] as const;
 
 /**
  * Checks the format of a Marathon version, such as `1.8.244`, `0.8.1.1` or `1.4.0-RC8`. A separate rule checks that its
@@ -37,12 +37,6 @@ export const marathonCountRule: Rule<number> = (count) => {
       };
 };
 
-export const zookeeperImageRule: Rule<string> = (name) =>
-  imageSourceFinding(name, ZOOKEEPER_IMAGES, "my/zookeeper");
-
-export const marathonImageRule: Rule<string> = (name) =>
-  imageSourceFinding(name, MARATHON_IMAGES, "my/marathon");
-
 export const mesosDnsVersionRule: Rule<string> = (version) => {
   if (/^\d{1,2}\.\d{1,2}\.\d{1,2}(?:-rc\d{1,2})?$/.test(version)) return undefined;
   const meant = version.replace(/^v/, "");
@@ -53,9 +47,6 @@ export const mesosDnsVersionRule: Rule<string> = (version) => {
     remedy: isRelease ? `did you mean ${meant}?` : `write it like "${mesosDnsBuilt}"`,
   };
 };
-
-export const mesosDnsImageRule: Rule<string> = (name) =>
-  imageSourceFinding(name, MESOS_DNS_IMAGES, "my/mesos-dns");
 
 /** Checks the domain that Mesos-DNS serves. */
 export const domainRule: Rule<string> = (domain) => {
@@ -74,9 +65,6 @@ export const loadBalancerVersionRule: Rule<string> = (version) =>
         message: `${show(version)} is not a version of HAProxy or of marathon-lb`,
         remedy: 'write it like "2.6" for haproxy or "1.14.1" for marathon-lb',
       };
-
-export const loadBalancerImageRule: Rule<string> = (name) =>
-  imageSourceFinding(name, LOAD_BALANCER_IMAGES, "my/marathon-lb");
 
 export const loadBalancerModeRule: Rule<string> = (mode) =>
   mode === "events" || mode === "poll"

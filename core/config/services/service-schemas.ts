@@ -1,10 +1,9 @@
 import { z } from "zod";
 import { appFindings } from "./apps";
 import { marathonEnvNameRule } from "../../validation/env-names";
-import type { Rule } from "../../validation/fault";
 import { countSchema, envSchema, flagsSchema } from "../../validation/field-schemas";
 import { customIssue, field, optional, withRule } from "../../validation/hints";
-import { ownImageSchema, type OwnImageInput } from "../images/image-schema";
+import { serviceImageSchema } from "../images/image-schema";
 import { filePathRule, processTextRule } from "../../validation/field-rules";
 import {
   domainRule,
@@ -12,42 +11,16 @@ import {
   LOAD_BALANCER_IMAGES,
   MARATHON_IMAGES,
   MESOS_DNS_IMAGES,
-  loadBalancerImageRule,
   loadBalancerModeRule,
   loadBalancerVersionRule,
   marathonCountRule,
-  marathonImageRule,
   marathonVersionRule,
-  mesosDnsImageRule,
   mesosDnsVersionRule,
   ZOOKEEPER_IMAGES,
-  zookeeperImageRule,
 } from "./service-rules";
+import { isOwnImage } from "../images/image-source";
 
-/** The schema for the image of a program other than Mesos: a source name or a custom image. */
-function imageOf(
-  rule: Rule<string>,
-  names: readonly string[],
-  wanted: string,
-  example: string,
-  program: string,
-): z.ZodType<ImageInput> {
-  return field(z.union([withRule(z.string(), rule).meta({ enum: names }), ownImageSchema(program)]), {
-    wanted,
-    example,
-  });
-}
-
-/** An image as written in the config: a source name or a custom image. */
-export type ImageInput = string | OwnImageInput;
-
-export const zookeeperImageSchema = imageOf(
-  zookeeperImageRule,
-  ZOOKEEPER_IMAGES,
-  "apache, or an image of your own",
-  "apache",
-  "zookeeper",
-);
+export const zookeeperImageSchema = serviceImageSchema("zookeeper", ZOOKEEPER_IMAGES);
 
 const marathonVersion = field(withRule(z.string(), marathonVersionRule), {
   wanted: "a Marathon version in quotes, such as 1.8.244",
@@ -73,16 +46,10 @@ export const marathonSchema = field(
       version: optional(marathonVersion, {
         about: "The Marathon version, such as `1.8.244`. Required, unless a matrix has it as an axis.",
       }),
-      image: optional(
-        imageOf(
-          marathonImageRule,
-          MARATHON_IMAGES,
-          "an image source such as simulator or mesosphere",
-          "simulator",
-          "marathon",
-        ),
-        { about: "Marathon's image.", default: "mesosphere" },
-      ),
+      image: optional(serviceImageSchema("marathon", MARATHON_IMAGES), {
+        about: "Marathon's image.",
+        default: "mesosphere",
+      }),
       flags: optional(flagsSchema, { about: "Marathon's flags.", otherwise: "none" }),
       env: optional(envSchema(marathonEnvNameRule), {
         about: "Marathon's environment variables.",
@@ -104,13 +71,10 @@ export const mesosDnsSchema = field(
       version: optional(mesosDnsVersion, {
         about: "The Mesos-DNS version, such as `0.6.0`. Required, unless a matrix has it as an axis.",
       }),
-      image: optional(
-        imageOf(mesosDnsImageRule, MESOS_DNS_IMAGES, "an image source: go or mesosphere", "go", "mesos-dns"),
-        {
-          about: "Mesos-DNS' image. `go` builds it from source.",
-          otherwise: '"mesosphere" if available, else "go"',
-        },
-      ),
+      image: optional(serviceImageSchema("mesos-dns", MESOS_DNS_IMAGES), {
+        about: "Mesos-DNS' image. `go` builds it from source.",
+        otherwise: '"mesosphere" if available, else "go"',
+      }),
       domain: optional(withRule(z.string(), domainRule), {
         about: "The names' domain.",
         default: "mesos",
@@ -139,16 +103,10 @@ export const loadBalancerSchema = field(
           about: "The version of HAProxy or marathon-lb.",
           otherwise: '"2.6" for haproxy, "1.14.1" for marathon-lb',
         }),
-        image: optional(
-          imageOf(
-            loadBalancerImageRule,
-            LOAD_BALANCER_IMAGES,
-            "an image source: haproxy or marathon-lb",
-            "haproxy",
-            "marathon-lb",
-          ),
-          { about: "The image.", default: "haproxy" },
-        ),
+        image: optional(serviceImageSchema("marathon-lb", LOAD_BALANCER_IMAGES), {
+          about: "The image.",
+          default: "haproxy",
+        }),
         groups: optional(
           z.array(
             field(withRule(z.string(), groupNameRule), {
@@ -193,7 +151,7 @@ function balancerRules<S extends z.ZodObject<Record<"image" | "groups" | "mode" 
 ): S {
   return schema.superRefine(({ image, command, ...rest }, context) => {
     if (command === undefined || context.issues.length > 0) return;
-    if (typeof image !== "object") {
+    if (!isOwnImage(image)) {
       const message = "command: is for an image of your own, and this one is ours or mesosphere's";
       context.addIssue(customIssue({ message, remedy: "remove command:, or name your image" }, ["command"]));
     }

@@ -4,12 +4,13 @@ import { appSpecs } from "./exported-apps";
 import type { ClusterInput } from "../cluster/cluster-schema";
 import { parseDuration } from "../../validation/duration";
 import type { Fault, Path, View } from "../../validation/fault";
-import { buildOwnImage } from "../images/image-source";
+import { serviceImage } from "../images/image-source";
 import { mesosDnsFaults } from "./mesos-dns-config";
 import type { AppSpec, ClusterSpec, JsonObject, MarathonSpec } from "../../model/spec/spec";
 import { buildEnv, buildFlags } from "../flags/spec-values";
 import { isMapping, valueAt } from "../../base/json";
 import { absoluteId } from "../../model/spec/app-definition";
+import { LOAD_BALANCER_IMAGES, MARATHON_IMAGES, MESOS_DNS_IMAGES } from "./service-rules";
 
 const APPS_TIMEOUT = 300;
 
@@ -105,10 +106,7 @@ function marathonOf(
   return {
     count: count ?? 1,
     version,
-    image:
-      typeof image === "object"
-        ? buildOwnImage(image, version)
-        : { kind: image === "simulator" ? "simulator" : "mesosphere" },
+    image: serviceImage(image, version, MARATHON_IMAGES) ?? { kind: "mesosphere" },
     flags: buildFlags(flags, (key) => secretAt(["marathon", "flags", key])),
     env: buildEnv(env, (key) => secretAt(["marathon", "env", key])),
   };
@@ -119,12 +117,7 @@ function mesosDnsOf(input: ClusterInput["mesosDns"]): ClusterSpec["mesosDns"] {
   const { version = "", image, domain, config } = typeof input === "string" ? { version: input } : input;
   return {
     version,
-    image:
-      typeof image === "object"
-        ? buildOwnImage(image, version)
-        : image === undefined
-          ? undefined
-          : { kind: image === "go" ? "go" : "mesosphere" },
+    image: serviceImage(image, version, MESOS_DNS_IMAGES),
     domain: domain ?? "mesos",
     config: config ?? {},
   };
@@ -135,10 +128,7 @@ function loadBalancerOf(input: ClusterInput["loadBalancer"]): ClusterSpec["loadB
   const { version, image, groups, mode, command } = typeof input === "string" ? { version: input } : input;
   return {
     version,
-    image:
-      typeof image === "object"
-        ? buildOwnImage(image, version ?? "")
-        : { kind: image === "marathon-lb" ? "marathon-lb" : "haproxy" },
+    image: serviceImage(image, version ?? "", LOAD_BALANCER_IMAGES) ?? { kind: "haproxy" },
     groups: groups ?? ["external"],
     mode: mode === "poll" ? "poll" : "events",
     ...(command === undefined ? {} : { command }),

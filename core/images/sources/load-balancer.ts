@@ -27,7 +27,7 @@ export async function loadBalancerImage(
   throw await unavailable(
     answer,
     options,
-    "write loadBalancer: { image: haproxy }, which is built here, or custom: with your own image",
+    "write loadBalancer: { image: haproxy }, which is built here, or image: REPOSITORY:TAG",
   );
 }
 

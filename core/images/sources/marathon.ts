@@ -23,6 +23,6 @@ export async function marathonImage(
   throw await unavailable(
     answer,
     options,
-    "other sources: marathon: { image: simulator } (a stand-in, not a real Marathon), or custom: {repository, tag} for your own image",
+    "other sources: marathon: { image: simulator } (a stand-in, not a real Marathon), or image: REPOSITORY:TAG for your own image",
   );
 }

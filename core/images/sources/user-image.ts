@@ -65,7 +65,7 @@ export function prefersTwin(source: AnyImageSource | undefined, twin: AnyImageSo
 
 /** Alternatives to suggest when an image is unavailable. */
 export const otherSources =
-  "other sources: custom: {repository, tag}, archive: a saved image, build: a Dockerfile, " +
+  "other sources: image: REPOSITORY:TAG, archive: a saved image, build: a Dockerfile, " +
   "deb: a package, installTree: a make install, registry: a mirror, or image: simulator (not a real Mesos)";
 
 /** The timeout for `docker load`, in seconds. */

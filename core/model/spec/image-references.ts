@@ -1,4 +1,4 @@
-import { isHosted } from "../../validation/docker-names";
+import { isHosted, splitReference } from "../../validation/docker-names";
 
 /** A registry that replaces Docker Hub, such as `mirror.example:5000`. */
 interface Mirror {
@@ -7,7 +7,7 @@ interface Mirror {
 
 /** Lists the image references to try for a name such as `zookeeper:3.9`, using the mirror if one is configured. */
 export function referencesFor(name: string, registry: Mirror | undefined): string[] {
-  const [, repository = name, tag = "latest"] = /^(.+):([^:/]+)$/.exec(name) ?? [];
+  const { repository, tag } = splitReference(name);
   return repositoriesFor(repository, registry).map((one) => `${one}:${tag}`);
 }
 

@@ -3,7 +3,18 @@ import { imageRequestKeys } from "../../../core/images/resolve";
 import { softwareReference } from "../../../core/images/sources/agent-software";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { assertRefused, cluster, clusterFile, type Expected, matrix, stack, stackFile } from "./problems";
+import {
+  assertRefused,
+  cluster,
+  clusterFile,
+  type Expected,
+  matrix,
+  stack,
+  stackFile,
+  refusals,
+} from "./problems";
+import { defaultCluster } from "../../../core/config/files/load";
+import { testImageOf } from "../../../core/config/images/image-source";
 
 const TEST = 'test: { command: ["true"] }';
 const clusterText = (keys: string) => cluster(clusterFile(keys));
@@ -380,4 +391,84 @@ describe('the "registry" key', () => {
       remedy: /^(?!.*hunter).*secret/,
     });
   });
+});
+
+describe("an image named as in Docker", () => {
+  const digest = `sha256:${"ab".repeat(32)}`;
+  const referenceOf = (image: { readonly kind: string } | undefined): string => {
+    assert.ok(image !== undefined && "repository" in image && "tag" in image, JSON.stringify(image));
+    return `${String(image.repository)}:${String(image.tag)}`;
+  };
+
+  for (const [written, reference] of [
+    ["my/mesos:{version}", "my/mesos:1.11.0"],
+    ["mesos:{version}-ubuntu", "mesos:1.11.0-ubuntu"],
+    ["localhost:5000/mesos-{version}", "localhost:5000/mesos-1.11.0:latest"],
+    [`my/mesos@${digest}`, `my/mesos@${digest}`],
+    [`my/mesos:{version}@${digest}`, `my/mesos:1.11.0@${digest}`],
+  ] as const)
+    it(`reads ${written.slice(0, 34)} in a file and from --image`, () => {
+      const spec = clusterText(`mesos: { version: "1.11.0", image: "${written}" }`);
+      assert.equal(referenceOf(spec.masters.image), reference);
+      assert.equal(referenceOf(spec.agents[0]?.image), reference);
+      assert.deepEqual(defaultCluster({ version: "1.11.0", image: written }).masters, spec.masters);
+    });
+
+  it("gives the same cluster as the long form, so that rewriting it replaces nothing", () => {
+    const withImages = (image: (name: string) => string): ClusterSpec =>
+      clusterText(`mesos: { version: "1.11.0", image: ${image("mesos")} }
+agents: [{ version: "1.10.0", image: ${image("agent")} }]
+zookeeper: { version: "3.6", image: ${image("zookeeper")} }
+marathon: { version: "1.8.244", image: ${image("marathon")} }
+mesosDns: { version: "0.5.2", image: ${image("dns")} }
+loadBalancer: { version: "2.6", image: ${image("balancer")}, command: [serve] }`);
+    assert.deepEqual(
+      withImages((name) => `"my/${name}:{version}"`),
+      withImages((name) => `{ custom: { repository: my/${name}, tag: "{version}" } }`),
+    );
+  });
+
+  it("brings an unlisted version, a commit and a second build of a release", () => {
+    const { cells } = matrix(
+      matrixText(
+        '"my/mesos:{version}"',
+        'mesos: ["1.11.0", "1.12.0-rc1", { commit: c1b42f79d157, base: "1.11.0" }, { version: "1.11.0", image: "my/fork:1" }]',
+      ),
+    );
+    assert.deepEqual(
+      cells.map((cell) => [cell.coordinates.mesos, referenceOf(cell.cluster.masters.image)]),
+      [
+        ["1.11.0", "my/mesos:1.11.0"],
+        ["1.12.0-rc1", "my/mesos:1.12.0-rc1"],
+        ["1.11.0+c1b42f79d157", "my/mesos:c1b42f79d157"],
+        ["1.11.0+custom", "my/fork:1"],
+      ],
+    );
+  });
+
+  it("gives each cell's test the image of its version", () => {
+    const { cells, test } = matrix(
+      matrixText("apache").replace("test: {", 'test: { image: "my/tests:{version}",'),
+    );
+    assert.deepEqual(
+      cells.map((cell) => testImageOf(test, cell.cluster)),
+      ["my/tests:1.9.0", "my/tests:1.10.0"],
+    );
+  });
+
+  for (const image of [
+    "my/mesos:1.9.0",
+    `my/mesos@${digest}`,
+    "my/Mesos:{version}",
+    "my/mesos:{tag}",
+    "https://my/mesos:{version}",
+    "apach",
+  ])
+    it(`refuses ${image.slice(0, 26)} for two versions`, () => {
+      const problems = refusals(() => matrix(matrixText(`"${image}"`)));
+      assert.deepEqual(
+        problems.map(({ path }) => path),
+        ["cluster.mesos.image"],
+      );
+    });
 });
