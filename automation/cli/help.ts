@@ -46,36 +46,6 @@ const groups: Readonly<
   },
 };
 
-/** What Pulumi, Compose, Vagrant and npm call our commands. No spelling check would find these. */
-const otherNames: Readonly<Record<string, readonly string[]>> = {
-  run: ["test", "tests", "matrix"],
-  up: ["create", "deploy", "apply", "update", "launch", "provision"],
-  down: ["destroy", "delete", "remove", "rm", "teardown", "stop"],
-  ls: ["list", "ps", "clusters"],
-  status: ["info", "inspect", "show", "health", "describe"],
-  check: ["validate", "lint", "config"],
-  preview: ["diff"],
-  init: ["new", "generate", "scaffold"],
-  kill: ["crash"],
-  env: ["output", "outputs", "endpoints", "url"],
-  doctor: ["setup", "install", "diagnose"],
-  report: ["results"],
-  gc: ["clean", "cleanup", "prune"],
-  "--version": ["version"],
-};
-
-/** Returns our name for another tool's command. */
-export function ourCommandFor(word: string): string | undefined {
-  return Object.entries(otherNames).find(([, names]) => names.includes(word))?.[0];
-}
-
-/** Adds our name for a command to Commander's error about an unknown one, in place of its guess. */
-export function withOurCommand(error: string): string {
-  const [line = "", word = ""] = /^error: unknown command '(.*)'/.exec(error) ?? [];
-  const ours = ourCommandFor(word);
-  return ours === undefined ? error : `${line}\n(Did you mean ${ours}?)\n`;
-}
-
 /** Groups the commands in `--help`, and adds an example to each command's own help. */
 export function addHelp(root: Command): void {
   const names = Object.values(groups).flatMap((commands) => Object.keys(commands));

@@ -10,9 +10,7 @@ import { expectedFailure } from "../../core/connection/failure";
 import { CommandInterruption } from "./interruption";
 import type { Act } from "./options";
 import { ignoreBrokenPipes, rest, configureLogger, warn } from "./messages";
-import { program } from "./program";
-import { localCandidates } from "./candidates";
-import { misusedVersion, unknownClusterRemedy } from "./usage";
+import { misusedVersion, program } from "./program";
 
 async function main(args: readonly string[]): Promise<number> {
   let code = 0;
@@ -62,10 +60,6 @@ function report(error: unknown, interruption: CommandInterruption): number {
   if (interruption.signal.aborted) return 130;
   const expected = expectedFailure(error);
   warn(expected?.message ?? (error instanceof Error ? (error.stack ?? error.message) : String(error)));
-  const [, absent] =
-    /^there is no cluster ([\w-]+)(?:, nor any other,)? on this/.exec(expected?.message ?? "") ?? [];
-  if (absent !== undefined)
-    warn(unknownClusterRemedy(absent, process.argv.slice(2), localCandidates.clusters()));
   return expected === undefined ? 1 : exitCodes[expected.kind];
 }
 

@@ -7,8 +7,7 @@ import type { Interruption } from "../terminal/interruption";
 import { durationRule, parseDuration, ttlRule } from "../../core/validation/duration";
 import type { Rule } from "../../core/validation/fault";
 import { parseShard, type Shard } from "../runs/selection/shard";
-import { localCandidates } from "./candidates";
-import { fileForName } from "./usage";
+import { advise } from "../../core/base/advice";
 
 /** Runs a command's implementation, which returns the exit code. */
 export type Act = (work: (interruption: Interruption) => Promise<number>) => Promise<void>;
@@ -84,9 +83,8 @@ export function projectId(text: string): string {
 /** Validates a Pulumi backend URL, and makes a relative `file://` path absolute. */
 export function backend(text: string): string {
   if (/^[a-z][a-z0-9+.-]*:\/\/\S+$/.test(text)) return withAbsoluteFolder(text);
-  const folder = /^[./]/.test(text) ? `\nfor this folder, write file://${path.resolve(text)}` : "";
   throw new InvalidArgumentError(
-    `it must be a URL such as file:///var/lib/pulumi, s3://bucket or https://api.pulumi.com${folder}`,
+    "it must be a URL such as file:///var/lib/pulumi, s3://bucket or https://api.pulumi.com",
   );
 }
 
@@ -104,11 +102,7 @@ function withAbsoluteFolder(url: string): string {
 export function checkedName(name: string): string {
   const fault = nameRule(name);
   if (fault === undefined) return name;
-  if (/\.ya?ml$/.test(name)) {
-    const { message, remedy } = fileForName(name, localCandidates.clusters(), localCandidates.fileOf);
-    throw optionError("", message, remedy);
-  }
-  throw optionError("", fault.message, fault.remedy);
+  throw optionError("", fault.message, `give the name of a cluster; to see the names: ${advise("ls")}`);
 }
 
 /** Collects the values of a repeatable option. */

@@ -1,15 +1,11 @@
 import { Command, Option } from "commander";
-import { forThisShell } from "../../core/system/invocation";
-import { advise } from "../../core/base/advice";
 import { packageVersion } from "../../core/system/paths";
 import { logFormats } from "./progress/choose";
 import { addClusterCommands } from "./cluster/commands";
-import { addHelp, withOurCommand } from "./help";
+import { addHelp } from "./help";
 import { addInfoCommands } from "./info/commands";
 import { addMatrixCommands } from "./matrix/commands";
 import { type Act, backend } from "./options";
-import { localCandidates } from "./candidates";
-import { usageRemedy } from "./usage";
 
 /**
  * Defines the CLI's commands and options. Parsing has no side effects, because each command only hands a callback
@@ -39,21 +35,13 @@ export function program(act: Act): Command {
   addInfoCommands(root, act);
   addClusterCommands(root, act);
   addHelp(root);
-  for (const command of [root, ...root.commands])
-    command.configureOutput({ outputError: (text, write) => write(withAdvice(text, command)) });
   return root;
 }
 
-function withAdvice(error: string, command: Command): string {
-  const parser = (): Command => program(() => Promise.resolve());
-  const remedy = usageRemedy(error, command, process.argv.slice(2), localCandidates, parser);
-  if (remedy === undefined) return withOurCommand(error);
-  // The remedy replaces Commander's guess, which goes by spelling alone.
-  const { kind, text } = remedy;
-  const said = kind === "correction" ? withOurCommand(error) : error;
-  const guess = /^\(Did you mean (?:one of )?(.*)\?\)\n/m.exec(said);
-  const fits = kind === "options" || (kind === "correction" && text.includes(` ${guess?.[1] ?? ""}`));
-  const names = command.name() === "schema" ? "$&" : `$&; to see the names: ${advise("ls")}`;
-  const shown = guess === null || fits ? said : said.replace(guess[0], "");
-  return forThisShell(`${shown.replace(/missing required argument 'name'/, names)}${text}\n`);
+/** Refuses a `--version` that is followed by a version of Mesos. Commander would print ours, and exit with 0. */
+export function misusedVersion(given: readonly string[]): string | undefined {
+  const own = given.includes("--") ? given.slice(0, given.indexOf("--")) : given;
+  const at = own.findIndex((word) => /^(?:-V|--version)$/.test(word));
+  if (at < 0 || !/^v?\d/.test(own[at + 1] ?? "")) return undefined;
+  return "error: --version prints our own version, and takes no value\n(run with --help for the option that chooses Mesos' version)";
 }

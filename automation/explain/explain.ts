@@ -1,6 +1,5 @@
 import { termSubject } from "./term-topic";
 import { nearestOf } from "../../core/base/nearest";
-import { COMMON_MISTAKES } from "../../core/config/flags/known-flags";
 import { callSubject, capabilitySubject, fieldSubject } from "./api-topics";
 import { flagSubject, variableSubject } from "./flag-topic";
 import { imageSubject } from "./image-topic";
@@ -55,14 +54,13 @@ export function topicsOf(word: string): Topic[] {
 /** Suggestions for an unknown search term, closest first. */
 export function nearTopics(word: string): { kind: string; name: string }[] {
   const bare = word.replace(/^-+|^MESOS_/i, "");
-  const slip = COMMON_MISTAKES[bare.toLowerCase()];
   const all = subjects.flatMap(({ kind, names }) => names().map((name) => ({ kind, name })));
   const near = nearestOf(
     bare,
     all.map(({ name }) => name),
     4,
   );
-  return [...(slip === undefined ? [] : [slip]), ...near.filter((name) => name !== slip)].flatMap((name) => {
+  return near.flatMap((name) => {
     const kind = all.find((one) => one.name === name)?.kind;
     return kind === undefined ? [] : [{ kind, name }];
   });

@@ -1,4 +1,3 @@
-import { meantBy, sharingWords } from "../../core/validation/other-words";
 import { advise } from "../../core/base/advice";
 import { withHosts } from "../../core/connection/host-links";
 import { findLeader } from "../../core/observation/ask";
@@ -12,9 +11,7 @@ export async function leaderOf(name: string): Promise<string | undefined> {
 
 /** Builds the error message for an unknown node name, or for the name `leader` if there is currently no leader. */
 export function unknownNode(cluster: string, wanted: string, nodes: readonly string[]): string {
-  const named = wanted.replace("slave", "agent").replace(/^zk/, "zookeeper");
-  const [near] = [...meantBy(named, nodes), ...sharingWords(named.replace(/\d+$/, ""), nodes)];
   return wanted === "leader"
     ? `${cluster} has no leading master now\nsee ${advise("status", cluster)}`
-    : `${cluster} has no node ${wanted}\nwrite leader, or one of ${nodes.join(", ")}${near === undefined ? "" : `; did you mean ${near}?`}`;
+    : `${cluster} has no node ${wanted}\nwrite leader, or one of ${nodes.join(", ")}`;
 }

@@ -11,7 +11,7 @@ export function withoutHiddenValues({ problems }: ConfigError): ConfigError {
 }
 
 function withoutValue(problem: Problem): Problem {
-  if (problem.message.startsWith(composeSays))
+  if (problem.kind === "compose")
     return { ...problem, message: composeSays, cure: `${advise("check", problem.place.file)} says why` };
   if (!hiddenPath.test(problem.path)) return problem;
   const keys = problem.path.split(/[.[\]"]+/);

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isMapping } from "../../core/base/json";
 import { formatPath, type Path } from "../../core/validation/fault";
-import { ConfigError } from "../../core/validation/problem";
+import { ConfigError, problemAt } from "../../core/validation/problem";
 import { isClusterSpec } from "../../core/config/cluster/settings";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { noteProblems } from "./preview-notes";
@@ -18,7 +18,7 @@ export function checkShape(component: Component, args: unknown): { readonly hasI
   const isNamed = typeof name === "string" && name !== "";
   const problem = (path: Path, message: string, remedy: string): ConfigError => {
     const place = { file: isNamed ? shownName(component) : kind, line: 0, column: 0 };
-    return configRefusal(new ConfigError([{ place, path: formatPath(path), message, cure: remedy }]));
+    return configRefusal(new ConfigError([problemAt(place, formatPath(path), { message, remedy })]));
   };
   const usage = `write new ${kind}("ci", { ${kind === "GcpHosts" ? 'region: "europe-west1"' : 'mesos: "1.11.0"'} })`;
   if (!isNamed) throw problem([], "the first argument must be the resource's name", usage);

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { GcpHostsArgs, GcpValue } from "../hosts/gcp-value";
 import { knownValue } from "../known-value";
 import { isMapping } from "../../core/base/json";
-import { ConfigError } from "../../core/validation/problem";
+import { ConfigError, problemAt } from "../../core/validation/problem";
 import { parseSettings } from "../../core/config/cluster/settings";
 import type { GcpTargetSpec } from "../../core/model/spec/spec";
 import { readMachines } from "../../core/inventory/deployed";
@@ -20,7 +20,6 @@ import { refusal } from "../../core/pulumi/program-refusal";
 import { checkShape, configRefusal, physicalName, shownName } from "./constructor-checks";
 import { type Resolved, resolveInputs } from "./resolve-inputs";
 import { isMocked } from "./mocked-cluster";
-import { inJavaScript } from "../../core/validation/script-hints";
 import type { GcpMachinesArgs } from "../settings/inputs";
 
 function isPlanned(args: unknown): args is GcpHostsArgs {
@@ -76,7 +75,9 @@ function withInputs(name: string, args: GcpMachinesArgs): GcpHostsArgs {
   if (typeof count === "object") {
     const place = { file: shownName({ kind: "GcpHosts", name }), line: 0, column: 0 };
     const message = "it cannot be an output or a promise, because a preview must list the machines";
-    throw configRefusal(new ConfigError([{ place, path: "count", message, cure: "pass a plain number" }]));
+    throw configRefusal(
+      new ConfigError([problemAt(place, "count", { message, remedy: "pass a plain number" })]),
+    );
   }
   const shape = { region: "europe-west1", count };
   const plan = planOf(name, targetOf(name, { value: shape, secrets: [] }));
@@ -150,9 +151,7 @@ function targetOf(name: string, { value, secrets }: Resolved): GcpTargetSpec {
     }).target as GcpTargetSpec;
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const problems = error.problems.map((one) =>
-      inJavaScript({ ...one, path: one.path.replace(/^target\.?/, "") }),
-    );
+    const problems = error.problems.map((one) => ({ ...one, path: one.path.replace(/^target\.?/, "") }));
     throw configRefusal(new ConfigError(problems));
   }
 }

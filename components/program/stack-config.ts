@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   diskFiles,
   loadStackConfig,
-  otherStackFiles,
   readConfigText,
   stackKey,
   withFiles,
@@ -114,11 +113,7 @@ function clusterOfStack(): { readonly name: string; readonly value: unknown; rea
   const decrypted = parseJson(values[stackKey] ?? "");
   if (file === undefined)
     return {
-      name: withFiles(
-        parseGivenConfig(given, name, () => otherStackFiles(usual)),
-        diskFiles(usual),
-        stackKey,
-      ).name,
+      name: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey).name,
       value: decrypted,
     };
   const spec = loadStackConfig({ file, projectKey: stackKey, decrypted, name });

@@ -1,9 +1,7 @@
 import { z } from "zod";
-import { inlineYaml } from "../validation/reshape";
 import { parseDuration } from "../validation/duration";
-import { notOneOf } from "../validation/field-rules";
 import { durationSchema } from "../validation/field-schemas";
-import type { Finding, Rule } from "../validation/fault";
+import type { Finding } from "../validation/fault";
 import { field, optional, withRule } from "../validation/hints";
 import {
   claimIds,
@@ -17,6 +15,7 @@ import {
 } from "../model/spec/drill-spec";
 import { buildMoment, messageSchema } from "./message-schema";
 import { absoluteId } from "../model/spec/app-definition";
+import { oneOfRule } from "../validation/mistake";
 
 const defaultRecovery = 90;
 
@@ -25,7 +24,7 @@ export const noDrill = "none";
 
 /** Checks that `name` is the name of a drill, or one of the additional names in `others`. */
 export function drillNameRule(name: string, others: readonly string[] = []): Finding | undefined {
-  return choiceRule([...drillNames, ...others], "a drill")(name);
+  return oneOfRule([...drillNames, ...others], "a drill")(name);
 }
 
 const nameSchema = field(
@@ -34,7 +33,7 @@ const nameSchema = field(
 );
 
 const waivers = [...claimIds, ...differenceKinds, "coverage"];
-const waiverRule = choiceRule(waivers, "the id of a claim or a kind of difference");
+const waiverRule = oneOfRule(waivers, "the id of a claim or a kind of difference");
 
 const waiveSchema = field(
   z.array(
@@ -54,7 +53,7 @@ const words = [...drillMoments, "every"];
 
 const whenSchema = field(
   z.union([
-    field(withRule(z.string(), choiceRule(words, "a moment for a drill")), {
+    field(withRule(z.string(), oneOfRule(words, "a moment for a drill")), {
       wanted: "task, framework, now or every",
       example: "task",
       editor: { enum: words },
@@ -98,7 +97,7 @@ export const drillSchema = field(
         otherwise: "none",
         see: "drills.md#the-outcome",
       }),
-      guarantee: optional(withRule(z.string(), choiceRule(guarantees, "a guarantee")), {
+      guarantee: optional(withRule(z.string(), oneOfRule(guarantees, "a guarantee")), {
         about: "The scheduler's guarantee. It says how often each piece of work runs.",
         default: "exactly-once",
         see: "drills.md#the-outcome",
@@ -124,10 +123,6 @@ export const drillSchema = field(
   {
     wanted: "the name of a fault to cause while the test runs, or a mapping with its name and timing",
     example: "leader-dies",
-    remedyFor: (value) =>
-      Array.isArray(value) && value.length > 1
-        ? `${inlineYaml(value, [])} under axes: instead, which gives each drill a cell`
-        : undefined,
   },
 );
 
@@ -159,8 +154,4 @@ export function buildDrill(name: string, input: DrillInput): DrillSpec {
     ...(container === undefined || name !== "scheduler-dies" ? {} : { container }),
     ...(app !== undefined && (app === "none" ? { ignoresApps: true } : { app: absoluteId(app) })),
   };
-}
-
-function choiceRule(choices: readonly string[], what: string): Rule<string> {
-  return (text) => (choices.includes(text) ? undefined : notOneOf(text, choices, what));
 }

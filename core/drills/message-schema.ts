@@ -1,39 +1,20 @@
 import { z } from "zod";
-import { type Finding, show } from "../validation/fault";
-import { field, optional, withRule } from "../validation/hints";
-import { nearest } from "../base/nearest";
-import type { DrillName, MessageMoment, Step } from "../model/spec/drill-spec";
+import { field, optional, withRule, type Hint } from "../validation/hints";
+import type { DrillName, MessageMoment } from "../model/spec/drill-spec";
 import { messageTypes as types, taskStates as states } from "./message-moment";
+import { oneOfRule } from "../validation/mistake";
 
-/** The lists are too long for a message, so it offers only the nearest name. */
-function nameSchema(
-  names: readonly string[],
-  { wanted, example }: { readonly wanted: string; readonly example: string },
-  remedyFor: (text: string) => string | undefined = () => undefined,
-): z.ZodString {
-  const rule = (text: string): Finding | undefined => {
-    if (names.includes(text)) return undefined;
-    const near = nearest(text, names) ?? names.find((name) => name.endsWith(`_${text.toUpperCase()}`));
-    const guess = near === undefined ? `write one such as ${example}` : `did you mean ${near}?`;
-    return { message: `${show(text)} is not ${wanted}`, remedy: remedyFor(text) ?? guess };
-  };
-  return field(withRule(z.string(), rule), { wanted, example, editor: { enum: names } });
+function nameSchema(names: readonly string[], { wanted, example }: Hint): z.ZodString {
+  return field(withRule(z.string(), oneOfRule(names, wanted)), { wanted, example, editor: { enum: names } });
 }
 
-const underKey =
-  (kind: Step["kind"]) =>
-  (text: string): string | undefined =>
-    types[kind].includes(text) ? `write ${kind}: ${text}` : undefined;
-
 const messageKeys = z.strictObject({
-  call: optional(
-    nameSchema(types.call, { wanted: "a call of the scheduler API", example: "ACCEPT" }, underKey("event")),
-    { about: "The type of a call. Give this or `event`." },
-  ),
-  event: optional(
-    nameSchema(types.event, { wanted: "an event of the scheduler API", example: "UPDATE" }, underKey("call")),
-    { about: "The type of an event. Give this or `call`." },
-  ),
+  call: optional(nameSchema(types.call, { wanted: "a call of the scheduler API", example: "ACCEPT" }), {
+    about: "The type of a call. Give this or `event`.",
+  }),
+  event: optional(nameSchema(types.event, { wanted: "an event of the scheduler API", example: "UPDATE" }), {
+    about: "The type of an event. Give this or `call`.",
+  }),
   state: optional(nameSchema(states, { wanted: "the state of a task", example: "TASK_RUNNING" }), {
     about: "The task's state in an `UPDATE` or `ACKNOWLEDGE`.",
     otherwise: "any",

@@ -1,15 +1,14 @@
 // Checks the arguments of a script, which no compiler may have seen.
 import { parseDuration } from "../validation/duration";
 import { formatPath, type Path, show } from "../validation/fault";
-import { nearest } from "../base/nearest";
-import { ConfigError, type Problem, problemIn } from "../validation/problem";
+import { ConfigError, type Problem, problemIn, problemAt } from "../validation/problem";
 import { oneOf } from "../base/text";
-import { inJavaScript } from "../validation/script-hints";
 import { isMapping } from "../base/json";
+import { type Mistake, render } from "../validation/mistake";
 
 /** What an argument or option must be. */
 export interface ArgumentKind {
-  /** Completes the sentence "pass ...". */
+  /** Completes the sentence "... must be". */
   readonly wanted: string;
   readonly accepts: (value: unknown) => boolean;
   /** The kinds of an object's keys, all of which are optional. */
@@ -69,16 +68,35 @@ export function isWhole(value: unknown, least: number): value is number {
  * @throws ConfigError with every problem
  */
 export function checkArgument(call: string, name: string, value: unknown, kind: ArgumentKind): void {
+  const problem = (path: Path, mistake: Mistake): Problem =>
+    problemAt({ file: call, line: 0, column: 0 }, formatPath(path), render(mistake));
   const check = (path: Path, given: unknown, { wanted, accepts, keys }: ArgumentKind): Problem[] => {
+    const label = String(path.at(-1));
     if (!accepts(given))
-      return [argumentProblem(call, path, `${described(given)} was given`, `pass ${wanted}`)];
+      return [
+        problem(path, {
+          kind: given === undefined ? "missing" : "wrong-type",
+          label,
+          given,
+          expected: wanted,
+        }),
+      ];
     if (keys === undefined) return [];
     return Object.entries(given as object).flatMap(([key, inner]) => {
       if (inner === undefined || inner === null) return [];
-      const known = Object.hasOwn(keys, key) ? keys[key] : undefined;
-      return known === undefined
-        ? argumentProblem(call, [...path, key], "there is no such option", suggestion(key, keys))
-        : check([...path, key], inner, known);
+      const own = Object.hasOwn(keys, key) ? keys[key] : undefined;
+      if (own !== undefined) return check([...path, key], inner, own);
+      const known = Object.keys(keys);
+      const places = known
+        .filter((one) => Object.hasOwn(keys[one]?.keys ?? {}, key))
+        .map((one) => `in ${one}`);
+      return problem([...path, key], {
+        kind: "unknown-key",
+        given: key,
+        expected: "an option",
+        known,
+        places,
+      });
     });
   };
   const problems = check([name], value, kind);
@@ -108,8 +126,7 @@ export function requirePlain(
 }
 
 /**
- * Parses text that we generated from an object. The user never sees that text, so its problems get no line numbers,
- * and remedies in JavaScript.
+ * Parses text that we generated from an object. The user never sees that text, so its problems get no line numbers.
  */
 export function withoutLines<T>(file: string, parse: () => T): T {
   try {
@@ -117,9 +134,7 @@ export function withoutLines<T>(file: string, parse: () => T): T {
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const place = { file, line: 0, column: 0 };
-    throw new ConfigError(
-      error.problems.map((one) => (one.place.file === file ? inJavaScript({ ...one, place }) : one)),
-    );
+    throw new ConfigError(error.problems.map((one) => (one.place.file === file ? { ...one, place } : one)));
   }
 }
 
@@ -142,14 +157,6 @@ export function mustAwait<T>(
 
 export function argumentProblem(call: string, path: Path, message: string, remedy: string): Problem {
   return problemIn(call, formatPath(path), message, remedy);
-}
-
-function suggestion(key: string, keys: Readonly<Record<string, ArgumentKind>>): string {
-  const names = Object.keys(keys);
-  const near = nearest(key, names);
-  if (near !== undefined) return `did you mean ${near}?`;
-  const parent = names.find((name) => Object.hasOwn(keys[name]?.keys ?? {}, key));
-  return parent === undefined ? `remove it; the options are ${names.join(", ")}` : `move it into ${parent}`;
 }
 
 /** Never prints an object's contents, which may be secret. */

@@ -50,8 +50,7 @@ export const referenceRule: Rule<string> = (reference) => {
     ? undefined
     : {
         message: `${show(reference)} is not a valid image name`,
-        remedy:
-          "write REPOSITORY:TAG or REPOSITORY@sha256:DIGEST, with a lower-case repository and no scheme",
+        remedy: "write a lower-case repository without a scheme, and then :TAG or @sha256:DIGEST",
       };
 };
 

@@ -2,13 +2,9 @@ import { type Finding, type Rule, show } from "./fault";
 
 export const envNameRule: Rule<string> = (name) => {
   if (/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) return undefined;
-  const guess = name.replace(/[^A-Za-z0-9_]+/g, "_").replace(/^(?=\d)/, "_");
   return {
     message: `${show(name)} is not a valid variable name (letters, digits and _, not starting with a digit)`,
-    remedy:
-      guess.length > 60 || guess === "_" || guess === ""
-        ? "write it like MESOS_LOGGING_LEVEL"
-        : `write ${guess}`,
+    remedy: "write it like MESOS_LOGGING_LEVEL",
   };
 };
 

@@ -4,8 +4,26 @@ import { valueAt } from "../base/json";
 /** The location of a value, as a list of keys and indexes that starts at the document's (or view's) root. */
 export type Path = readonly (string | number)[];
 
+/**
+ * What is wrong. `syntax` is text that is not YAML, and `compose` a file that Compose refuses. `incompatible` breaks a
+ * compatibility rule, and `invalid` any other rule.
+ */
+export type ProblemKind =
+  | "unknown-key"
+  | "unknown-value"
+  | "missing"
+  | "wrong-type"
+  | "invalid"
+  | "incompatible"
+  | "syntax"
+  | "compose";
+
 /** A rule violation and its remedy. */
 export interface Finding {
+  /** `invalid` if left out. */
+  readonly kind?: ProblemKind;
+  readonly expected?: string;
+  readonly example?: string;
   readonly message: string;
   readonly remedy: string;
 }

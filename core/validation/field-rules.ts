@@ -1,10 +1,9 @@
-import { meantBy, sharingWords } from "./other-words";
 import { dangers } from "../mesos/dangers";
 import { vendors } from "../mesos/images/images";
-import { findVersion, isVersion, nearestVersions, newestRelease } from "../mesos/versions";
+import { isVersion, newestRelease } from "../mesos/versions";
 import { type Finding, type Rule, show } from "./fault";
-import { nearest } from "../base/nearest";
-import { oneOf } from "../base/text";
+import { oneOfRule } from "./mistake";
+import { advise } from "../base/advice";
 
 /** The short names of image sources. */
 export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...vendors];
@@ -18,37 +17,9 @@ export const MAX_GROUPS = 15;
 /** Checks only the form of a Mesos version. Whether it has an image is checked in unlisted-versions.ts. */
 export const mesosVersionRule: Rule<string> = (version) => {
   if (isVersion(version)) return undefined;
-  const bare = version.replace(/^v/, "");
-  const full = /^(?:latest|stable|newest)$/.test(bare)
-    ? newestRelease()
-    : bare.replace(/^(\d+\.\d+)(?:\.[x*])?$/, "$1.0");
-  if (findVersion(full) !== undefined) {
-    // Pulumi's config has dropped the zero of an unquoted 1.10 before a program reads it as text.
-    const withZero = /^\d+\.\d$/.test(version) ? findVersion(`${version}0.0`) : undefined;
-    return {
-      message: `${show(version)} is not a Mesos version (three numbers, plus -rc1, -rc2, ... for a candidate)`,
-      remedy:
-        withZero === undefined
-          ? `write "${full}"`
-          : `write "${version}0.0" for ${version}0, which loses its zero without quotes, or "${full}" if you meant that`,
-    };
-  }
-  // A new candidate is near no known version, so correct its spelling: 1.12-RC1, 1.12.0.rc1.
-  const [, line, patch = ".0", candidate] = /^(\d+\.\d+)(\.\d+)?[-._ ]?rc[-._ ]?(\d+)$/i.exec(bare) ?? [];
-  const meant = `${line ?? ""}${patch}-rc${Number(candidate)}`;
-  const named = (version.slice(0, 200).match(/\d+\.\d+\.\d+(?:-rc\d+)?/g) ?? []).filter(
-    (one) => findVersion(one) !== undefined,
-  );
-  if (named.length > 1)
-    return {
-      message: `${show(version)} names several versions`,
-      remedy: `write one of them, such as "${named[0] ?? ""}", or list them on an axis of a matrix`,
-    };
-  if (named.length === 1 && version.endsWith(named.join()) && /^[a-z]/i.test(bare))
-    return { message: `${show(version)} is more than a version`, remedy: `write "${named.join()}"` };
   return {
-    message: `${show(version)} was never a release or a release candidate of Mesos`,
-    remedy: isVersion(meant) ? `write "${meant}"` : `the nearest are ${oneOf(nearestVersions(full))}`,
+    message: `${show(version)} is not a Mesos version (three numbers, plus -rc1, -rc2, ... for a candidate)`,
+    remedy: `write it like "${newestRelease()}"; to list the versions: ${advise("versions")}`,
   };
 };
 
@@ -93,10 +64,7 @@ export const agentGroupsRule: Rule<readonly unknown[]> = (groups) => {
   };
 };
 
-export const timingsRule: Rule<string> = (timings) =>
-  timings === "default" || timings === "fast"
-    ? undefined
-    : notOneOf(timings, ["default", "fast"], "a set of timings");
+export const timingsRule = oneOfRule(["default", "fast"], "a set of timings");
 
 export const apiVersionRule: Rule<string> = (version) =>
   version === "mesos-matrix/v1"
@@ -138,25 +106,11 @@ function majority(count: number, many: string): Finding | undefined {
   };
 }
 
-/** Builds the error for a value that is not one of the allowed `words`, and suggests the closest one. */
-export function notOneOf(word: string, words: readonly string[], what: string): Finding {
-  const [near] = [...meantBy(word, words), ...sharingWords(word, words)];
-  return {
-    message: `${show(word)} is not ${what}`,
-    remedy: near === undefined ? `write ${oneOf(words)}` : `did you mean ${near}? Known: ${words.join(", ")}`,
-  };
-}
-
 /** Checks that an entry under `confirm` is the id of a known dangerous change. */
-export function dangerIdRule(id: string): Finding | undefined {
-  const ids: readonly string[] = dangers().map((danger) => danger.id);
-  if (ids.includes(id)) return undefined;
-  const near = nearest(id, ids);
-  return {
-    message: `${show(id)} is not a danger`,
-    remedy: near === undefined ? `write one of ${ids.join(", ")}` : `did you mean ${near}?`,
-  };
-}
+export const dangerIdRule = oneOfRule(
+  dangers().map(({ id }) => id),
+  "a danger",
+);
 
 /**
  * Checks the value of `--containerizers`, which lists the containerizers that the agent tries in order. The `external`

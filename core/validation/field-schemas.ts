@@ -33,9 +33,15 @@ export const secretSourceSchema = z.strictObject({
   secret: required(secretSchema, { about: "Where to read the secret.", oneKey: true }),
 });
 
+const unsupported = {
+  secure:
+    "it works in Pulumi.<stack>.yaml only; write { secret: { env: NAME } } or { secret: { file: PATH } }",
+};
+
 const envValue = field(z.union([withRule(z.string(), processTextRule), secretSourceSchema]), {
   wanted: "text, in quotes where YAML would read something else, or { secret: { env: NAME } }",
   example: '"some text"',
+  unsupported,
 });
 
 const flagValue = field(
@@ -64,6 +70,7 @@ const flagValue = field(
     wanted: "a value as Mesos reads it, or { file: PATH }, or { secret: { file: PATH } }",
     // No value suits every flag.
     example: "VALUE",
+    unsupported,
     type: "string | number | boolean | LocalFile | SecretSource",
   },
 );

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import type { Mapping } from "../base/json";
 import type { Finding, Rule } from "./fault";
 
 /** Extra information about a field, for error messages and editors. */
@@ -8,10 +7,8 @@ export interface Hint {
   readonly wanted: string;
   /** A valid value, in YAML syntax. */
   readonly example: string;
-  /** Suggests a fix for a specific value of the wrong type. The suggestion replaces the generic example. */
-  readonly remedyFor?: (value: unknown) => string | undefined;
-  /** Suggests what to do about a key that this mapping does not accept. */
-  readonly otherKeyRemedy?: (key: string, mapping: Mapping) => string | undefined;
+  /** The remedies for keys that this mapping refuses, although the format that it follows has them. */
+  readonly unsupported?: Readonly<Record<string, string>>;
   /** Additional JSON Schema keywords for editors, such as `enum` or `pattern`. */
   readonly editor?: Readonly<Record<string, unknown>>;
   /** The strings that the field's rule accepts, for the public type, if `editor` has no `enum`. */
@@ -71,7 +68,7 @@ export function hintOf(schema: z.ZodType): Hint | undefined {
   return hints.get(schema);
 }
 
-/** Adds a validation function to a Zod schema. Its suggested fix is attached to the Zod issue (schema-check.ts). */
+/** Adds a validation function to a Zod schema. Its finding is attached to the Zod issue (schema-check.ts). */
 export function withRule<S extends z.ZodType>(schema: S, rule: Rule<z.output<S>>): S {
   return schema.superRefine((value, context) => {
     const finding = rule(value);
@@ -107,12 +104,12 @@ export function customIssue(
   code: "custom";
   message: string;
   path: (string | number)[];
-  params: { remedy: string; at: "key" | "value" };
+  params: Finding & { at: "key" | "value" };
 } {
   return {
     code: "custom",
     message: finding.message,
     path,
-    params: { remedy: finding.remedy, at },
+    params: { ...finding, at },
   };
 }

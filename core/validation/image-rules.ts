@@ -1,6 +1,5 @@
 import { type Rule, show } from "./fault";
 import { filePathRule, processTextRule } from "./field-rules";
-import { printable } from "../base/text";
 
 /** Replaces the `{version}` placeholder in `text`. */
 export function filled(text: string, version: string): string {
@@ -61,6 +60,6 @@ export const buildArgNameRule: Rule<string> = (name) => {
   if (/^[A-Za-z_]\w*$/.test(name)) return undefined;
   return {
     message: `${show(name)} is not a valid ARG name: letters, digits and _, no digit first`,
-    remedy: `write it like ${printable(name.replace(/\W/g, "_").replace(/^(?=\d|$)/, "_"))}`,
+    remedy: "write it like MESOS_VERSION",
   };
 };

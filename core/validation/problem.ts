@@ -1,5 +1,6 @@
 import { advise } from "../base/advice";
 import { printable, withRemedy } from "../base/text";
+import type { Fault, Finding, ProblemKind } from "./fault";
 
 /**
  * A position in a user's file. Line and column are 1-based, or both 0 for a problem with the whole file
@@ -17,6 +18,12 @@ export interface Problem {
   readonly place: Place;
   /** The key path: `cluster.agents[0].count`, `mesos-matrix:cluster.masters` or "". */
   readonly path: string;
+  /** What is wrong. Unlike the message, it keeps its wording between releases. */
+  readonly kind: ProblemKind;
+  /** What the key or value must be, such as `a whole number`. Only some problems have it. */
+  readonly expected?: string;
+  /** A valid value, written so that YAML and JavaScript both read it. Only some problems have it. */
+  readonly example?: string;
   /** A user-facing description of the invalid value and the rule that it breaks. */
   readonly message: string;
   /** What to write instead. */
@@ -47,17 +54,24 @@ export class ConfigError extends Error {
   }
 }
 
-/** Renames the field `remedy` to `cure`, which is its name in the public type `Problem`. */
-export function withCure<T extends { readonly remedy: string }>({
-  remedy,
-  ...rest
-}: T): Omit<T, "remedy"> & Pick<Problem, "cure"> {
-  return { ...rest, cure: remedy };
+/** Gives a finding its position and key path. */
+export function problemAt(place: Place, path: string, finding: Finding & Pick<Fault, "rule">): Problem {
+  const { kind = "invalid", expected, example, message, remedy, rule } = finding;
+  return {
+    place,
+    path,
+    kind,
+    ...(expected !== undefined && { expected }),
+    ...(example !== undefined && { example }),
+    message,
+    cure: remedy,
+    ...(rule !== undefined && { rule }),
+  };
 }
 
 /** Builds a problem that has no line. @param source a file, a function's name or "command line" */
 export function problemIn(source: string, path: string, message: string, remedy: string): Problem {
-  return { place: { file: source, line: 0, column: 0 }, path, message, cure: remedy };
+  return problemAt({ file: source, line: 0, column: 0 }, path, { message, remedy });
 }
 
 /** Builds the error for a file or folder that cannot be used at all. */

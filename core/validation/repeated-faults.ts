@@ -7,7 +7,8 @@ import type { Fault } from "./fault";
 export function mergeSimilar(faults: readonly Fault[]): Fault[] {
   const groups = new Map<string, { first: Fault; messages: Set<string> }>();
   for (const fault of faults) {
-    const key = JSON.stringify([fault.path, fault.at, fault.remedy]);
+    // The known keys depend on the cell's version, and so does the remedy for an unknown one.
+    const key = JSON.stringify([fault.path, fault.at, fault.kind === "unknown-key" ? "" : fault.remedy]);
     const group = groups.get(key) ?? { first: fault, messages: new Set() };
     group.messages.add(fault.message);
     groups.set(key, group);

@@ -1,12 +1,10 @@
 import type { z } from "zod";
-import { enumValuesOf } from "./coercion";
 import { hintOf } from "./hints";
-import type { Fault, Path, View } from "./fault";
+import { type Fault, formatPath, type Path, show, startsWith, type View } from "./fault";
 import { nearest } from "../base/nearest";
-import { alternativesOf, keysOf, schemasAt } from "./schema-walk";
-import { isMapping, valueAt } from "../base/json";
-import { unknownKey } from "./unknown-key";
-import { wrongType } from "./wrong-type";
+import { keysOf, pathsIn, schemasAt } from "./schema-walk";
+import { valueAt } from "../base/json";
+import { render } from "./mistake";
 
 type Issue = z.core.$ZodIssue;
 
@@ -39,14 +37,9 @@ export function checkSchema<S extends z.ZodType>(
 
 function translated(issue: Issue, schema: z.ZodType, view: View, home: z.ZodType): Fault[] {
   const path = issue.path as Path;
-  if (isMisspelt(issue, schema, view)) return [];
-  if (issue.code === "custom") {
-    const { remedy, at } = issue.params as { remedy: string; at: Fault["at"] };
-    return [{ path, at, message: issue.message, remedy: asImage(path, schema, view) ?? remedy }];
-  }
-  if (issue.code === "unrecognized_keys") {
-    return issue.keys.map((key) => unknownKey([...path, key], schema, view, home));
-  }
+  if (issue.code === "custom") return [{ ...(issue.params as Omit<Fault, "path">), path }];
+  if (issue.code === "unrecognized_keys")
+    return issue.keys.map((key) => unknownKey(key, path, schema, view, home));
   // If one branch of a union accepts this type of value, report only that branch's issues, because they describe the
   // problem most precisely.
   const branches = issue.code === "invalid_union" ? issue.errors : [];
@@ -57,33 +50,61 @@ function translated(issue: Issue, schema: z.ZodType, view: View, home: z.ZodType
   );
 }
 
-/** Whether Zod reports a key as missing only because the user misspelt it. The misspelling is reported separately. */
-function isMisspelt(issue: Issue, schema: z.ZodType, view: View): boolean {
-  const parent = issue.path.slice(0, -1) as Path;
-  const siblings = valueAt(view.value, parent);
-  if (!isMapping(siblings) || valueAt(view.value, issue.path as Path) !== undefined) return false;
-  const known = schemasAt(schema, parent).flatMap(keysOf);
-  return Object.keys(siblings).some(
-    (key) => !known.includes(key) && nearest(key, known) === issue.path.at(-1),
-  );
-}
-
 function isRootTypeError(issue: Issue): boolean {
   return issue.path.length === 0 && issue.code === "invalid_type";
 }
 
-/** Recognises an image's name in place of a version, as in `loadBalancer: haproxy`. */
-function asImage(path: Path, schema: z.ZodType, view: View): string | undefined {
-  const image = valueAt(view.value, path);
+function unknownKey(key: string, parent: Path, schema: z.ZodType, view: View, home: z.ZodType): Fault {
+  const schemas = schemasAt(schema, parent);
+  const known = [...new Set(schemas.flatMap(keysOf))];
+  const inDocument = view.toDocument(parent);
+  const places = placesOf(key, home, home === schema ? parent : inDocument);
+  const finding = render({
+    kind: "unknown-key",
+    given: key,
+    expected: inDocument.length === 0 ? "a top-level key" : `a key of ${labelOf(inDocument)}`,
+    known,
+    places: places.map((path) =>
+      path.length === 1 ? "at the top level" : `in ${formatPath(path.slice(0, -1))}`,
+    ),
+  });
+  const remedy = new Map(schemas.flatMap((one) => Object.entries(hintOf(one)?.unsupported ?? {}))).get(key);
+  const near = nearest(key, known);
+  const belongsAt =
+    near === undefined
+      ? places.map((path) => (home === schema ? view.toDocument(path) : path))
+      : [view.toDocument([...parent, near])];
+  return { ...finding, remedy: remedy ?? finding.remedy, path: [...parent, key], at: "key", belongsAt };
+}
+
+/** Finds the paths at which a document can have a key. Those below `parent` come first, and then the shortest. */
+function placesOf(key: string, home: z.ZodType, parent: Path): Path[] {
+  const section = parent.map((part) => (typeof part === "number" ? 0 : part));
+  const isElsewhere = (path: Path): number => Number(!startsWith(path, section));
+  const depth = (path: Path): number => path.filter((part) => part !== 0).length;
+  const order = (a: Path, b: Path): number => isElsewhere(a) - isElsewhere(b) || depth(a) - depth(b);
+  const paths = pathsIn(home).filter((path) => path.at(-1) === key);
+  return paths.filter((path) => paths.every((other) => order(path, other) <= 0));
+}
+
+function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
+  const given = valueAt(view.value, path);
   const schemas = schemasAt(schema, path);
-  if (typeof image !== "string" || !schemas.flatMap(keysOf).includes("version")) return undefined;
-  const names = schemasAt(schema, [...path, "image"])
-    .flatMap(alternativesOf)
-    .flatMap(enumValuesOf);
-  if (!names.includes(image)) return undefined;
-  const [version] =
-    path.at(-1) === "loadBalancer"
-      ? []
-      : schemasAt(schema, [...path, "version"]).flatMap((one) => hintOf(one)?.example ?? []);
-  return `write { ${version === undefined ? "" : `version: ${version}, `}image: ${image} }`;
+  const hint = schemas.map(hintOf).find((found) => found !== undefined);
+  const typed = typeof given === "number" || typeof given === "boolean" ? view.textAt(path) : undefined;
+  const lacksQuotes = typed !== undefined && schemas.some((one) => one.safeParse(typed).success);
+  const finding = render({
+    kind: given === undefined ? "missing" : "wrong-type",
+    label: labelOf(path) || labelOf(view.toDocument(path)) || "the file",
+    given,
+    typed,
+    expected: hint?.wanted ?? "something else",
+    example: lacksQuotes ? show(typed) : hint?.example,
+  });
+  return { ...finding, path, at: "value" };
+}
+
+/** Formats the last key of a path, with any indexes that follow it: `agents[1]`. */
+function labelOf(path: Path): string {
+  return formatPath(path.slice(path.findLastIndex((part) => typeof part === "string")));
 }

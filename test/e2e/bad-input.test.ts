@@ -79,7 +79,7 @@ describe("the mesos-matrix command line", function () {
       assert.equal(code, 2, args.join(" "));
       assert.match(stderr, /usage|error/i, args.join(" "));
     }
-    assert.match((await cli(["status"])).stderr, /missing required argument 'name'; .*mesos-matrix ls$/m);
+    assert.match((await cli(["stauts"])).stderr, /Did you mean status\?/);
   });
 });
 

@@ -1,6 +1,3 @@
-import { existsSync } from "node:fs";
-import { looksLikeFile, looksLikeVersion } from "../corrections";
-import { currentCommandLine } from "../typed";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { claimIds, drillMoments, drillNames } from "../../../core/model/spec/drill-spec";
 import { defaultOut } from "../../../core/system/paths";
@@ -336,17 +333,9 @@ function split(words: readonly string[]): { file: string | undefined; command: r
   const dashes = given.indexOf("--");
   const theirs = dashes < 0 ? 0 : given.length - dashes - 1;
   const ours = words.slice(0, words.length - theirs);
-  const [first = ""] = ours;
-  const isFile = looksLikeFile(first) || existsSync(first);
-  const before = (word: string, option: string): string =>
-    currentCommandLine("up", [], given.toSpliced(given.indexOf(word, given.indexOf("up") + 1), 0, option));
-  if (ours.length > 1) {
+  if (ours.length > 1)
     throw new InvalidArgumentError(
-      `expected at most one FILE, but got ${ours.join(" ")}\nput -- before a command: ${before(ours[isFile ? 1 : 0] ?? "", "--")}`,
+      `expected at most one FILE, but got ${ours.join(" ")}\nput -- before a command`,
     );
-  }
-  const option = looksLikeVersion(first) ? "--mesos" : /^[a-z][a-z0-9-]*$/.test(first) ? "--name" : undefined;
-  if (!isFile && option !== undefined && !existsSync(`${first}.yaml`))
-    throw new InvalidArgumentError(`${first}: there is no such file\nyou may mean: ${before(first, option)}`);
   return { file: ours[0], command: words.slice(words.length - theirs) };
 }

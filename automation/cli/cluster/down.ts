@@ -1,5 +1,3 @@
-import { meantBy } from "../../../core/validation/other-words";
-import { localCandidates } from "../candidates";
 import { InvalidArgumentError } from "commander";
 import { orUndefined } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
@@ -8,6 +6,9 @@ import { delegateRemoval } from "../../worker/delegate-removal";
 import type { Interruption } from "../../terminal/interruption";
 import { print, rest, info, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";
+import { nearest } from "../../../core/base/nearest";
+import { stackNames } from "../../../core/pulumi/stack-folder";
+import { programClusterNames } from "../../../core/records/program-record";
 
 export interface DownCommandOptions {
   readonly json?: boolean;
@@ -42,7 +43,8 @@ export async function downCommand(
   if (options.json === true) print(`${JSON.stringify({ cluster: name, removed, forgotten }, null, 2)}\n`);
   if (forgotten === undefined)
     info(removed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
-  const [near] = existed ? [] : meantBy(name, localCandidates.clusters());
+  // After a typo, the command succeeds while the cluster keeps running.
+  const near = existed ? undefined : nearest(name, [...stackNames(), ...programClusterNames()]);
   if (near !== undefined && near !== name) info(`did you mean ${near}?`);
   if (note !== undefined) info(note);
   // If the variables of `eval "$(mesos-matrix env NAME)"` stayed set, they could point a test at another cluster that

@@ -6,8 +6,6 @@ import { previewExitCode, type PreviewReport } from "../../preview/report";
 import { stackFile } from "../../preview/stack-source";
 import { textPreview } from "../../preview/formats/text";
 import type { Interruption } from "../../terminal/interruption";
-import { advise } from "../../../core/base/advice";
-import { localCandidates } from "../candidates";
 import { print, info } from "../messages";
 import type { previewFormats } from "../options";
 
@@ -66,8 +64,7 @@ function subject(file: string | undefined, stack: string | undefined): string {
     );
   if (stack !== undefined) return stackFile(stack);
   if (file !== undefined) return file;
-  const examples = localCandidates.files().map(({ name }) => `\nyou may mean: ${advise("preview", name)}`);
   throw new InvalidArgumentError(
-    `write the FILE to preview, or --stack with the name of a stack of this folder${examples.slice(0, 3).join("")}`,
+    "write the FILE to preview, or --stack with the name of a stack of this folder",
   );
 }

@@ -144,7 +144,7 @@ export function readTarget(text: string): string | UpgradeBuildInput {
       `--to is neither a version nor a YAML mapping\nwrite it like --to '{ version: 1.12.0-rc1, image: { deb: mesos.deb } }'`,
     );
   }
-  const source = readSource(JSON.stringify(document.toJS()), "--to", () => undefined);
+  const source = readSource(JSON.stringify(document.toJS()), "--to");
   const { output, faults } = checkSchema(upgradeBuildSchema, source, upgradeBuildSchema);
   if (output === undefined || faults.length > 0) {
     const place = { file: "--to", line: 0, column: 0 };

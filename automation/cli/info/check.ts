@@ -26,7 +26,7 @@ import { imageSources } from "../../../core/images/resolve";
 import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
 import { machinesOf, parseOnOption, runOnNotes } from "../../../core/config/targets/run-on";
 import { setByUser, tunnelsOnlyError } from "../../../core/checks/libmesos";
-import { ConfigError } from "../../../core/validation/problem";
+import { ConfigError, problemAt } from "../../../core/validation/problem";
 import { noteLine, refusedCell } from "../../../core/model/spec/rule";
 
 /**
@@ -95,7 +95,7 @@ function checkPlace(matrix: MatrixSpec, on: TargetSpec | undefined): string[] | 
   if (spread === undefined || hasAddress || test.service !== undefined) return undefined;
   const [message = "", ...remedy] = tunnelsOnlyError(spread.cluster.target.kind).message.split("\n");
   const place = { file: name, line: 0, column: 0 };
-  throw new ConfigError([{ place, path: "cluster.libmesos", message, cure: remedy.join("; ") }]);
+  throw new ConfigError([problemAt(place, "cluster.libmesos", { message, remedy: remedy.join("; ") })]);
 }
 
 /** Combines the entries that the cells need. Those for TLS or for hosts come last, because they work in every cell. */

@@ -1,14 +1,14 @@
 // Pure.
-import { meantBy } from "../../../core/validation/other-words";
 import { ConfigError, optionError } from "../../../core/validation/problem";
 import type { ClusterSpec, CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import { show } from "../../../core/validation/fault";
-import { oneOf, printable } from "../../../core/base/text";
+import { oneOf } from "../../../core/base/text";
 import type { RunReport } from "../../report/report-types.generated";
 import { mayRunAgain } from "../results/verdicts";
 import type { RunCell } from "./planned-cells";
 import { isInShard, type Shard } from "./shard";
 import { stepAxis, withoutStep } from "../../../core/model/spec/drill-spec";
+import { render } from "../../../core/validation/mistake";
 
 /** Which cells of a matrix to run. */
 export interface Selection {
@@ -143,35 +143,25 @@ function matchesNothing(only: readonly string[], cells: readonly CellSpec[]): Co
   return optionError(
     "--only",
     `${only.map(show).join(", ")} matches none of the ${cells.length} cells`,
-    [...only.flatMap((text) => closestFilters(text, cells)), ...offered].join("; "),
+    offered.join("; "),
   );
 }
 
-/** Corrects a filter whose value is incomplete, or is several values. */
-function closestFilters(text: string, cells: readonly CellSpec[]): string[] {
-  const [, axis = "", written = ""] = /^([\w.]+)=([\w.,-]+)$/.exec(text) ?? [];
-  const values = cells.flatMap(({ coordinates }) => coordinates[axis] ?? []);
-  const meant = written
-    .split(",")
-    .map((part) => values.find((one) => `${one}.`.startsWith(`${part.replace(/^v(?=\d)|\.x$/, "")}.`)));
-  if (values.length === 0) return [];
-  return meant.includes(undefined)
-    ? [`add ${printable(written)} to ${axis} under axes, or choose another value`]
-    : [`write ${meant.map((one) => `--only ${axis}=${one ?? ""}`).join(" ")}`];
-}
-
 function unknownAxis(text: string, pair: string, axes: readonly string[]): ConfigError {
-  const [name = ""] = pair.split("=", 1);
-  const [near] = meantBy(name, axes);
-  const remedy = near === undefined ? `the axes are ${oneOf(axes)}` : `did you mean ${near}?`;
-  if (!pair.includes("=")) {
+  const [name = "", value] = pair.split("=");
+  if (value === undefined)
     return optionError(
       "--only",
       `${show(text)} names no axis`,
-      `write ${near === undefined ? printable(axes.includes(pair.split(":")[0] ?? "") ? pair.replace(/: ?/, "=") : `${axes[0] ?? "axis"}=${pair}`) : `${near}=VALUE`}; the axes are ${oneOf(axes)}`,
+      `write AXIS=VALUE, in which AXIS is ${oneOf(axes)}`,
     );
-  }
-  return optionError("--only", `${show(name)} is not an axis of this matrix`, remedy);
+  const { message, remedy } = render({
+    kind: "unknown-value",
+    given: name,
+    expected: "an axis of this matrix",
+    known: axes,
+  });
+  return optionError("--only", message, remedy);
 }
 
 /** The clusters of the cells that no rule refuses. */

@@ -6,7 +6,7 @@ import type { SecretFilter } from "../../../core/redaction/filter";
 import { runChild, shellCode } from "../../../core/system/child-process";
 import { Newest } from "../../../core/base/collections";
 import { linesForMessage, ownMessage } from "./own-message";
-import { findProgram, meantProgram } from "./test-program";
+import { findProgram } from "./test-program";
 import { printable } from "../../../core/base/text";
 
 interface BuildOptions {
@@ -33,7 +33,7 @@ export async function buildTest(
   const [program = ""] = build;
   const { PATH: search = "" } = process.env;
   if (findProgram(program, process.cwd(), search) === undefined && !existsSync(program)) {
-    const remedy = meantProgram(program, search) ?? "install it, or correct test.build";
+    const remedy = "install it, or correct test.build";
     throw new PreconditionError(`there is no program ${printable(program)} for test.build\n${remedy}`);
   }
   const timeout = Math.max(testTimeout, shortestTimeout);

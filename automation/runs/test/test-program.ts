@@ -1,12 +1,10 @@
 import { LABEL } from "../../../core/model/labels";
 import { randomBytes } from "node:crypto";
-import { accessSync, constants, existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { accessSync, constants, mkdtempSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/model/spec/spec";
 import { show, yamlText } from "../../../core/validation/fault";
-import { nearest } from "../../../core/base/nearest";
-import { folderListing, similarPath } from "../../../core/config/files/similar-files";
 import { docker, DockerError, type WorkOptions } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../../../core/images/registry/look-up";
@@ -33,13 +31,10 @@ export async function prepareTest(
   const { PATH: own } = test.env;
   const search = own === undefined ? undefined : plainValue(own, "test.env.PATH");
   if (test.image === undefined) {
-    if (findProgram(program, source, search ?? process.env.PATH ?? "") !== undefined) {
-      for (const warning of missingScript(test.command)) options.onProgress(warning);
-      return undefined;
-    }
+    if (findProgram(program, source, search ?? process.env.PATH ?? "") !== undefined) return undefined;
     refuseLocalFile(program, source);
     throw new PreconditionError(
-      `there is no program ${show(program)} for the test on this machine\n${meantProgram(program, search ?? process.env.PATH ?? "") ?? where(program)}`,
+      `there is no program ${show(program)} for the test on this machine\n${where(program)}`,
     );
   }
   const found = await provideTestImage(test.image, {
@@ -154,29 +149,5 @@ async function containerHas(container: string, file: string): Promise<boolean> {
 function where(program: string): string {
   return program.includes("/")
     ? `a path is relative to the folder ${process.cwd()}`
-    : "install it, or start test.command with the name of a program on PATH, or with its path";
-}
-
-/** Recognises a variable, a shell's own command and a misspelt name in place of the program. */
-export function meantProgram(program: string, search: string): string | undefined {
-  const [, variable] = /^(\w+)=/.exec(program) ?? [];
-  if (variable !== undefined) return `move ${variable} to test.env, or put env before it in the command`;
-  if (["cd", "source", ".", "export"].includes(program))
-    return 'only a shell has it, so write the command as ["sh", "-c", "..."]';
-  if (/^[\w.-]+\s+\S/.test(program)) return "make each word an item of its own in test.command";
-  const onPath = (): string[] => search.split(path.delimiter).flatMap(folderListing);
-  const similar = program.includes("/") ? similarPath(program) : nearest(program, onPath());
-  if (similar === undefined) return undefined;
-  return program.includes("/")
-    ? `did you mean ${printable(/^\.{0,2}\//.test(similar) ? similar : `./${similar}`)}?`
-    : `did you mean ${printable(similar)}? If not, install ${printable(program)}`;
-}
-
-/** Warns of a first argument that names a script which is somewhere else. */
-function missingScript([, script = ""]: readonly string[]): string[] {
-  const isMissing = /^[\w./][\w./-]*\.(?:py|[cm]?[jt]s|sh|rb)$/.test(script) && !existsSync(script);
-  const similar = isMissing ? similarPath(script) : undefined;
-  return similar === undefined
-    ? []
-    : [`test.command: ${script} does not exist\n  did you mean ${printable(similar)}?`];
+    : "install it, or start test.command with a program's name or path, since no shell reads the command";
 }

@@ -1,4 +1,3 @@
-import { inlineYaml } from "../../validation/reshape";
 import { buildKeys, buildName, withBuild, withSourceName, type BuildValue } from "./axis-builds";
 import { axisTargets, takesBoolean, writtenPath } from "./axis-names";
 import { axisSource, type AxisSource } from "./axis-source";
@@ -17,6 +16,7 @@ import {
 } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
 import { printable } from "../../base/text";
+import { render } from "../../validation/mistake";
 
 /** One value of an axis, with its location in the document. */
 export interface AxisValue {
@@ -199,11 +199,16 @@ function readValues(
 ): readonly AxisValue[] {
   const items = itemsOf(name, listed, source !== undefined);
   if (items === undefined) {
-    const message = `${show(listed)} was given, but the values of an axis must be a list`;
-    fault([name], "value", {
-      message,
-      remedy: `write ${printable(name)}: ${meantValues(listed, source !== undefined)}`,
-    });
+    const expected =
+      source === undefined
+        ? "a list of values"
+        : 'a list of versions, or a range such as ">=1.4 latest-patch"';
+    const example = source === undefined ? undefined : '["1.10.0", "1.11.0"]';
+    fault(
+      [name],
+      "value",
+      render({ kind: "wrong-type", label: "an axis", given: listed, expected, example }),
+    );
     return [];
   }
   if (items.length === 0) {
@@ -260,18 +265,4 @@ function itemsOf(
 function leftOut(axis: string, versions: readonly string[], { name }: AxisSource): string {
   const shown = versions.length > 8 ? [...versions.slice(0, 7), `${versions.length - 7} more`] : versions;
   return `${printable(axis)}: the range skips versions that ${name} does not have: ${shown.join(", ")}`;
-}
-
-/** Rewrites an axis that is neither a list nor a range. */
-function meantValues(written: unknown, takesRanges: boolean): string {
-  const inner = isMapping(written) ? Object.values(written) : [];
-  if (inner.length === 1 && Array.isArray(inner[0])) return inlineYaml(inner[0], []);
-  const text = isMapping(written) ? inner.map(String).join("..") : String(written);
-  const [, from, to] = /^(\d+(?:\.\d+)+) ?(?:\.{2,3}|-|to) ?(\d+(?:\.\d+)+)$/.exec(text) ?? [];
-  if (takesRanges && to !== undefined) return `">=${from ?? ""} <=${to} latest-patch"`;
-  const [, least] = /^(?:\^(?=\d)|(?=[\d.]+\+$))(\d+(?:\.\d+)+)\+?$/.exec(text) ?? [];
-  if (takesRanges && least !== undefined) return `">=${least} latest-patch"`;
-  if (takesRanges && /^(?:all|\*)$/.test(text)) return '">=1.4 latest-patch"';
-  if (takesRanges && /^\d+\.\d+$/.test(text)) return `["${text}.0"]`;
-  return `[${typeof written === "object" ? '"1.11.0"' : show(text)}]`;
 }

@@ -1,9 +1,8 @@
-import { type Finding, type Path, show, type View } from "../../validation/fault";
+import { type Finding, type Path, type View } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
-import { nearest } from "../../base/nearest";
-import { oneOf } from "../../base/text";
 import { withValue } from "./axis-names";
 import { isOwnImage } from "../images/image-source";
+import { render } from "../../validation/mistake";
 
 /** An axis value that brings its own source: the keys of `cluster.mesos`, as the user wrote them. */
 export type BuildValue = Readonly<Record<string, unknown>>;
@@ -24,15 +23,13 @@ export function buildKeys([target]: readonly Path[]): string[] {
  */
 export function buildName(build: BuildValue, keys: readonly string[], view: View): string | Finding {
   const stray = Object.keys(build).find((key) => !keys.includes(key));
-  if (stray !== undefined) {
-    const near = nearest(stray, [...keys, "range"]);
-    const isSource = ["custom", "archive", "build", "installTree", "deb", "clusterd"].includes(stray);
-    const remedy = near === undefined ? `the keys are ${oneOf(keys)}` : `did you mean ${near}?`;
-    return {
-      message: `${show(stray)} is not a key of a value on this axis`,
-      remedy: isSource ? `write image: { ${stray}: ... }` : remedy,
-    };
-  }
+  if (stray !== undefined)
+    return render({
+      kind: "unknown-key",
+      given: stray,
+      expected: "a key of a value on this axis",
+      known: [...keys, "range"],
+    });
   const textOf = (key: string): string | undefined => {
     const value = build[key];
     if (typeof value === "number") return view.textAt([key]) ?? String(value);

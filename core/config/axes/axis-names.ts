@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { clusterSchema } from "../cluster/cluster-schema";
 import { type Finding, formatPath, type Path, show } from "../../validation/fault";
-import { meantBy, sharingWords } from "../../validation/other-words";
 import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../../validation/schema-walk";
 import { isMapping, valueAt } from "../../base/json";
 import { drillAxis } from "../../model/spec/drill-spec";
+import { render } from "../../validation/mistake";
 
 const SHORT: Readonly<Record<string, Path>> = {
   mesos: ["mesos", "version"],
@@ -107,34 +107,20 @@ function missingEntry(name: string, path: Path, cluster: unknown): Finding | und
   };
 }
 
-/** Top-level keys that may have been indented under `axes:` by mistake. */
-const topLevelKeys = ["cluster", "exclude", "include", "test"];
-
 function unknownAxis(name: string): Finding {
-  if (topLevelKeys.includes(name)) {
-    return {
-      message: `${show(name)} is under axes:, but is not an axis`,
-      remedy: `write ${name}: at the beginning of its line, with its keys below it`,
-    };
-  }
-  if (name === "test.drill") return { message: `${show(name)} is not an axis`, remedy: `write ${drillAxis}` };
   const fields = pathsIn(clusterSchema)
     .filter((path) => !FIXED.includes(String(path[0])) && schemasAt(clusterSchema, path).some(takesScalar))
     .map(formatPath);
-  const candidates = [...Object.keys(SHORT), ...fields, ...fields.map((field) => field.replace("[0]", ".*"))];
-  const counts = candidates.filter((one) => /^\w+(?:\[0\])?\.count$/.test(one));
-  const [near] = [
-    ...candidates.filter((one) => one === name.replace(/^cluster\./, "")),
-    ...(name === "image" ? ["mesos.image"] : []),
-    ...counts.filter((one) => one.startsWith(name)),
-    ...meantBy(name, [...candidates, drillAxis]),
-    ...sharingWords(name, [...Object.keys(SHORT), ...counts]),
-  ];
-  return {
-    message: `${show(name)} is not an axis: an axis is a field of the cluster`,
-    remedy:
-      near === undefined
-        ? "rename or remove it; the axes are mesos, zookeeper, marathon, timings, and paths such as agents[0].version or masters.image"
-        : `did you mean ${near}?`,
-  };
+  const known = new Set([
+    ...Object.keys(SHORT),
+    drillAxis,
+    ...fields,
+    ...fields.map((field) => field.replace("[0]", ".*")),
+  ]);
+  return render({
+    kind: "unknown-key",
+    given: name,
+    expected: "an axis, which is a field of the cluster",
+    known: [...known],
+  });
 }

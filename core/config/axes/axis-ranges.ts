@@ -78,13 +78,6 @@ function expand(
 ): ExpandedRange | RangeFault {
   const range = parseRange(text);
   if ("wrong" in range) {
-    const listed = text.trim().split(/\s*,\s*/);
-    if (listed.length > 1 && listed.every((one) => /^\d+\.\d+\.\d+(?:-rc\d+)?$/.test(one)))
-      return found(
-        path,
-        `${show(text)} is one text, but each version must be an item of a list`,
-        `write [${listed.map(show).join(", ")}]`,
-      );
     const version = VERSION.exec(range.wrong)?.[0];
     const near = nearestVersions(/^\d+\.\d+$/.test(version ?? "") ? `${version ?? ""}.0` : (version ?? ""));
     return version === undefined

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Axis, type AxisValue, namedApart, readValue } from "./axes";
 import { type Fault, type Finding, type Path, show, type View, viewAt } from "../../validation/fault";
-import { meantBy } from "../../validation/other-words";
 import { isMapping } from "../../base/json";
 import { oneOf } from "../../base/text";
+import { render } from "../../validation/mistake";
 
 const MAX_CELLS = 1000;
 
@@ -84,9 +84,11 @@ function readEntries(
     if (!isMapping(item)) continue;
     const before = faults.length;
     for (const key of Object.keys(item).filter((name) => !names.includes(name))) {
-      const [near] = meantBy(key, names);
-      const remedy = near === undefined ? `the axes are ${oneOf(names)}` : `did you mean ${near}?`;
-      fault([i, key], "key", { message: `${show(key)} is not an axis of this matrix`, remedy });
+      fault(
+        [i, key],
+        "key",
+        render({ kind: "unknown-key", given: key, expected: "an axis of this matrix", known: names }),
+      );
     }
     const values = axes.map(({ name, targets, values: listed }, a) => {
       if (!Object.hasOwn(item, name)) return undefined;

@@ -21,7 +21,6 @@ import { readSource } from "../yaml/source";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { wrongKind } from "../files/wrong-kind";
-import { refusalsDespiteFaults } from "./partial-review";
 
 /** The inputs for parsing a cluster file that do not come from the file itself. */
 export interface ClusterFileOptions extends WithCompose {
@@ -39,11 +38,9 @@ export function parseCluster(
   file: string,
   { defaultName, overrides = {}, named, compose = composeOnDisk(file) }: ClusterFileOptions,
 ): ClusterSpec {
-  const typed = readSource(text, file, (other) =>
-    parseCluster(other, file, { defaultName, overrides, compose }),
-  );
+  const typed = readSource(text, file);
   const own = withCoercedValues(typed, clusterFileSchema);
-  const other = wrongKind(own, "Cluster", file);
+  const other = wrongKind(own, "Cluster");
   if (other !== undefined) throw new ConfigError(own.problems([other]));
 
   const { source, cluster } = withComposeFile(own, viewAt(own, ["cluster"]), compose);
@@ -61,8 +58,7 @@ export function parseCluster(
     ...conflictingNameFaults(source.value),
     ...ineffectiveOverrides(view.value, overrides),
   ];
-  if (all.length > 0 || input === undefined)
-    throw new ConfigError(source.problems([...all, ...refusalsDespiteFaults(view)]));
+  if (all.length > 0 || input === undefined) throw new ConfigError(source.problems(all));
   const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
   const spec = written.complete(buildCluster(input, name, secretsIn(view.value, named)));
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];

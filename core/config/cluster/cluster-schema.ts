@@ -1,6 +1,4 @@
 import { z } from "zod";
-import { type Finding, yamlText } from "../../validation/fault";
-import { inlineYaml } from "../../validation/reshape";
 import { allVersions, versionPattern } from "../../mesos/versions";
 import { mesosEnvNameRule } from "../../validation/env-names";
 import {
@@ -10,7 +8,6 @@ import {
   flagsSchema,
   ttlSchema,
 } from "../../validation/field-schemas";
-import { isMapping, type Mapping } from "../../base/json";
 import { customIssue, field, optional, withRule, recordWithKeyRule } from "../../validation/hints";
 import { mesosImageSchema } from "../images/image-schema";
 import { commitFaults, commitRule } from "../fields/mesos-commit";
@@ -20,7 +17,7 @@ import { mountsSchema } from "../fields/mounts";
 import { nameRule } from "../../validation/name";
 import { attributeNameRule, attributesRule, attributeValueRule } from "../fields/attributes";
 import { resourceListRule } from "../../model/spec/resource-list";
-import { correctedResources, isStandardResource, resourcesRule } from "../fields/resources";
+import { resourcesRule } from "../fields/resources";
 import { zookeeperPathRule } from "../../model/spec/zookeeper-path";
 import { allRules, ruleIdRule } from "../compatibility/rules";
 import { registrySchema } from "../images/registry";
@@ -107,11 +104,10 @@ export const nameSchema = field(withRule(z.string(), nameRule), {
 
 /** Accepts the same formats as the agent's `--resources` flag: text, a file path, or a JSON list. */
 const resources = field(
-  z.union([withRule(z.string(), resourcesRule), withRule(z.array(z.json()), amountListRule)]),
+  z.union([withRule(z.string(), resourcesRule), withRule(z.array(z.json()), resourceListRule)]),
   {
     wanted: "the resources of each agent, in quotes",
     example: '"cpus:1;mem:512"',
-    remedyFor: resourcesRemedy,
   },
 );
 
@@ -175,10 +171,6 @@ export const clusterSchema = field(
       samples: ["1.11.0", { version: "1.8.1", image: "apache" }],
       wanted: "a Mesos version in quotes, or its version and image",
       example: '"1.11.0"',
-      remedyFor: (value) =>
-        Array.isArray(value) && value.length > 1
-          ? `${inlineYaml(value, [])} under axes: of a matrix file, or one version here`
-          : undefined,
     }),
     zookeeper: optional(
       z.union([
@@ -210,7 +202,6 @@ export const clusterSchema = field(
         otherwise: "one server of 3.8",
         wanted: "the count and version of the ZooKeeper servers, or a version in quotes",
         example: "{ count: 1 }",
-        remedyFor: serversRemedy,
       },
     ),
     masters: optional(
@@ -227,7 +218,7 @@ export const clusterSchema = field(
         see: "configuration.md#masters-and-agents",
         samples: [{ count: 3 }],
         wanted: "a mapping with the masters' count",
-        example: "{ count: 1 }",
+        example: "{ count: 3 }",
       },
     ),
     agents: optional(
@@ -264,7 +255,6 @@ export const clusterSchema = field(
                 see: "configuration.md#your-own-software-on-agents",
                 wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
-                remedyFor: installRemedy,
               }),
               containerizers: optional(withRule(z.string(), containerizersRule), {
                 about: "`docker,mesos` enables Docker tasks.",
@@ -281,9 +271,6 @@ export const clusterSchema = field(
             {
               wanted: "a mapping with the group's count",
               example: "{ count: 1 }",
-
-              otherKeyRemedy: groupKeyRemedy,
-              remedyFor: withAmountsInResources,
             },
           ),
         ),
@@ -421,63 +408,3 @@ export const clusterSchema = field(
 );
 
 export type ClusterInput = z.output<typeof clusterSchema>;
-
-/**
- * Suggests a fix if `zookeeper:` is set to a small integer, which was probably meant as the server count. Returns
- * undefined for a number such as 3.8, because that is an unquoted version and the generic advice applies.
- */
-function serversRemedy(value: unknown): string | undefined {
-  const isCount = Number.isInteger(value) && zookeeperCountRule(Number(value)) === undefined;
-  return isCount ? `{ count: ${Number(value)} }` : undefined;
-}
-
-/** Recognises the settings of a group that belong in `resources` or `containerizers`. */
-function groupKeyRemedy(key: string, group: Mapping): string | undefined {
-  if (key === "docker") return 'write containerizers: "docker,mesos" instead';
-  if (["rack", "zone", "region"].includes(key))
-    return `write attributes: ${inlineYaml({ [key]: group[key] }, [])} instead`;
-  if (key === "ports" && Array.isArray(group.ports) && /^\d+:\d+$/.test(String(group.ports[0])))
-    return "remove it: each cluster gets free ports, unless you pass --fixed-ports to up";
-  const amounts = Object.entries(group).filter(([name]) => isStandardResource(name));
-  if (!isStandardResource(key)) return undefined;
-  const present = typeof group.resources === "string" ? `${group.resources};` : "";
-  const text = correctedResources(present + pairsText(amounts)) ?? "cpus:1;mem:512";
-  return `remove it, and write resources: ${yamlText(text)}`;
-}
-
-/** Moves a group's amounts, such as `cpus: 2`, into its `resources`. */
-function withAmountsInResources(group: unknown): string | undefined {
-  const entries = Object.entries(isMapping(group) && !("resources" in group) ? group : {});
-  const amounts = entries.filter(([name]) => isStandardResource(name));
-  const resources = amounts.length === 0 ? undefined : correctedResources(pairsText(amounts));
-  const others = entries.filter((entry) => !amounts.includes(entry));
-  return resources && JSON.stringify({ ...Object.fromEntries(others), resources });
-}
-
-/** A list of single words names packages, and any other list has commands. */
-function installRemedy(value: unknown): string | undefined {
-  if (!Array.isArray(value)) return undefined;
-  const arePackages = value.every((item) => /^\w[\w.+-]*$/.test(String(item)));
-  return inlineYaml(
-    arePackages ? `apt-get update && apt-get install -y ${value.join(" ")}` : value.join(" && "),
-    [],
-  );
-}
-
-/** Checks a list of resources, and recognises one such as `[cpus:1, mem: 512]`. */
-function amountListRule(items: Parameters<typeof resourceListRule>[0]): Finding | undefined {
-  const finding = resourceListRule(items);
-  if (finding === undefined || items.some((item) => isMapping(item) && "name" in item)) return finding;
-  const parts = items.map((item) => (isMapping(item) ? pairsText(Object.entries(item)) : String(item)));
-  const text = correctedResources(parts.join(";"));
-  return text === undefined ? finding : { ...finding, remedy: `write resources: ${yamlText(text)}` };
-}
-
-function resourcesRemedy(value: unknown): string | undefined {
-  const text = isMapping(value) ? correctedResources(pairsText(Object.entries(value))) : undefined;
-  return text === undefined ? undefined : yamlText(text);
-}
-
-function pairsText(pairs: readonly (readonly [string, unknown])[]): string {
-  return pairs.map(([name, amount]) => `${name}:${String(amount)}`).join(";");
-}

@@ -1,5 +1,4 @@
 import type { z } from "zod";
-import { wrappedSettings } from "../files/misplaced-settings";
 import { defaultZookeeperPath } from "../../model/spec/zookeeper-path";
 import { defaultSource } from "../../mesos/images/availability";
 import { isVendor } from "../../mesos/images/images";
@@ -53,8 +52,6 @@ export type SecretAt = (path: Path) => string | undefined;
 
 /** Validates a raw cluster config. `home` is the schema of the document that contains the config. */
 export function checkCluster(written: View, home: z.ZodType, options: FlagCheckOptions = {}): ClusterCheck {
-  const wrapped = wrappedSettings(written);
-  if (wrapped !== undefined) return { input: undefined, faults: [wrapped], missing: [] };
   const view = withCoercedValues(withoutTagPrefixes(written), clusterSchema);
   const { output, faults: schemaFaults } = checkSchema(clusterSchema, view, home);
   const faults = [
@@ -204,6 +201,7 @@ function versionsMissing(view: View): Fault[] {
     {
       path: view.toDocument(path),
       at: "value",
+      kind: "missing",
       message: `no Mesos version is given for ${without.join(" and ")}`,
       remedy: `add ${path.at(-1) ?? ""}: "1.11.0"${path.length > 1 ? " below mesos:" : ""}`,
     },

@@ -11,7 +11,6 @@ import { imageUses, unversionedImageFaults } from "./shared-images";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { mayBeEncrypted, withoutEncrypted } from "../stack/encrypted-values";
 import { readSource } from "../yaml/source";
-import { refusalsDespiteFaults } from "./partial-review";
 
 /** The cluster settings that a Pulumi program passes in, with every Pulumi input resolved. */
 export interface Settings {
@@ -51,7 +50,7 @@ export function parseSettings({
   const view = cluster();
   const { input, faults, missing } = checkCluster(view, clusterSchema);
   if (input === undefined || source.faults.length > 0)
-    throw refuse([...source.faults, ...faults, ...missing, ...refusalsDespiteFaults(view)]);
+    throw refuse([...source.faults, ...faults, ...missing]);
   const clear = new Map(secrets.map((path) => [formatPath(path), String(valueAt(value, path))]));
   const spec = view.complete(
     buildCluster(input, input.name ?? defaultName, (path) => clear.get(formatPath(path))),

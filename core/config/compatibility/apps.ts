@@ -1,5 +1,4 @@
 import { show } from "../../validation/fault";
-import { meantBy } from "../../validation/other-words";
 import { isMapping } from "../../base/json";
 import type { ClusterSpec, JsonObject } from "../../model/spec/spec";
 import { offeredResources } from "../../model/spec/resource-list";
@@ -8,6 +7,7 @@ import { scalar } from "../../model/spec/port-ranges";
 import type { ClusterRule, Hit } from "../../model/spec/rule";
 import { resourcesOf, usesDocker } from "../../model/spec/nodes";
 import { sum } from "../../base/collections";
+import { nearest } from "../../base/nearest";
 
 /** Describes what each of the load balancers' reserved ports is used for (see core/plan/containers/load-balancer.ts). */
 const BALANCER_PORTS: Readonly<Record<number, string>> = {
@@ -37,6 +37,13 @@ const COMMON_FIELDS = [
   "healthChecks",
   "portDefinitions",
 ];
+
+/** What other tools call these fields. Marathon ignores such a name, so the app would silently get a default. */
+const OTHER_NAMES = new Map([
+  ...["replicas", "count", "scale"].map((name) => [name, "instances"] as const),
+  ...["environment", "variables", "vars"].map((name) => [name, "env"] as const),
+  ["memory", "mem"],
+]);
 
 /** Rules that detect apps that Marathon would accept, but that could never run or be reached on this cluster. */
 export const appRules: readonly ClusterRule[] = [
@@ -70,12 +77,10 @@ export const appRules: readonly ClusterRule[] = [
     check: (spec) =>
       placedApps(spec).flatMap(({ path, id, app }) =>
         Object.keys(app).flatMap((key): Hit[] => {
-          const [meant] = meantBy(key, COMMON_FIELDS);
+          const meant = OTHER_NAMES.get(key) ?? nearest(key, COMMON_FIELDS);
           if (meant === undefined || meant in app || key === "gpus") return [];
           const why = `the app ${id} has ${show(key)}, which is not a field of Marathon`;
-          const needsList = isMapping(app[key]) && ["healthChecks", "portDefinitions"].includes(meant);
-          const remedy = `rename it to ${meant}${needsList ? " and put its value in a list" : ""}`;
-          return [{ path: [...path, key], why, remedy }];
+          return [{ path: [...path, key], why, remedy: `rename it to ${meant}` }];
         }),
       ),
   },

@@ -20,14 +20,15 @@ export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {
 }
 
 /** Reports the compatibility violations that prevent a cluster from starting, as errors in the config file. */
-export function refusals(spec: ClusterSpec, view: View, rules = clusterRules): Fault[] {
-  return findings(spec, {}, rules).flatMap(({ rule, hit }): Fault[] => {
+export function refusals(spec: ClusterSpec, view: View): Fault[] {
+  return findings(spec, {}).flatMap(({ rule, hit }): Fault[] => {
     if (rule.verdict !== "refuse" || spec.allow.includes(rule.id)) return [];
     const { message, cure } = noteOf(rule, hit, spec);
     return [
       {
         path: view.toDocument(sourcePathOf(view.value, hit.path)),
         at: hit.at ?? "value",
+        kind: "incompatible",
         message,
         remedy: cure,
         rule: rule.id,
@@ -36,12 +37,8 @@ export function refusals(spec: ClusterSpec, view: View, rules = clusterRules): F
   });
 }
 
-function findings(
-  spec: ClusterSpec,
-  host: HostFacts,
-  rules = clusterRules,
-): { rule: ClusterRule; hit: Hit }[] {
-  return rules.flatMap((rule) => rule.check(spec, host).map((hit) => ({ rule, hit })));
+function findings(spec: ClusterSpec, host: HostFacts): { rule: ClusterRule; hit: Hit }[] {
+  return clusterRules.flatMap((rule) => rule.check(spec, host).map((hit) => ({ rule, hit })));
 }
 
 function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): RuleNote {

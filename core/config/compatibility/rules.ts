@@ -1,5 +1,4 @@
-import { type Finding, show } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
+import { type Finding } from "../../validation/fault";
 import { appPlacementRules } from "./app-placement";
 import { appRules } from "./apps";
 import { apacheRules } from "./apache";
@@ -20,6 +19,7 @@ import { retiredSecurityRules, securityRules } from "./security";
 import { serviceRules } from "./services";
 import { skewRules } from "./version-skew";
 import { zookeeperRules } from "./zookeeper";
+import { oneOfRule } from "../../validation/mistake";
 
 /** The rules for a whole cluster, in the order in which their findings are reported. */
 export const clusterRules: readonly ClusterRule[] = [
@@ -58,13 +58,8 @@ export function findRule(id: string): RuleInfo | undefined {
 
 /** Checks that an entry under `allow` is the id of a known rule. */
 export function ruleIdRule(id: string): Finding | undefined {
-  if (findRule(id) !== undefined) return undefined;
-  const near = nearest(
-    id,
+  return oneOfRule(
     allRules().map((rule) => rule.id),
-  );
-  return {
-    message: `${show(id)} is not a rule`,
-    remedy: near === undefined ? "write the id that a refusal names after allow:" : `did you mean ${near}?`,
-  };
+    "a rule",
+  )(id);
 }

@@ -1,6 +1,6 @@
 import { valueAt } from "../../base/json";
 import { formatPath, type Fault } from "../../validation/fault";
-import { ConfigError, type Place, type Problem } from "../../validation/problem";
+import { ConfigError, type Place, type Problem, problemAt } from "../../validation/problem";
 import { readSource } from "../yaml/source";
 import { isFormat1 } from "./format-1";
 import type { ComposeProject, ComposeRequest } from "./request";
@@ -19,16 +19,12 @@ export function composeProblems(
     text.replaceAll(/"((?:[^"\\]|\\.)+)"/g, (quote, inner: string) =>
       isPrivate(inner) ? "[secret]" : quote,
     );
-  const problems = faults.map(({ path: [, ...path], message, remedy, at }): Problem => {
-    const place = placeOf({ path, at, message, remedy }, files, texts);
-    return { place, path: formatPath(path), message: hide(message), cure: remedy };
+  const problems = faults.map((fault) => {
+    const path = fault.path.slice(1);
+    const place = placeOf({ ...fault, path }, files, texts);
+    return problemAt(place, formatPath(path), { ...fault, message: hide(fault.message) });
   });
-  const distinct = [...new Map(problems.map((one) => [`${one.path} ${one.message}`, one])).values()];
-  const isRepeated = ({ cure }: Problem, i: number): boolean =>
-    cure.includes("null") && distinct.slice(0, i).some((earlier) => earlier.cure.endsWith(cure));
-  return distinct.map((one, i) =>
-    isRepeated(one, i) ? { ...one, cure: "the remedy above unsets this too" } : one,
-  );
+  return [...new Map(problems.map((one) => [`${one.path} ${one.message}`, one])).values()];
 }
 
 /** Finds the last of the user's files that has the fault's key. It may also come from a file that they include. */

@@ -3,7 +3,6 @@ import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { similarYamlFile } from "../files/similar-files";
 import {
   givenVariables,
   isAddressVariable,
@@ -38,9 +37,7 @@ export class MissingFileError extends ConfigError {
     readonly missing: NamedFile,
     shown: string,
   ) {
-    super([
-      problem(shown, `${composeSays}: ${missing.path} does not exist`, "create it, or correct its path"),
-    ]);
+    super([refusal(shown, `${missing.path} does not exist`, "create it, or correct its path")]);
   }
 }
 
@@ -248,7 +245,7 @@ function problemsOf(
   if (ended.error !== undefined) {
     const isLate = (ended.error as NodeJS.ErrnoException).code === "ETIMEDOUT";
     const why = isLate ? `it timed out after ${timeoutSeconds} s` : ended.error.message;
-    return [problem(file, `${composeSays}: ${why}`, "try docker compose config on it")];
+    return [refusal(file, why, "try docker compose config on it")];
   }
   const lines = restored(ended.stderr)
     .split("\n")
@@ -265,20 +262,23 @@ function problemsOf(
   if (envFile !== undefined)
     return [problem(file, `line ${line ?? ""} of ${envFile} is not NAME=value`, "correct that line")];
   return [
-    problem(
+    refusal(
       file,
-      `${composeSays}: ${lines.join("; ").slice(0, 400)}`,
+      lines.join("; ").slice(0, 400),
       ["correct it until docker compose config accepts it", ...unsetVariables(ended.stderr)].join("; "),
     ),
   ];
 }
 
+function refusal(file: string, why: string, remedy: string): Problem {
+  return { ...problem(file, `${composeSays}: ${why}`, remedy), kind: "compose" };
+}
+
 function missingFile(file: string): Problem {
-  const meant = similarYamlFile(file);
   return problem(
     file,
     "there is no such Compose file, or it cannot be read",
-    `correct its path under containers${meant === undefined ? "" : `: did you mean ${printable(meant)}?`}`,
+    "correct its path under containers",
   );
 }
 

@@ -3,11 +3,10 @@ import { advise } from "../../base/advice";
 import { usableName } from "../containers/names";
 import { type Mapping, nonEmpty, valueAt } from "../../base/json";
 import { type Fault, type Finding, type Path, show, type View } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
-import { oneOf } from "../../base/text";
 import type { ComposeProject, ComposeRequest } from "./request";
 import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";
 import { serviceFacts } from "./service-facts";
+import { oneOfRule } from "../../validation/mistake";
 
 export interface ServiceSelection {
   /** The services that `docker compose up` would start. */
@@ -98,11 +97,8 @@ export function selectionFaults(
   const inLists = lists.flatMap(([key, names = []]) =>
     names.flatMap((name, i) => {
       const path = Array.isArray(valueAt(cluster.value, ["containers", key])) ? [key, i] : [key];
-      if (!available.includes(name)) {
-        const near = nearest(name, available);
-        const remedy = near === undefined ? `write ${oneOf(available)}` : `did you mean ${near}?`;
-        return fault(path, { message: `${show(name)} is not a service of ${file}`, remedy });
-      }
+      const unknown = oneOfRule(available, `a service of ${file}`)(name);
+      if (unknown !== undefined) return fault(path, unknown);
       const [first = key] = lists.find(([, others]) => others?.includes(name)) ?? [];
       if (first === key) return [];
       return fault(path, {

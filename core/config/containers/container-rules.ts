@@ -1,8 +1,7 @@
 import { posix } from "node:path";
-import { tokenRemedy } from "../fields/tokens";
+import { unknownToken } from "../fields/tokens";
 import { type Fault, type Finding, type Path, show, type View } from "../../validation/fault";
 import { isMapping, stringsOf, valueAt } from "../../base/json";
-import { nearest } from "../../base/nearest";
 import { printable } from "../../base/text";
 import { entriesOf } from "./compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
@@ -16,6 +15,7 @@ import {
   variablePrefix,
   variablesIn,
 } from "../../model/spec/container-variables";
+import { render } from "../../validation/mistake";
 
 /** A cluster's subnet has this many addresses for the user's containers. */
 export const MAX_CONTAINERS = 40;
@@ -90,11 +90,18 @@ function nameFindings(name: string, earlier: readonly string[]): Found[] {
 function dependencyFindings(name: string, one: ContainerInput, all: Containers): Found[] {
   const missing = Object.keys(dependenciesOf(one))
     .filter((other) => !all.has(other) && valueAt(one, ["depends_on", other, "required"]) !== false)
-    .map((other): Found => {
-      const near = nearest(other, [...all.keys()]);
-      const remedy = near ? `did you mean ${near}?` : "remove it: your containers start once Mesos is ready";
-      return [["depends_on"], { message: `${show(other)} is not one of the containers`, remedy }];
-    });
+    .map((given): Found => [
+      ["depends_on"],
+      render({
+        kind: "unknown-value",
+        given,
+        expected: "one of your containers",
+        known: all
+          .keys()
+          .filter((key) => key !== name)
+          .toArray(),
+      }),
+    ]);
   const cycle = cycleFrom([name], all, new Set());
   // Report a cycle once, at its first member.
   if (cycle === undefined || [...all.keys()].find((key) => cycle.includes(key)) !== name) return missing;
@@ -166,8 +173,7 @@ function unknownVariable(written: string, known: readonly string[]): Finding {
   const shown = show(`\${${name}}`);
   if (known.includes(name))
     return { message: `${shown} always has a value, and takes no default`, remedy: `write \${${name}}` };
-  if (name.startsWith("MESOS_MATRIX_"))
-    return { message: `${shown} is not a variable that containers get`, remedy: remedyFor(name, known) };
+  if (name.startsWith("MESOS_MATRIX_")) return unknownToken(name, known, "a variable that containers get");
   return {
     message: `${shown} is not a variable of the cluster, and none is taken from the shell`,
     remedy: `write its value, $$${name} for the container's own variable, or { secret: { env: ${name} } }`,
@@ -184,12 +190,6 @@ function addressFindings(value: unknown, path: Path, known: readonly string[]): 
     .filter((name) => isAddressVariable(name) && !known.includes(name))
     .map((name) => [
       path,
-      { message: `${show(`\${${name}}`)} is not the address of a container`, remedy: remedyFor(name, known) },
+      unknownToken(name, known, "the host of a container, or a port that is listed under its ports"),
     ]);
-}
-
-function remedyFor(name: string, known: readonly string[]): string {
-  const host = name.replace(/_PORT(?:_\d+)?$/, "_HOST");
-  if (host !== name && known.includes(host)) return "list the port under that container's ports";
-  return known.length === 0 ? "add the container under containers" : tokenRemedy(name, known, "names");
 }

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { inlineYaml } from "../../validation/reshape";
 import { envNameRule } from "../../validation/env-names";
 import { filePathRule, processTextRule } from "../../validation/field-rules";
 import { secretSourceSchema } from "../../validation/field-schemas";
@@ -18,7 +17,7 @@ import {
   settingsShape,
 } from "./container-settings";
 import { conditions } from "../../model/spec/container-spec";
-import { aliasRule, containerNameRule, otherKeyRemedy } from "./names";
+import { aliasRule, containerNameRule, fileOnlyKeys } from "./names";
 import { variablesIn } from "../../model/spec/container-variables";
 
 const word = textField(processTextRule, anyText, '"8080"');
@@ -271,17 +270,17 @@ const container = field(
       type: "Readonly<Record<string, unknown>>",
     }),
   }),
-  { wanted: "a mapping with an image or a build", example: '{ image: "postgres:16" }', otherKeyRemedy },
+  {
+    wanted: "a mapping with an image or a build",
+    example: '{ image: "postgres:16" }',
+    unsupported: fileOnlyKeys,
+  },
 );
 
 /** The user's own containers, in the spelling of Compose's `services`. container-rules.ts has the rules between keys. */
 export const containersSchema = field(recordWithKeyRule(container, containerNameRule), {
   wanted: "the path of a Compose file, or a mapping from names to containers, like its services",
   example: '{ db: { image: "postgres:16" } }',
-  remedyFor: (value) =>
-    Array.isArray(value) && value.every((one) => typeof one === "string" && /\.ya?ml$/.test(one))
-      ? inlineYaml({ file: value }, [])
-      : undefined,
 });
 
 export type ContainerInput = z.output<typeof container>;

@@ -48,7 +48,7 @@ export function usableName(service: string): string {
 const inFile = "name a Compose file instead, as in containers: compose.yaml";
 
 /** Remedies for the keys of Compose that only a Compose file can have. */
-const remedies: Readonly<Record<string, string>> = {
+export const fileOnlyKeys: Readonly<Record<string, string>> = {
   env_file: `write the variables under environment, or ${inFile}`,
   label_file: `write the labels under labels, or ${inFile}`,
   extends: `write <<: *anchor, or ${inFile}`,
@@ -56,7 +56,3 @@ const remedies: Readonly<Record<string, string>> = {
   secrets: `write NAME: { secret: { file: PATH } } under environment, or ${inFile}`,
   configs: `mount the file under volumes, or ${inFile}`,
 };
-
-export function otherKeyRemedy(key: string): string | undefined {
-  return Object.hasOwn(remedies, key) ? remedies[key] : undefined;
-}

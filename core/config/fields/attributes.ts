@@ -13,13 +13,12 @@ export const attributeNameRule: Rule<string> = (name) =>
 export const attributeValueRule: Rule<string> = (value) => {
   if (RANGES.test(value) || SET.test(value)) return undefined;
   if (/^[^\s;[\]{}\p{Cc}]+$/u.test(value)) return undefined;
-  const guess = value.trim().replace(/[\s;[\]{}\p{Cc}]+/gu, "-");
   return {
     message:
       value === ""
         ? "the attribute has no value"
         : `${show(value)} cannot be the value of an attribute: Mesos drops spaces and splits at semicolons`,
-    remedy: guess === "" || guess === "-" ? "write it like rack: a" : `write ${show(guess)}`,
+    remedy: "write it like rack: a",
   };
 };
 
@@ -60,9 +59,7 @@ function pairFault(
   before: ReadonlySet<string>,
 ): Finding | undefined {
   if (value === undefined) {
-    const remedy = name.includes("=")
-      ? `write ${show(name.replaceAll("=", ":").replaceAll(",", ";"))}`
-      : 'write it like "rack:a;zone:b", or as a mapping: { rack: a, zone: b }';
+    const remedy = 'write it like "rack:a;zone:b", or as a mapping: { rack: a, zone: b }';
     return { message: `${show(name)} has no colon between name and value`, remedy };
   }
   if (before.has(name))

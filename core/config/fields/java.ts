@@ -11,7 +11,7 @@ const versionRule: Rule<number> = (version) =>
     ? undefined
     : {
         message: `${version} is not a Java version that agents can get`,
-        remedy: `write ${meantVersion(version) ?? `${versions}, or add another Java with install:`}`,
+        remedy: `write ${versions}, or add another Java with install:`,
       };
 
 /** The schema for an agent group's `java` key. */
@@ -27,15 +27,5 @@ export const javaSchema = field(
   {
     wanted: `a version of Java (${versions}), true for the image's default (17 for apache), or false`,
     example: "8",
-    remedyFor: (value) => {
-      const meant = meantVersion(value);
-      return meant === undefined ? undefined : String(meant);
-    },
   },
 );
-
-/** Finds the version in spellings such as `1.8`, `8u472` and `11.0.2`. */
-function meantVersion(value: unknown): number | undefined {
-  const major = /^\D*(?:1\.)?(\d+)/.exec(String(value))?.[1];
-  return javaVersions.find((version) => String(version) === major);
-}

@@ -8,11 +8,6 @@ import { oneOf } from "../../base/text";
 
 const libmesosRule: Rule<string> = (version) => {
   if (apacheLibrary(version) !== undefined) return undefined;
-  if (/^(?:true|yes|on)$/i.test(version))
-    return { message: `${show(version)} is text, not a release`, remedy: "write true without quotes" };
-  const patches = apacheVersions().filter((release) => release.startsWith(`${version}.`));
-  if (patches.length > 0)
-    return { message: `${show(version)} is not a full version`, remedy: `write ${oneOf(patches.map(show))}` };
   const near = !isVersion(version) ? apacheVersions() : nearestVersionsOf("apache", version, 2);
   return {
     message: `the Apache Mesos project published no library for ${show(version)}`,

@@ -5,12 +5,9 @@ import { isOwnImage } from "../images/image-source";
 /** Checks that the value looks like a git commit hash. */
 export const commitRule: Rule<string> = (commit) => {
   if (/^[0-9a-f]{7,40}$/.test(commit)) return undefined;
-  const lower = commit.toLowerCase();
   return {
     message: `${show(commit)} is not a commit: 7 to 40 of the digits 0-9 and a-f`,
-    remedy: /^[0-9a-f]{7,40}$/.test(lower)
-      ? `write "${lower}"`
-      : "write what git rev-parse HEAD prints where it was built",
+    remedy: "write what git rev-parse HEAD prints where it was built",
   };
 };
 

@@ -34,7 +34,6 @@ export const mountsSchema = field(
         {
           wanted: "a folder on the machine and its path in the container",
           example: "{ source: shared, target: /shared }",
-          remedyFor: shortForm,
         },
       ),
     )
@@ -72,14 +71,4 @@ export function mountTargetRule(target: string): ReturnType<Rule<string>> {
     message: `${show(target)} would hide ${hidden}, which mesos-matrix needs`,
     remedy: "write another path",
   };
-}
-
-/** Suggests the mapping form for a mount written in `docker run --volume` syntax, such as `shared:/shared:rw`. */
-function shortForm(value: unknown): string | undefined {
-  const [, source, target, mode] =
-    typeof value === "string" ? (/^([\w./-]+):(\/[\w./-]+?)(?::(ro|rw))?$/.exec(value) ?? []) : [];
-  if (typeof value === "string" && /^[\w./-]*\w$/.test(value))
-    return `{ source: ${value}, target: /${posix.basename(value)} }`;
-  if (source === undefined || target === undefined) return undefined;
-  return `{ source: ${source}, target: ${target}${mode === "rw" ? ", readOnly: false" : ""} }`;
 }

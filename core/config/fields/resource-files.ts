@@ -1,5 +1,5 @@
 import { resourceRoleFinding } from "../flags/role-names";
-import { ConfigError, withCure } from "../../validation/problem";
+import { ConfigError, problemAt } from "../../validation/problem";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { isResourceFile, resourcesRule } from "./resources";
 
@@ -17,9 +17,7 @@ export function withResourceFiles(spec: ClusterSpec, read: (file: string) => str
         }
       : (resourcesRule(text) ?? resourceRoleFinding(text, group.version));
     if (finding === undefined) return { ...group, resources: text };
-    throw new ConfigError([
-      { place: { file, line: 1, column: 1 }, path: `agents[${i}].resources`, ...withCure(finding) },
-    ]);
+    throw new ConfigError([problemAt({ file, line: 1, column: 1 }, `agents[${i}].resources`, finding)]);
   });
   return { ...spec, agents };
 }
@@ -33,7 +31,7 @@ function readResources(file: string, group: number, read: (file: string) => stri
     const problems = error.problems.map((problem) => ({
       ...problem,
       path: `agents[${group}].resources`,
-      cure: `${problem.cure.replace(/^check the path.*/, "name the file's path on this machine")} (we read it here, not in the agent)`,
+      cure: `${problem.cure} (we read the file on this machine, not in the agent)`,
     }));
     throw new ConfigError(problems, { cause: error });
   }

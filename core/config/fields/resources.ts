@@ -1,5 +1,4 @@
 import { type Finding, type Rule, show } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
 import { printable } from "../../base/text";
 import { resourceListRule } from "../../model/spec/resource-list";
 
@@ -10,16 +9,18 @@ export const SET = /^\{[^{}[\];,]+(?:,[^{}[\];,]+)*\}$/;
 const NAME = /^[A-Za-z_][\w.-]*(?:\([^()]*\))?$/;
 
 /** Common misspellings of the standard resources, which an agent would treat as custom resources. */
-const COMMON_MISTAKES: Readonly<Record<string, string>> = {
-  cpu: "cpus",
-  core: "cpus",
-  cores: "cpus",
-  memory: "mem",
-  ram: "mem",
-  disks: "disk",
-  gpu: "gpus",
-  port: "ports",
-};
+const COMMON_MISTAKES = new Map(
+  Object.entries({
+    cpu: "cpus",
+    core: "cpus",
+    cores: "cpus",
+    memory: "mem",
+    ram: "mem",
+    disks: "disk",
+    gpu: "gpus",
+    port: "ports",
+  }),
+);
 
 /**
  * Checks the text form of an agent's `--resources` flag, such as `cpus:1;mem:512;ports:[31000-31099]`. Empty parts are
@@ -39,43 +40,8 @@ export const resourcesRule: Rule<string> = (text) => {
       remedy: 'write it like "cpus:1;mem:512", or leave resources out to offer the whole machine',
     };
   }
-  for (const part of parts) {
-    const finding = resourceFault(part);
-    if (finding === undefined) continue;
-    // With several mistakes, the remedy for the first would only lead to the next.
-    const whole = correctedResources(text);
-    const isOnlyPart = whole?.split(";").filter((one) => !parts.includes(one)).length === 1;
-    const isEnough = isOnlyPart && !/ like |31000-31099/.test(finding.remedy);
-    return whole === undefined || isEnough ? finding : { ...finding, remedy: `write ${show(whole)}` };
-  }
-  return undefined;
+  return parts.map(resourceFault).find((finding) => finding !== undefined);
 };
-
-export function isStandardResource(name: string): boolean {
-  return ["cpus", "mem", "disk", "gpus", "ports"].includes(standardName(name));
-}
-
-/** Corrects the separators, names and units of resources, such as `cpu=2, memory=1G`. Returns undefined if that fails. */
-export function correctedResources(text: string): string | undefined {
-  const parts = text
-    .slice(0, 200)
-    .split(/;|[, ]+(?=[A-Za-z][\w()]* *[:=])/)
-    .map((part) => part.replace(/\s+/g, ""))
-    .filter((part) => part !== "")
-    .map((part) => {
-      const [, written = "", amount = ""] = /^([^:=]*)[:=](.*)$/.exec(part) ?? [];
-      const name = standardName(written);
-      if (name === "ports") return `ports:${amount.replace(/^\d+-\d+$/, "[$&]")}`;
-      if (name === "cpus" && /^\d+m$/.test(amount)) return `cpus:${Number.parseInt(amount) / 1000}`;
-      return `${name}:${name === "mem" || name === "disk" ? (megabytesOf(amount) ?? amount) : amount}`;
-    });
-  const whole = parts.join(";");
-  return whole.length <= 60 && parts.every((part) => resourceFault(part) === undefined) ? whole : undefined;
-}
-
-function standardName(name: string): string {
-  return Object.entries(COMMON_MISTAKES).find(([wrong]) => wrong === name.toLowerCase())?.[1] ?? name;
-}
 
 /** Whether the text is a `file://` URL, which `--resources` accepts in place of a list of resources. */
 export function isResourceFile(text: string): boolean {
@@ -103,9 +69,7 @@ function resourceFault(part: string): Finding | undefined {
   if (colon < 0) {
     return {
       message: `${show(part)} has no colon between name and amount`,
-      remedy: part.includes("=")
-        ? `write ${printable(part.replaceAll("=", ":").replaceAll(",", ";"))}`
-        : 'write it like "cpus:1;mem:512"',
+      remedy: 'write it like "cpus:1;mem:512"',
     };
   }
   const name = part.slice(0, colon);
@@ -121,8 +85,8 @@ function resourceFault(part: string): Finding | undefined {
 }
 
 function misspellingFinding(name: string): Finding | undefined {
-  const meant = standardName(name);
-  if (meant === name) return undefined;
+  const meant = COMMON_MISTAKES.get(name.toLowerCase());
+  if (meant === undefined) return undefined;
   return {
     message: `${show(name)} is not Mesos' name for this resource, so no task would use it`,
     remedy: `write ${meant}`,
@@ -133,24 +97,23 @@ function amountFault(name: string, value: string): Finding | undefined {
   const plain = name.replace(/\(.*/, "");
   if (plain === "ports") {
     if (RANGES.test(value)) return backwards(value);
-    const port = /^\[?(\d+)\]?$/.exec(value)?.[1];
     return {
       message: `${show(value)} is not a list of port ranges`,
-      remedy: `write ports:[${port === undefined ? "31000-31099" : `${port}-${port}`}]`,
+      remedy: "write it like ports:[31000-31099]",
     };
   }
   if (SCALAR.test(value)) return undefined;
   if (["cpus", "mem", "disk", "gpus"].includes(plain)) {
     return {
       message: `${show(value)} is not an amount of ${plain}${unitHint(plain)}`,
-      remedy: amountRemedy(plain, value),
+      remedy: 'write it like "cpus:0.5;mem:2048"',
     };
   }
   if (RANGES.test(value)) return backwards(value);
   if (SET.test(value)) return undefined;
   return {
     message: `${show(value)} is not an amount: a number, ranges [1-5] or a set {a,b}`,
-    remedy: `write it like ${nearest(plain, ["cpus"]) ?? printable(plain)}:1`,
+    remedy: `write it like ${printable(plain)}:1`,
   };
 }
 
@@ -163,17 +126,4 @@ function backwards(ranges: string): Finding | undefined {
 
 function unitHint(name: string): string {
   return name === "mem" || name === "disk" ? ": Mesos counts megabytes and takes no unit" : "";
-}
-
-function amountRemedy(name: string, value: string): string {
-  if (name !== "mem" && name !== "disk") return `write it like ${name}:1`;
-  const megabytes = megabytesOf(value);
-  return megabytes === undefined ? `write it like ${name}:512` : `write ${name}:${megabytes}`;
-}
-
-/** Converts an amount with a unit, such as `2Gi`. */
-export function megabytesOf(amount: string): number | undefined {
-  const [, digits, unit = ""] = /^(\d+(?:\.\d+)?)\s*([kmgt])i?b?$/i.exec(amount) ?? [];
-  const factor = { k: 1 / 1024, m: 1, g: 1024, t: 1024 * 1024 }[unit.toLowerCase()];
-  return factor === undefined ? undefined : Math.max(1, Math.round(Number(digits) * factor));
 }

@@ -1,5 +1,5 @@
 import { type Finding, show } from "../../validation/fault";
-import { tokenRemedy, unknownTokens } from "./tokens";
+import { unknownToken, unknownTokens } from "./tokens";
 import { testVariables } from "../../model/spec/container-variables";
 
 /**
@@ -16,19 +16,5 @@ export function testValueRule(value: string): Finding | undefined {
   // Also catch other MESOS_ names: a user may easily write MESOS_MASTER instead of MESOS_MATRIX_MASTER.
   const own = /\$\{(MESOS_(?!MATRIX_)\w+)\}/.exec(value)?.[1];
   const [wrong = own] = unknownTokens(value, testVariables);
-  if (wrong === undefined) return undefined;
-  const prefixed = wrong.replace(/^MESOS_(?!MATRIX_)/, "MESOS_MATRIX_");
-  // Our variables have an address without its scheme.
-  const address = prefixed
-    .replace(/_(?:HTTP_)?UR[LI]$/, "")
-    .replace(/^MESOS_MATRIX(?:_LEADER)?$/, "MESOS_MATRIX_MASTER");
-  const isUrl = address !== prefixed && address === "MESOS_MATRIX_MASTER" && !value.includes("://");
-  return {
-    message: `${show(`\${${wrong}}`)} is not a variable that tests get`,
-    remedy: testVariables.includes(prefixed)
-      ? `write \${${prefixed}}`
-      : isUrl
-        ? `write http://\${${address}}`
-        : tokenRemedy(wrong, testVariables, "names"),
-  };
+  return wrong === undefined ? undefined : unknownToken(wrong, testVariables, "a variable that tests get");
 }

@@ -1,6 +1,6 @@
-import { nearest } from "../../base/nearest";
-import { oneOf } from "../../base/text";
 import { isAddressVariable } from "../../model/spec/container-variables";
+import { render } from "../../validation/mistake";
+import { type Finding } from "../../validation/fault";
 
 /** Lists the unknown `${MESOS_MATRIX_...}` placeholders in a string. container-rules.ts checks containers' addresses. */
 export function unknownTokens(text: string, known: readonly string[]): string[] {
@@ -9,11 +9,8 @@ export function unknownTokens(text: string, known: readonly string[]): string[] 
   );
 }
 
-/**
- * Suggests the closest known name for an unknown placeholder, or lists all known names if none is close.
- * @param what the plural noun that the message uses for the known names, such as `tokens`
- */
-export function tokenRemedy(name: string, known: readonly string[], what: string): string {
-  const near = nearest(name, known);
-  return near === undefined ? `the ${what} are ${oneOf(known)}` : `did you mean \${${near}}?`;
+/** Reports an unknown placeholder. @param expected such as `a token of an app` */
+export function unknownToken(name: string, known: readonly string[], expected: string): Finding {
+  const written = (one: string): string => `\${${one}}`;
+  return render({ kind: "unknown-value", given: written(name), expected, known: known.map(written) });
 }

@@ -57,17 +57,12 @@ export function unlistedVersionFaults(view: View): Fault[] {
     const example = isClusterd ? "clusterd" : '"my/mesos:{version}"';
     const nearest =
       sourceName(image) === "clusterd" ? nearestVersionsOf("clusterd", version) : nearestVersions(version);
-    const overridden = valueAt(view.value, [...node.path, "image"]) !== undefined;
-    const remedy =
-      overridden && versionPath[0] === "mesos"
-        ? `image: ${example} for ${formatPath(node.path)}`
-        : `{ version: "${version}", image: ${example} }`;
     return [
       {
         path: view.toDocument(versionPath),
         at: "value",
         message: `${show(version)} is not a known Mesos version, and ${source}`,
-        remedy: `the nearest are ${oneOf(nearest)}. To bring a build of it, write ${remedy} (docs/candidates.md)`,
+        remedy: `the nearest are ${oneOf(nearest)}. To bring a build of it, name its image, such as ${example} (docs/candidates.md)`,
       },
     ];
   });

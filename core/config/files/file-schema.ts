@@ -1,6 +1,4 @@
 import { z } from "zod";
-import { inlineYaml } from "../../validation/reshape";
-import { isVersion } from "../../mesos/versions";
 import { clusterSchema, upgradeBuildSchema, mesosBuildSchema, nameSchema } from "../cluster/cluster-schema";
 import { drillSchema } from "../../drills/drill-schema";
 import { durationSchema, envSchema } from "../../validation/field-schemas";
@@ -8,7 +6,7 @@ import { mountsSchema } from "../fields/mounts";
 import { versionedReferenceRule } from "../../validation/docker-names";
 import { testEnvNameRule } from "../../validation/env-names";
 import { testValueRule } from "../fields/test-variables";
-import { type Finding, type Rule, show, yamlText } from "../../validation/fault";
+import { type Finding, type Rule, show } from "../../validation/fault";
 import { customIssue, field, type Hint, optional, required, withRule } from "../../validation/hints";
 import { upgradeRule } from "../matrix/test-upgrade";
 import { apiVersionRule, processTextRule } from "../../validation/field-rules";
@@ -43,14 +41,11 @@ const cells = field(
     field(anyMapping, {
       wanted: "a mapping from axes to values",
       example: '{ mesos: "1.11.0" }',
-      remedyFor: (value) =>
-        typeof value === "string" && isVersion(value) ? `{ mesos: "${value}" }` : undefined,
     }),
   ),
   {
     wanted: "a list of mappings from axes to values",
     example: '[{ mesos: "1.11.0" }]',
-    remedyFor: cellPerValue,
   },
 );
 
@@ -83,7 +78,6 @@ const testSchema = field(
         samples: [["npm", "test"]],
         wanted: "a list of strings, the program and its arguments, since no shell reads it",
         example: "[node, my-test.js]",
-        remedyFor: argumentListRemedy,
       }),
       service: optional(z.string().min(1), {
         about:
@@ -98,7 +92,6 @@ const testSchema = field(
         otherwise: "none",
         wanted: "a list of strings: a command that runs once, before any cluster is created",
         example: "[mvn, test-compile]",
-        remedyFor: argumentListRemedy,
       }),
       image: optional(z.union([withRule(z.string(), versionedReferenceRule), testBuild]), {
         about:
@@ -123,8 +116,6 @@ const testSchema = field(
         see: "matrix.md#taking-turns",
         wanted: "false if two tests cannot run in this folder at once, so that the cells take turns",
         example: "false",
-        remedyFor: (value) =>
-          typeof value === "number" ? `true here, and pass --concurrency ${value} to run` : undefined,
       }),
       framework: optional(z.boolean(), {
         about:
@@ -224,10 +215,6 @@ const testSchema = field(
 const axesHint: Hint = {
   wanted: "a mapping from what differs between the cells to its values",
   example: '{ mesos: ["1.8.0-rc3", "1.11.0"] }',
-  remedyFor: (value) =>
-    [value].flat().every((one) => typeof one === "string" && isVersion(one))
-      ? inlineYaml({ mesos: [value].flat() }, [])
-      : undefined,
 };
 
 const included = z.enum(["include", "exclude"]);
@@ -247,13 +234,13 @@ const clusterHint: Hint = { wanted: "a mapping that describes a cluster", exampl
 
 const clusterFileHint: Hint = {
   wanted: "a mapping with the keys apiVersion, kind and cluster",
-  example: "apiVersion: mesos-matrix/v1, kind: Cluster and cluster: with the cluster's keys below it",
+  example: '{ apiVersion: mesos-matrix/v1, kind: Cluster, cluster: { mesos: "1.11.0" } }',
 };
 
 const matrixFileHint: Hint = {
   wanted: "a mapping with the keys apiVersion, kind, cluster, axes and test",
   example:
-    "apiVersion: mesos-matrix/v1, kind: Matrix, and cluster:, axes: and test: with their keys below them",
+    '{ apiVersion: mesos-matrix/v1, kind: Matrix, cluster: {}, axes: { mesos: ["1.11.0"] }, test: { command: [npm, test] } }',
 };
 
 const matrixParts = {
@@ -347,7 +334,8 @@ function testFindings(test: Readonly<Record<string, unknown>>): [key: string, Fi
       ? undefined
       : { message: `a service does not get ${variable}`, remedy: "use the variables with the addresses" };
   };
-  const noCommand = {
+  const noCommand: Finding = {
+    kind: "missing",
     message: "the test has no command",
     remedy: "add command: [node, my-test.js], or service: with one of your containers",
   };
@@ -397,29 +385,6 @@ function commandRule(command: readonly string[]): Finding | undefined {
       command.length === 0 ? "the command is empty" : "the command's first word, the program, is empty",
     remedy: "write the program and its arguments, such as command: [node, my-test.js]",
   };
-}
-
-/**
- * Suggests an argument list for a command that was written as one string, using `sh -c` if the command contains shell
- * syntax.
- */
-function argumentListRemedy(value: unknown): string | undefined {
-  if (typeof value !== "string" || value.trim() === "" || value.length > 300) return undefined;
-  const line = value.trim();
-  const words = /[|&;<>$`"'\\*?(){}~#\n]/.test(line) ? ["sh", "-c", line] : line.split(/\s+/);
-  return `[${words.map(yamlText).join(", ")}]`;
-}
-
-/** Rewrites `{ mesos: [a, b] }`, which has the shape of `axes`, as a list of cells. */
-function cellPerValue(written: unknown): string | undefined {
-  const [only, ...others] = Object.entries(isMapping(written) ? written : {});
-  if (only === undefined || others.length > 0) return undefined;
-  const [axis, values] = only;
-  if (!Array.isArray(values)) return undefined;
-  return inlineYaml(
-    values.map((value: unknown) => ({ [axis]: value })),
-    [],
-  );
 }
 
 /** Tells a path from other text, such as a version, which is a mistake that the schema explains. */

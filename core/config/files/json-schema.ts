@@ -108,8 +108,9 @@ function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unkno
   if (words.length > 0 && words.length <= MAX_ENUM_VALUES) {
     delete json.enum;
     delete json.const;
-    // Put the enum before the pattern, so that editors offer its values as completions.
-    json.anyOf = [{ enum: words }, { pattern: [anyCase(words), json.pattern ?? []].flat().join("|") }];
+    const others = typeof json.pattern === "string" ? [{ pattern: json.pattern }] : [];
+    // Put the enum before the patterns, so that editors offer its values as completions.
+    json.anyOf = [{ enum: words }, { pattern: anyCase(words) }, ...others];
     delete json.pattern;
   }
   if (json.enum !== undefined && json.pattern !== undefined) {

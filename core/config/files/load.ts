@@ -11,7 +11,6 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
-import { advise } from "../../base/advice";
 import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
 import { composeOnDisk } from "../compose/run";
 import { withResourceFiles } from "../fields/resource-files";
@@ -33,7 +32,6 @@ import { fileSettings, type NamedCluster, stackSettings } from "./named-cluster"
 import type { Finding } from "../../validation/fault";
 import { STILL_ENCRYPTED } from "../stack/encrypted-values";
 import { decrypt } from "../stack/passphrase";
-import { fileInFolderRemedy, neighbours, similarFileRemedy } from "./similar-files";
 import { ConfigError, fileError } from "../../validation/problem";
 import { withoutFile } from "./without-file";
 import { parseSettings, type Settings } from "../cluster/settings";
@@ -74,10 +72,6 @@ export interface StackFile extends Omit<StackOptions, "key" | "project"> {
 
 /** Reads and validates a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function loadMatrixFile(path: string): MatrixSpec {
-  if (/\.(?:[cm]?[jt]s|py|sh|go|rb)$/.test(path) && !/^\W*apiVersion\b/m.test(readText(path))) {
-    const remedy = `pass a matrix file that has this program in its test.command; to write one: ${advise("init", "matrix.yaml")}`;
-    throw fileError(path, "this is a program, and a matrix file is needed here", remedy);
-  }
   return withDiskFiles(parseMatrix(readText(path), path, { readCluster: clusterReader(path) }), path);
 }
 
@@ -138,16 +132,6 @@ export function requireReadableByPulumi(path: string): void {
   if (problems.length > 0) throw new ConfigError(problems);
 }
 
-/** Lists the files next to a stack's config that have a cluster. */
-export function otherStackFiles(file: string): string[] {
-  const hasCluster = (name: string): boolean =>
-    orUndefined(() => hasOwnValue(readSource(readText(join(dirname(file), name)), name).value, stackKey)) ===
-    true;
-  return neighbours(dirname(file)).filter(
-    (name) => name !== basename(file) && stackOfFile(name) !== undefined && hasCluster(name),
-  );
-}
-
 function withExistingFiles(written: MatrixSpec, path: string): MatrixSpec {
   const disk = diskFiles(path);
   const missing = new Set<string>();
@@ -203,13 +187,10 @@ export function parseWithoutFiles(
       decrypted,
       compose,
       project,
-      otherStacks: () => otherStackFiles(path),
     });
     return { kind: "Cluster", cluster };
   }
-  const { value } = readSource(text, shown, (other) =>
-    parseWithoutFiles(other, path, shown, undefined, compose),
-  );
+  const { value } = readSource(text, shown);
   return isCluster(value)
     ? { kind: "Cluster", cluster: parseCluster(text, shown, { defaultName: stemOf(path), compose }) }
     : {
@@ -383,7 +364,6 @@ export function loadStackConfig({ file, projectKey, ...options }: StackFile): Cl
     ...options,
     key: projectKey,
     project: () => projectOnDisk(file),
-    otherStacks: () => otherStackFiles(file),
   });
   return withFiles(spec, diskFiles(file), file);
 }
@@ -453,7 +433,7 @@ function readBytes(file: string): Uint8Array {
   const descriptor = open(file);
   try {
     const stat = fstatSync(descriptor);
-    if (stat.isDirectory()) throw fileError(file, "this is a directory", fileInFolderRemedy(file));
+    if (stat.isDirectory()) throw fileError(file, "this is a directory", "give the path of a file in it");
     if (!stat.isFile())
       throw fileError(
         file,
@@ -486,7 +466,8 @@ function open(file: string): number {
     return openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? "";
-    if (code === "ENOENT") throw fileError(file, "there is no such file", similarFileRemedy(file));
+    if (code === "ENOENT")
+      throw fileError(file, "there is no such file", "check the path, and the directory that you are in");
     throw fileError(
       file,
       `the file cannot be read (${WHY[code] ?? code})`,

@@ -1,6 +1,6 @@
 import { basename, isAbsolute, resolve } from "node:path";
 import { missingMountPoints, withPlacedMounts } from "../containers/container-mounts";
-import { ConfigError, withCure } from "../../validation/problem";
+import { ConfigError, problemAt } from "../../validation/problem";
 import { type Finding, formatPath, type Path, show } from "../../validation/fault";
 import type { ClusterSpec, MountSpec } from "../../model/spec/spec";
 
@@ -140,5 +140,5 @@ function findings(
 
 function refuse(file: string, found: readonly (Finding & { readonly path: string })[]): void {
   const place = { file, line: 0, column: 0 };
-  if (found.length > 0) throw new ConfigError(found.map((one) => ({ place, ...withCure(one) })));
+  if (found.length > 0) throw new ConfigError(found.map((one) => problemAt(place, one.path, one)));
 }

@@ -14,16 +14,15 @@ const options: readonly (readonly [key: RegExp, option: string])[] = [
 export function withoutFile(problem: Problem, isUpgrade = false): Problem {
   const option = options.find(([key]) => key.test(problem.path))?.[1];
   const path = isUpgrade && option === "--mesos" ? "--to" : (option ?? problem.path);
-  const remedy = problem.cure
-    .replace(/, or allow: \[[\w-]+\]$/, "")
-    .replaceAll(/\bimage: (?=\w+\b)/g, "--image ");
-  const needsFile = /\b[a-z]\w*: \S/.test(remedy);
+  // Only a file can allow what a compatibility rule refuses.
+  const forFile =
+    problem.kind === "incompatible"
+      ? `\n  keys need a cluster file; to write one: ${advise("init", "cluster.yaml")}`
+      : "";
   return {
     ...problem,
     place: { file: "command line", line: 0, column: 0 },
     path,
-    cure: needsFile
-      ? `${remedy}\n  keys need a cluster file; to write one: ${advise("init", "cluster.yaml")}`
-      : remedy,
+    cure: problem.cure + forFile,
   };
 }

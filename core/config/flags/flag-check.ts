@@ -97,18 +97,7 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
     const finding = flagNameFault(name, takers, roles, besideUnlisted);
     if (finding !== undefined) return [{ path: place, at: "key", ...finding }];
     const wrong = flagValueFinding(name, value, view.textAt(place), takers);
-    if (wrong !== undefined) {
-      // The value of an axis is an item of a list, without the flag's name.
-      const isItem = typeof view.toDocument(place).at(-1) === "number";
-      return [
-        {
-          path: place,
-          at: "value",
-          ...wrong,
-          remedy: isItem ? wrong.remedy.replace(`write ${name}: `, "write ") : wrong.remedy,
-        },
-      ];
-    }
+    if (wrong !== undefined) return [{ path: place, at: "value", ...wrong }];
     const build = buildFinding(name, holders);
     return build === undefined ? [] : [{ path: place, at: "key", ...build }];
   });

@@ -1,9 +1,9 @@
-import { everyFlagName, flagNames, flagRow, isNewFlag, type MesosRole } from "../../mesos/flags/flags";
+import { flagNames, flagRow, isNewFlag, type MesosRole } from "../../mesos/flags/flags";
 import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
 import { atLeast } from "../../mesos/versions";
 import { type Finding, show } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
+import { render } from "../../validation/mistake";
 
 /** The role and Mesos version of the nodes that a flag is passed to: the masters, or one agent group. */
 export interface FlagRecipient {
@@ -152,30 +152,9 @@ function unknownFinding(
     };
   }
   const who = [...new Set(takers.map(recipientName))].slice(0, 3);
-  const message = `${show(name)} is not a flag of ${who.length === 0 ? oneOf(roles.map((role) => `${role}s`)) : oneOf(who)}`;
-  return { message: `${message}, nor of any other version`, remedy: unknownFlagRemedy(bare, takers, roles) };
-}
-
-function unknownFlagRemedy(
-  bare: string,
-  takers: readonly FlagRecipient[],
-  roles: readonly MesosRole[],
-): string {
-  const available = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
-  const off = /^no[-_](.+)$/i.exec(bare)?.[1]?.toLowerCase();
-  if (off !== undefined && available.includes(off)) return `write ${off}: false`;
-  const near = nearest(bare, available);
-  if (near !== undefined) return `did you mean ${near}?`;
-  if (/^(?:GLOG|LIBPROCESS)_/.test(bare))
-    return "it is a variable, so move it to the env of masters or agents";
-  const anywhere = nearest(bare, roles.flatMap(everyFlagName));
-  const elsewhere = nearest(bare, everyFlagName(roles[0] === "master" ? "agent" : "master"));
-  if (anywhere === undefined && elsewhere !== undefined) {
-    return `did you mean ${elsewhere}? It is a flag of ${roles[0] === "master" ? "agents" : "masters"}`;
-  }
-  return anywhere === undefined
-    ? "remove it; Mesos exits when it is given a flag that it does not know"
-    : `did you mean ${anywhere}, which other versions have?`;
+  const expected = `a flag of ${oneOf(who.length === 0 ? roles.map((role) => `${role}s`) : who)}, nor of any other version`;
+  const known = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
+  return render({ kind: "unknown-key", given: name, expected, known });
 }
 
 function addressFlags(): Readonly<Record<string, string>> {

@@ -35,7 +35,7 @@ export function flagValueFinding(
   if (typeof value === "number" && typed !== undefined && typed !== text) {
     return {
       message: `${printable(typed.slice(0, 60))} is a number, which YAML reads as ${text}`,
-      remedy: `put it in quotes: ${name}: ${printable(JSON.stringify(typed.slice(0, 60)))}`,
+      remedy: `put it in quotes: ${printable(JSON.stringify(typed.slice(0, 60)))}`,
     };
   }
   for (const taker of supporting) {
@@ -66,10 +66,7 @@ export function textFinding(
   const type = form === "path" ? "path" : (flagType(role, version, name) ?? "string");
   if (name === "whitelist" && text === "*" && flagType(role, version, name) === "string") return undefined;
   const fault = flagValueFault(type, text);
-  // If the value is invalid, run the next check on the correction that we would suggest. Otherwise we might tell the
-  // user to change `yes` to `true`, and then reject `true` as well.
-  const validText = fault === undefined ? text : (fault.meant ?? fault.example);
-  if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
+  if (name === "registry_strict" && /^(?:true|1|)$/.test(text) && atLeast(version, "1.0.0-rc1")) {
     return { message: `${key}: true makes ${recipientName(taker)} exit`, remedy: "remove it" };
   }
   if (fault === undefined) return inlineAclFinding(name, text, taker);
@@ -81,10 +78,9 @@ export function textFinding(
     const file = `{ file: ${isName ? text.slice(0, 60) : "PATH"} }`;
     // A variable can have a file only as a secret.
     const value = variable === undefined ? file : `{ secret: ${file} }`;
-    return { message, remedy: `write ${key}: ${value} for a file on this machine` };
+    return { message, remedy: `write ${value} for a file on this machine` };
   }
-  if (variable === undefined) return { message, remedy: `write ${name}: ${validText}` };
-  return { message, remedy: `write ${fault.meant === undefined ? "it like " : ""}${validText}` };
+  return { message, remedy: `write it like ${fault.example}` };
 }
 
 function inlineAclFinding(name: string, text: string, { role, version }: FlagRecipient): Finding | undefined {

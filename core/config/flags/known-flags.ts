@@ -2,17 +2,6 @@ import { flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, flagNames, type MesosRole } from "../../mesos/flags/flags";
 import { nearest } from "../../base/nearest";
 
-/**
- * Common incorrect flag names. They are listed here because they differ too much from the correct names to be matched
- * by edit distance.
- */
-export const COMMON_MISTAKES: Readonly<Record<string, string>> = {
-  isolator: "isolation",
-  isolators: "isolation",
-  zookeeper: "zk",
-  log_level: "logging_level",
-};
-
 /** Suggests what to write instead of a flag that the master or agent does not have in this Mesos version. */
 export function suggestFlag(role: MesosRole, version: string, name: string): string {
   const standing = flagStatus(role, version, name);
@@ -26,9 +15,7 @@ export function suggestFlag(role: MesosRole, version: string, name: string): str
   if (acceptsFlag(other, version, name)) {
     return `write it under ${other}s: --${name} is a flag of the ${other}`;
   }
-  const slip = Object.hasOwn(COMMON_MISTAKES, name) ? COMMON_MISTAKES[name] : undefined;
-  const near =
-    slip !== undefined && acceptsFlag(role, version, slip) ? slip : nearest(name, flagNames(role, version));
+  const near = nearest(name, flagNames(role, version));
   return near === undefined ? "remove it" : `did you mean ${variable(near)}?`;
 }
 

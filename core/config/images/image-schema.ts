@@ -24,6 +24,7 @@ import {
 } from "../../validation/image-rules";
 import { IMAGES } from "../../validation/field-rules";
 import { oneOf } from "../../base/text";
+import { oneOfRule } from "../../validation/mistake";
 
 const path = (example: string): z.ZodString =>
   field(withRule(z.string(), sourcePathRule), {
@@ -149,14 +150,9 @@ const own = (program: string) => ({
 /** Builds the schema for an `image` that is text: Docker's name of an image, or one of our `sources`. */
 function imageName(sources: readonly string[], program: string, type = sources.map(show).join(" | ")) {
   const example = `"my/${program}:{version}"`;
-  const rule: Rule<string> = (name) => {
-    if (referencePattern.test(name)) return versionedReferenceRule(name);
-    if (sources.includes(name)) return undefined;
-    return {
-      message: `${show(name)} is neither an image with its tag nor an image source`,
-      remedy: `write it like ${example}, or ${oneOf(sources)}`,
-    };
-  };
+  const sourceRule = oneOfRule(sources, `an image source, nor an image with its tag such as ${example}`);
+  const rule: Rule<string> = (name) =>
+    (referencePattern.test(name) ? versionedReferenceRule : sourceRule)(name);
   return field(withRule(z.string(), rule), {
     wanted: `an image with its tag or digest, or ${oneOf(sources)}`,
     example,

@@ -1,6 +1,4 @@
 // Impure.
-import { isVersion } from "../../mesos/versions";
-import { inlineYaml } from "../../validation/reshape";
 import { IMAGES } from "../../validation/field-rules";
 import { advise } from "../../base/advice";
 import { mergeSimilar } from "../../validation/repeated-faults";
@@ -28,7 +26,7 @@ import { ConfigError } from "../../validation/problem";
 import { readSource } from "../yaml/source";
 import type { CellSpec, MatrixSpec, TestSpec, UpgradeTarget } from "../../model/spec/spec";
 import { buildEnv } from "../flags/spec-values";
-import { isMapping, valueAt } from "../../base/json";
+import { isMapping } from "../../base/json";
 import {
   afterUpgrade,
   buildUpgradeTarget,
@@ -48,7 +46,6 @@ import { withComposeFile } from "../compose/expand";
 import type { WithCompose } from "../compose/request";
 import { composeOnDisk } from "../compose/run";
 import { testServiceFaults, serviceSettings, withTestService } from "./test-service";
-import { refusalsOfEveryCell } from "../cluster/partial-review";
 import { buildRunOn, runOnFaults } from "../targets/run-on";
 
 const TEST_TIMEOUT = 600;
@@ -61,8 +58,8 @@ export interface MatrixOptions extends FlagCheckOptions, WithCompose {
 
 /** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function parseMatrix(text: string, file: string, options: MatrixOptions = {}): MatrixSpec {
-  const typed = readSource(text, file, (other) => parseMatrix(other, file, options));
-  const other = wrongKind(withCoercedValues(typed, matrixFileSchema), "Matrix", file);
+  const typed = readSource(text, file);
+  const other = wrongKind(withCoercedValues(typed, matrixFileSchema), "Matrix");
   if (other !== undefined) throw new ConfigError(typed.problems([other]));
 
   const { compose = composeOnDisk(file), readCluster } = options;
@@ -83,7 +80,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
   const name = frame.output?.name ?? nearestName(stemOf(file));
   const faults = [
     ...source.faults,
-    ...frame.faults.map((fault) => withOwnVersions(fault, source.value)),
+    ...frame.faults,
     ...axisFaults,
     ...cellFaults,
     ...runOnFaults(viewAt(source, ["runOn"])),
@@ -131,11 +128,7 @@ export function parseMatrix(text: string, file: string, options: MatrixOptions =
     faults.push(...specs.flatMap((spec) => testServiceFaults(service, spec)).slice(0, 1));
   if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
   if (typeof upgradeTo === "string") faults.push(...upgradeFaults(specs, source));
-  if (faults.length > 0 || frame.output === undefined) {
-    const knowsCells = hasAxes && axisFaults.length + cellFaults.length === 0;
-    if (knowsCells) faults.push(...refusalsOfEveryCell(views.map(({ view }) => view)));
-    throw new ConfigError(source.problems(faults));
-  }
+  if (faults.length > 0 || frame.output === undefined) throw new ConfigError(source.problems(faults));
   const settings = testSpec(frame.output.test);
   const { command, build = [] } = settings;
   const runOn = buildRunOn(frame.output.runOn ?? "local");
@@ -236,16 +229,4 @@ function imageAsVersionWarnings(cluster: unknown): string[] {
     (image) =>
       `cluster.mesos: "${image}" is ignored, because it is read as a version\n  write mesos: { image: ${image} }`,
   );
-}
-
-/** Suggests the versions that are written under `cluster` for a missing `axes`. */
-function withOwnVersions(fault: Fault, matrix: unknown): Fault {
-  const mesos = valueAt(matrix, ["cluster", "mesos"]);
-  const versions = [valueAt(mesos, ["version"]) ?? mesos].flat();
-  const isMissing = fault.path.join() === "axes" && valueAt(matrix, ["axes"]) === undefined;
-  return isMissing &&
-    versions.length > 0 &&
-    versions.every((one) => typeof one === "string" && isVersion(one))
-    ? { ...fault, remedy: `add axes: ${inlineYaml({ mesos: versions }, [])}` }
-    : fault;
 }

@@ -1,6 +1,6 @@
 import { testValueRule } from "../fields/test-variables";
 import { show } from "../../validation/fault";
-import { literal } from "../../validation/script-hints";
+import { inlineValue } from "../../validation/mistake";
 
 /** Shell operators. Users almost never intend to pass these as literal arguments. */
 const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
@@ -9,7 +9,7 @@ const password = /\$\{MESOS_MATRIX_SECRET\}|\$MESOS_MATRIX_SECRET\b/g;
 
 /**
  * Warns if a command contains shell syntax, because commands are not run by a shell. It is only a warning, since the
- * user may mean the characters literally. Its lists are written so that both YAML and JavaScript read them.
+ * user may mean the characters literally.
  */
 export function shellSyntaxWarnings(key: string, command: readonly string[]): string[] {
   return [...(key === "command" ? passwordWarnings(command) : []), ...syntaxWarnings(key, command)];
@@ -62,16 +62,11 @@ function syntaxWarnings(key: string, command: readonly string[]): string[] {
   const word = command.find((one) => shellOperators.includes(one));
   if (word !== undefined) {
     return [
-      `test.${key}: no shell reads the command, so ${program} gets ${show(word)} as an argument\n  write ${literal(["sh", "-c", command.join(" ")])}`,
+      `test.${key}: no shell reads the command, so ${program} gets ${show(word)} as an argument\n  write ${inlineValue(["sh", "-c", command.join(" ")])}`,
     ];
   }
   if (!/^[\w.-]+\s+\S/.test(program)) return variables;
-  const parts = program.split(/\s+/);
-  // Each item may be a command of its own, as in the script of a CI job.
-  const isScript = command.every((word) => /^[\w./][\w./-]* /.test(word));
-  const needsShell = (isScript && command.length > 1) || /[|&;<>$"']/.test(program);
-  const meant = needsShell
-    ? ["sh", "-c", command.join(isScript ? " && " : " ")]
-    : [...parts, ...command.slice(1)];
-  return [`test.${key}: the program is called ${show(program)}, with the space\n  write ${literal(meant)}`];
+  return [
+    `test.${key}: the program is called ${show(program)}, with the space\n  make each word an item of its own, or write ["sh", "-c", "..."]`,
+  ];
 }

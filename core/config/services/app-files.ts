@@ -3,7 +3,7 @@ import { inexactTexts } from "../../model/spec/app-values";
 import { locatedSecrets, type Locate } from "../files/files-beside";
 import { appSpecs } from "./exported-apps";
 import { type Fault, show } from "../../validation/fault";
-import { ConfigError } from "../../validation/problem";
+import { ConfigError, problemAt } from "../../validation/problem";
 import { readSource } from "../yaml/source";
 import type { AppSpec, ClusterSpec, JsonObject } from "../../model/spec/spec";
 import { isMapping } from "../../base/json";
@@ -68,5 +68,5 @@ function appsIn(file: string, text: string): { readonly definition: JsonObject }
 }
 
 function problem(file: string, message: string, remedy: string): ConfigError {
-  return new ConfigError([{ place: { file, line: 1, column: 1 }, path: "apps", message, cure: remedy }]);
+  return new ConfigError([problemAt({ file, line: 1, column: 1 }, "apps", { message, remedy })]);
 }

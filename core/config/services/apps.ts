@@ -1,8 +1,6 @@
-import { nearestName } from "../../validation/name";
-import { megabytesOf } from "../fields/resources";
 import { type Finding, type Path, show, yamlText } from "../../validation/fault";
 import { isMapping } from "../../base/json";
-import { tokenRemedy, unknownTokens } from "../fields/tokens";
+import { unknownToken, unknownTokens } from "../fields/tokens";
 import { isAppSecret, isVariablePath, appVariables } from "./app-env";
 import { envNameRule } from "../../validation/env-names";
 import { filePathRule } from "../../validation/field-rules";
@@ -74,15 +72,11 @@ function commandFindings(app: Readonly<Record<string, unknown>>, path: Path): Ap
   const { cmd, args, container, command, image } = app;
   const at = (key: string, message: string, remedy: string): AppFinding =>
     valueAt([...path, key], message, remedy);
-  const found = ["mem", "disk"].flatMap((key) => {
-    const megabytes = typeof app[key] === "string" ? megabytesOf(app[key]) : undefined;
-    if (megabytes === undefined) return [];
-    return at(
-      key,
-      `${show(app[key])} has a unit, but Marathon counts megabytes`,
-      `write ${key}: ${megabytes}`,
+  const found = ["mem", "disk"]
+    .filter((key) => typeof app[key] === "string" && /\d\s*[kmgt]i?b?$/i.test(app[key]))
+    .map((key) =>
+      at(key, `${show(app[key])} has a unit, but Marathon counts megabytes`, `write it like ${key}: 128`),
     );
-  });
   if (Array.isArray(cmd))
     found.push(at("cmd", "a list was given, but cmd must be one line for a shell", "rename cmd to args"));
   for (const key of ["healthChecks", "portDefinitions"].filter((one) => isMapping(app[one])))
@@ -106,18 +100,9 @@ function commandFindings(app: Readonly<Record<string, unknown>>, path: Path): Ap
   return found;
 }
 
-function idFinding({ id, name }: Readonly<Record<string, unknown>>, path: Path): AppFinding | undefined {
-  const asId = (text: string): string => `/${text.split("/").filter(Boolean).map(nearestName).join("/")}`;
-  const remedy =
-    typeof id === "string" && id.length <= 60 && /\w/.test(id)
-      ? `write ${path.length > 2 && !id.startsWith("/") ? asId(id).slice(1) : asId(id)}: an id has words of a-z, 0-9 and hyphens`
-      : "write it like /web or /shop/web: words of a-z, 0-9 and hyphens";
-  if (id === undefined)
-    return valueAt(
-      path,
-      "an app has no id",
-      typeof name === "string" ? `write id: ${asId(name)} instead of name` : "add id: /web",
-    );
+function idFinding({ id }: Readonly<Record<string, unknown>>, path: Path): AppFinding | undefined {
+  const remedy = "write it like /web or /shop/web: words of a-z, 0-9 and hyphens";
+  if (id === undefined) return valueAt(path, "an app has no id", "add id: /web");
   if (typeof id !== "string")
     return valueAt(path, `${show(id)} was given, but an app's id must be text`, remedy);
   const parts = id.replace(/^\//, "").replace(/\/$/, "").split("/");
@@ -144,8 +129,7 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
       const message = `${show(`\${${name}}`)} is the leading master, which may change before the app runs`;
       return valueAt(path, message, "write ${MESOS_MATRIX_ZK}, or ${MESOS_MATRIX_MASTERS}");
     }
-    const remedy = tokenRemedy(name, known, "tokens");
-    return valueAt(path, `${show(`\${${name}}`)} is not a token of an app`, remedy);
+    return { path: [...path], at: "value", finding: unknownToken(name, known, "a token of an app") };
   });
 }
 

@@ -8,9 +8,9 @@ import {
 import { type Fault, type Finding, show, type View } from "../../validation/fault";
 import { absenceOf } from "../flags/flag-names";
 import { flagText } from "../flags/flag-values";
-import { nearest } from "../../base/nearest";
 import { marathonVersionRule } from "./service-rules";
 import { isMapping, valueAt } from "../../base/json";
+import { render } from "../../validation/mistake";
 
 /** Marathon flags that are reserved for mesos-matrix, each with advice on what to do instead. */
 export const MARATHON_RESERVED: Readonly<Record<string, string>> = {
@@ -86,11 +86,7 @@ function nameFinding(name: string, version: string | undefined): Finding | undef
 }
 
 function unknown(name: string, names: readonly string[], who: string): Finding {
-  const near = nearest(name, names);
-  return {
-    message: `${show(name)} is not a flag of ${who}`,
-    remedy: near === undefined ? "remove it, or see marathon --help" : `did you mean ${near}?`,
-  };
+  return render({ kind: "unknown-key", given: name, expected: `a flag of ${who}`, known: names });
 }
 
 function valueFinding(

@@ -1,4 +1,3 @@
-import { advise } from "../../base/advice";
 import {
   mesosDnsBuilt,
   mesosDnsImageVersions,
@@ -9,11 +8,11 @@ import {
   type MesosDnsKeyType,
 } from "../../mesos/services/mesos-dns";
 import { type Fault, type Finding, show, type View } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
 import { mesosDnsVersionRule } from "./service-rules";
 import { isOwnImage, sourceName } from "../images/image-source";
+import { render } from "../../validation/mistake";
 
 /** The Mesos-DNS config keys that are reserved for mesos-matrix. Each entry says where the key's value comes from. */
 const RESERVED: Readonly<Record<string, string>> = {
@@ -63,10 +62,7 @@ export function mesosDnsFaults(view: View): Fault[] {
 export const customImageExample = 'image: "my/mesos-dns:{version}"';
 
 /** Reports a version that its source is known to have no image of. */
-export function missingImageFinding(
-  version: string,
-  source: string | undefined,
-): Required<Finding> | undefined {
+export function missingImageFinding(version: string, source: string | undefined): Finding | undefined {
   const versions = mesosDnsImageVersions(source);
   if (versions === undefined || versions.includes(version)) return undefined;
   const has = source === "go" ? "can be built from its Go module" : "has a published image";
@@ -90,15 +86,8 @@ function imageFaults(
 
 function nameFinding(version: string, key: string): Finding | undefined {
   if (mesosDnsKeyType(version, key) === undefined) {
-    const known = mesosDnsKeys(version);
-    const near = nearest(key, known) ?? known.find((name) => name.toLowerCase() === key.toLowerCase());
-    return {
-      message: `Mesos-DNS ${version} reads no key ${show(key)}, and would ignore it silently`,
-      remedy:
-        near === undefined
-          ? `to list its keys, run ${advise("explain", `mesos-dns:${version}`)}`
-          : `did you mean ${near}?`,
-    };
+    const expected = `a key of Mesos-DNS ${version}, which would ignore it silently`;
+    return render({ kind: "unknown-key", given: key, expected, known: mesosDnsKeys(version) });
   }
   const owner = RESERVED[key];
   if (owner !== undefined) return { message: `${key} is set from ${owner}`, remedy: "remove it" };

@@ -1,6 +1,6 @@
-import { mesosDnsReleases, mesosDnsBuilt } from "../../mesos/services/mesos-dns";
+import { mesosDnsBuilt } from "../../mesos/services/mesos-dns";
 import { type Rule, show } from "../../validation/fault";
-import { notOneOf } from "../../validation/field-rules";
+import { oneOfRule } from "../../validation/mistake";
 
 const MAX_MARATHONS = 9;
 
@@ -16,13 +16,9 @@ export const LOAD_BALANCER_IMAGES = ["haproxy", "marathon-lb"] as const;
  */
 export const marathonVersionRule: Rule<string> = (version) => {
   if (/^\d{1,2}\.\d{1,3}\.\d{1,4}(?:\.\d{1,2})?(?:-RC\d{1,2})?$/.test(version)) return undefined;
-  const meant = version.replace(/^v/, "").replace(/-rc/i, "-RC");
   return {
     message: `${show(version)} is not a Marathon version (three numbers, plus -RC1, -RC2, ... for a candidate)`,
-    remedy:
-      meant !== version && marathonVersionRule(meant) === undefined
-        ? `write "${meant}"`
-        : 'write it like "1.8.244"',
+    remedy: 'write it like "1.8.244"',
   };
 };
 
@@ -39,12 +35,10 @@ export const marathonCountRule: Rule<number> = (count) => {
 
 export const mesosDnsVersionRule: Rule<string> = (version) => {
   if (/^\d{1,2}\.\d{1,2}\.\d{1,2}(?:-rc\d{1,2})?$/.test(version)) return undefined;
-  const meant = version.replace(/^v/, "");
   // Most releases have no image, so a list of them would lead to the next error.
-  const isRelease = mesosDnsReleases.some((release) => release.version === meant);
   return {
     message: `${show(version)} is not a version of Mesos-DNS`,
-    remedy: isRelease ? `did you mean ${meant}?` : `write it like "${mesosDnsBuilt}"`,
+    remedy: `write it like "${mesosDnsBuilt}"`,
   };
 };
 
@@ -66,10 +60,7 @@ export const loadBalancerVersionRule: Rule<string> = (version) =>
         remedy: 'write it like "2.6" for haproxy or "1.14.1" for marathon-lb',
       };
 
-export const loadBalancerModeRule: Rule<string> = (mode) =>
-  mode === "events" || mode === "poll"
-    ? undefined
-    : notOneOf(mode, ["events", "poll"], "a way to detect changes");
+export const loadBalancerModeRule = oneOfRule(["events", "poll"], "a way to detect changes");
 
 /** Checks a value of the HAPROXY_GROUP label. `*` matches every app. */
 export const groupNameRule: Rule<string> = (group) =>

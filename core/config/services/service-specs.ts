@@ -82,6 +82,7 @@ export function serviceVersionsMissing(view: View): Fault[] {
       {
         path: view.toDocument([key, "version"]),
         at: "value",
+        kind: "missing",
         message: `no version is given for ${name}`,
         remedy:
           Object.keys(service).length === 0

@@ -4,11 +4,11 @@ import { types } from "node:util";
 import { parse } from "yaml";
 import { viewAt, type View } from "../../validation/fault";
 import { isMapping, parseJson, valueAt } from "../../base/json";
-import { ConfigError } from "../../validation/problem";
+import { ConfigError, problemAt } from "../../validation/problem";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { readSource } from "../yaml/source";
 import { encryptedPaths } from "./encrypted-values";
-import { parseStackConfig, type StackOptions } from "./stack";
+import { parseStackConfig } from "./stack";
 import { stackKeys } from "./stack-keys";
 
 /** The config that Pulumi has passed to the program. */
@@ -45,18 +45,14 @@ export function isSourceOf(text: string, { key, values, hasSecrets }: GivenConfi
  * @param name the stack's name
  * @throws ConfigError
  */
-export function parseGivenConfig(
-  { key, values, hasSecrets }: GivenConfig,
-  name: string,
-  otherStacks?: StackOptions["otherStacks"],
-): ClusterSpec {
+export function parseGivenConfig({ key, values, hasSecrets }: GivenConfig, name: string): ClusterSpec {
   if (hasSecrets) {
     const message = `it has secrets and does not come from Pulumi.${name}.yaml, so we cannot tell which values to hide`;
     const remedy = `set ${configFileVariable} to the path that you gave to --config-file`;
-    throw new ConfigError([{ place, path: key, message, cure: remedy }]);
+    throw new ConfigError([problemAt(place, key, { message, remedy })]);
   }
   try {
-    return parseStackConfig(JSON.stringify({ config: values }), place.file, { key, name, otherStacks });
+    return parseStackConfig(JSON.stringify({ config: values }), place.file, { key, name });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     // The positions are in a text that the user has never seen.

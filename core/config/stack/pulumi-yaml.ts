@@ -4,6 +4,7 @@ import { isMap, isScalar, LineCounter, parseDocument, Parser, visit, CST } from 
 import { printable } from "../../base/text";
 import type { Problem } from "../../validation/problem";
 import { withPlainWhitespace } from "../yaml/source";
+import { problemAt } from "../../validation/problem";
 
 interface Obstacle {
   readonly offset: number;
@@ -36,7 +37,11 @@ export function unreadableByPulumi(text: string, file: string): Problem[] {
     .sort((a, b) => a.offset - b.offset)
     .map(({ offset, what, remedy }) => {
       const { line, col: column } = lineCounter.linePos(offset);
-      return { place: { file, line, column }, path: "", message: `Pulumi cannot read ${what}`, cure: remedy };
+      return problemAt({ file, line, column }, "", {
+        kind: "syntax",
+        message: `Pulumi cannot read ${what}`,
+        remedy,
+      });
     })
     .filter(({ place }, i, all) => place.line !== all[i - 1]?.place.line)
     .slice(0, mostProblems);

@@ -9,7 +9,6 @@ import { nearestName } from "../../validation/name";
 import { imageUses, unversionedImageFaults } from "../cluster/shared-images";
 import { refusals } from "../compatibility/review";
 import { ConfigError } from "../../validation/problem";
-import { droppedZeroRemedy } from "../../validation/script-hints";
 import {
   mayBeEncrypted,
   encryptedInProject,
@@ -23,7 +22,6 @@ import { readSource, type YamlSource } from "../yaml/source";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { noCluster, noProjectCluster, stackKeys, strayKeys } from "./stack-keys";
 import { isMapping, parseJson, valueAt } from "../../base/json";
-import { refusalsDespiteFaults } from "../cluster/partial-review";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */
 export interface StackOptions extends WithCompose {
@@ -38,8 +36,6 @@ export interface StackOptions extends WithCompose {
   readonly name: string;
   /** Reads the stack's Pulumi.yaml. It is called only if the stack has no cluster of its own. */
   readonly project?: (() => ProjectFile | undefined) | undefined;
-  /** Names the config files of other stacks that have a cluster. It is called only if this stack has none. */
-  readonly otherStacks?: (() => readonly string[]) | undefined;
 }
 
 /**
@@ -48,7 +44,7 @@ export interface StackOptions extends WithCompose {
  */
 export function parseStackConfig(text: string, file: string, options: StackOptions): ClusterSpec {
   const { key } = options;
-  const own = readSource(text, file, (other) => parseStackConfig(other, file, options));
+  const own = readSource(text, file);
   const inherited = inheritedCluster(own, file, options);
   if (inherited === undefined) {
     const keys = stackKeys(own.value, key);
@@ -56,8 +52,7 @@ export function parseStackConfig(text: string, file: string, options: StackOptio
       { file, source: own, path: ["config", keys.cluster] },
       keys.faults,
       options,
-      (written) =>
-        keys.cluster === key ? [noCluster(own.value, key, written, options.otherStacks?.())] : [],
+      (written) => (keys.cluster === key ? [noCluster(own.value, key, written)] : []),
     );
   }
   const strays = [...own.faults, ...strayKeys(own.value, key)];
@@ -99,15 +94,7 @@ function parseClusterAt(
   const view = expand();
   const { input, faults: wrong, missing } = checkCluster(view, clusterSchema);
   faults.push(...source.faults, ...wrong, ...(sealed.every(mayBeEncrypted) ? missing : []));
-  if (faults.length > 0 || input === undefined) {
-    // The view lacks the values that must not be encrypted, and the rules would judge their defaults.
-    if (sealed.every(mayBeEncrypted)) faults.push(...refusalsDespiteFaults(view));
-    const advised = faults.map((one) => ({
-      ...one,
-      remedy: droppedZeroRemedy(one, "Pulumi saves") ?? one.remedy,
-    }));
-    throw new ConfigError(source.problems(advised, 1));
-  }
+  if (faults.length > 0 || input === undefined) throw new ConfigError(source.problems(faults, 1));
 
   const clear = (path: Path): unknown =>
     decrypted === undefined ? STILL_ENCRYPTED : valueAt(decrypted, path);

@@ -1,8 +1,7 @@
 import { parseDuration } from "../../validation/duration";
 import { type Finding, type Rule, show } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
-import { oneOf } from "../../base/text";
 import { diskTypes } from "./gcp-disks";
+import { oneOfRule } from "../../validation/mistake";
 
 const HOUR = 3600;
 /**
@@ -76,12 +75,7 @@ export const machineImageRule: Rule<string> = (image) =>
         remedy: "write debian-cloud/debian-12, or leave it out",
       };
 
-export const diskTypeRule: Rule<string> = (type) => {
-  if (diskTypes.includes(type)) return undefined;
-  const near = nearest(type, diskTypes);
-  const remedy = near === undefined ? `write ${oneOf(diskTypes)}` : `did you mean ${near}?`;
-  return { message: `${show(type)} is not a disk type`, remedy };
-};
+export const diskTypeRule = oneOfRule(diskTypes, "a disk type");
 
 export const diskSizeRule: Rule<number> = (size) =>
   size >= 10 && size <= 2000
@@ -169,16 +163,8 @@ interface Places {
 
 /** Checks that a gcp target's zones are consistent with its region. */
 export function placesFinding({ region, zones = [] }: Places): Finding | undefined {
-  if (region === undefined) {
-    const [, meant] = /^([a-z]+-[a-z]+\d+)-[a-z]$/.exec(zones[0] ?? "") ?? [];
-    return {
-      message: "target gcp names no region",
-      remedy:
-        meant === undefined
-          ? "write it like target: { kind: gcp, region: europe-west1 }"
-          : `add region: ${meant}`,
-    };
-  }
+  if (region === undefined)
+    return { message: "target gcp names no region", remedy: 'add one, such as region: "europe-west1"' };
   const outside = zones.find((zone) => !zone.startsWith(`${region}-`));
   if (outside !== undefined)
     return {

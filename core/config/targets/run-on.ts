@@ -3,7 +3,7 @@ import { isMapping } from "../../base/json";
 import { writableMounts } from "../containers/shared-folders";
 import { withCoercedValues } from "../../validation/coercion";
 import { type Fault, type View } from "../../validation/fault";
-import { ConfigError, type Problem, withCure } from "../../validation/problem";
+import { ConfigError, type Problem, optionError, problemIn } from "../../validation/problem";
 import { checkSchema } from "../../validation/schema-check";
 import { readSource } from "../yaml/source";
 import type { MatrixSpec, RunOnSpec, TargetSpec } from "../../model/spec/spec";
@@ -35,9 +35,7 @@ export function parseOnOption(text: string | undefined): TargetSpec | undefined 
   if (text.trim() === "local" || /^\s*\{/.test(text)) return parseRunOn(text, "command line", "--on");
   if (["gcp", "ssh"].includes(text.trim())) {
     const example = "--on lab1,lab2 or --on '{ kind: gcp, region: europe-west1 }'";
-    throw refusal("command line", [
-      { path: "--on", message: `${text.trim()} names no machines`, cure: `write ${example}` },
-    ]);
+    throw optionError("--on", `${text.trim()} names no machines`, `write ${example}`);
   }
   const hosts = text.split(/[,\s]+/).filter((host) => host !== "");
   return parseRunOn(JSON.stringify({ kind: "ssh", hosts }), "command line", "--on");
@@ -72,7 +70,7 @@ export function machinesOf(matrix: MatrixSpec, override: TargetSpec | undefined)
   const runOn = override ?? matrix.runOn;
   if (runOn === undefined || runOn.kind === "local") return undefined;
   const problems = obstacles(matrix);
-  if (problems.length > 0) throw refusal(matrix.name, problems);
+  if (problems.length > 0) throw new ConfigError(problems);
   return runOn;
 }
 
@@ -87,7 +85,7 @@ export function runOnNotes({ cells, test }: Pick<MatrixSpec, "cells" | "test">):
   );
 }
 
-function obstacles({ cells, test }: MatrixSpec): Omit<Problem, "place">[] {
+function obstacles({ name, cells, test }: MatrixSpec): Problem[] {
   const clusters = cells.map(({ cluster }) => cluster);
   const runsHere = test.image === undefined && test.service === undefined;
   const mentionsHostIp = (value: unknown): boolean => JSON.stringify(value).includes("MESOS_MATRIX_HOST_IP");
@@ -121,7 +119,9 @@ function obstacles({ cells, test }: MatrixSpec): Omit<Problem, "place">[] {
       remedy: "run what the app needs as one of the cluster's containers",
     },
   ];
-  return rules.flatMap(({ applies, ...problem }) => (applies ? withCure(problem) : []));
+  return rules
+    .filter(({ applies }) => applies)
+    .map(({ path, message, remedy }) => problemIn(name, path, message, remedy));
 }
 
 function refusal(file: string, problems: readonly Omit<Problem, "place">[]): ConfigError {

@@ -1,10 +1,9 @@
-import { type Finding, type Rule, show, yamlText } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
+import { type Finding, type Rule, show } from "../../validation/fault";
 import { destinationOf } from "../../model/spec/destination";
 import { placesFinding } from "./gcp-rules";
 import { gcpFields } from "./gcp-schema";
 import { placements } from "../../model/spec/agent-placement";
-import { oneOf } from "../../base/text";
+import { oneOfRule } from "../../validation/mistake";
 
 /** The keys that each kind of target accepts. */
 export const targetKeys: Readonly<Record<string, readonly string[]>> = {
@@ -15,24 +14,10 @@ export const targetKeys: Readonly<Record<string, readonly string[]>> = {
 
 const kinds = Object.keys(targetKeys);
 
-export const targetRule: Rule<string> = (kind) => {
-  if (kinds.includes(kind)) return undefined;
-  const near = nearest(kind, kinds);
-  const remedy =
-    near === undefined ? `write ${oneOf(kinds)}` : `did you mean ${near}? Known: ${kinds.join(", ")}`;
-  return { message: `${show(kind)} is not a target`, remedy };
-};
+export const targetRule = oneOfRule(kinds, "a target");
 
 /** Checks the short form of `target`, which is just the kind: `target: local`. */
-export const bareTargetRule: Rule<string> = (kind) => {
-  const finding = targetRule(kind);
-  const hosts = kind.replaceAll("ssh://", "").split(/, */);
-  if (finding?.remedy.startsWith("write") !== true || hosts.some((host) => addressRule(host) !== undefined))
-    return finding ?? locationFinding({ kind });
-  const overSsh = `{ kind: ssh, hosts: [${hosts.map(yamlText).join(", ")}] }`;
-  const isHere = /^(?:docker|local.+)$/.test(kind);
-  return { ...finding, remedy: isHere ? "write local" : `write ${overSsh}, or local for this machine` };
-};
+export const bareTargetRule: Rule<string> = (kind) => targetRule(kind) ?? locationFinding({ kind });
 
 /** Checks the `firewall` setting, which says whether mesos-matrix or the user manages the hosts' firewall. */
 export const firewallRule: Rule<string> = (word) =>
@@ -86,15 +71,7 @@ export const hostKeyRule: Rule<string> = (key) =>
         remedy: "write the first two fields of the host's /etc/ssh/ssh_host_ed25519_key.pub",
       };
 
-export const placementRule: Rule<string> = (role) => {
-  if ((placements as readonly string[]).includes(role)) return undefined;
-  const near = nearest(role, placements);
-  const known = `known: ${placements.join(", ")}`;
-  return {
-    message: `${show(role)} is not a host role`,
-    remedy: near === undefined ? known : `did you mean ${near}?`,
-  };
-};
+export const placementRule = oneOfRule(placements, "a host role");
 
 interface Target {
   readonly kind: string;
@@ -118,6 +95,6 @@ export function locationFinding(target: Target): Finding | undefined {
   return {
     message: "target ssh names no hosts",
     remedy:
-      "write target: { kind: ssh, hosts: [192.0.2.10] }, or hostsFrom: and the name of the stack that created them",
+      'write target: { kind: "ssh", hosts: ["192.0.2.10"] }, or hostsFrom and the name of the stack that created them',
   };
 }

@@ -1,10 +1,9 @@
 import { LineCounter, parseDocument, type YAMLError } from "yaml";
-import { type Fault, formatPath, type View, withoutConsequences } from "../../validation/fault";
-import { ConfigError, type Place, type Problem, withCure } from "../../validation/problem";
+import { type Fault, formatPath, type View, withoutConsequences, type Finding } from "../../validation/fault";
+import { ConfigError, type Place, type Problem, problemAt } from "../../validation/problem";
 import { NodeFinder } from "./yaml-nodes";
 import { readNodes } from "./yaml-values";
-import { movedLine, type MovedLine } from "./indentation";
-import { count, printable } from "../../base/text";
+import { printable } from "../../base/text";
 
 const MAX_SYNTAX_ERRORS = 10;
 
@@ -16,15 +15,6 @@ const parseOptions = {
   uniqueKeys: false,
   logLevel: "error",
 } as const;
-
-/** Parser errors that bad indentation can cause. */
-const indentationErrors: readonly YAMLError["code"][] = [
-  "BAD_INDENT",
-  "BLOCK_AS_IMPLICIT_KEY",
-  "MISSING_CHAR",
-  "MULTILINE_IMPLICIT_KEY",
-  "UNEXPECTED_TOKEN",
-];
 
 const tooDeep: [string, string] = [
   "lists or mappings are nested too deep to be read",
@@ -41,11 +31,8 @@ export interface YamlSource extends View {
   problems(faults: readonly Fault[], hidden?: number): Problem[];
 }
 
-/**
- * Parses YAML text. Throws ConfigError unless it is a single valid document.
- * @param read validates a text; used to suggest the indentation fix that leaves the fewest problems
- */
-export function readSource(text: string, file: string, read?: (text: string) => unknown): YamlSource {
+/** Parses YAML text. Throws ConfigError unless it is a single valid document. */
+export function readSource(text: string, file: string): YamlSource {
   const plain = withPlainWhitespace(text);
   refuseFence(plain, file);
   rejectExtremeNesting(plain, file);
@@ -55,27 +42,13 @@ export function readSource(text: string, file: string, read?: (text: string) => 
     const { line, col } = lines.linePos(offset);
     return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
   };
-  const errors = primaryErrors([...document.errors, ...document.warnings]);
-  const [first] = errors;
-  if (first !== undefined) {
-    const { line } = placeOf(first.pos[0]);
-    const short = shortFormWithKeys(plain, file, (other) => faultsIn(other, read));
-    if (short !== undefined) throw new ConfigError([short]);
-    const moved = indentationErrors.includes(first.code)
-      ? movedLine(plain, line, (other) => faultsIn(other, read))
-      : undefined;
-    if (moved !== undefined) throw new ConfigError([indented(moved, file)]);
-    const bare = needsQuotes(plain.split("\n")[line - 1] ?? "");
-    if (bare !== undefined)
-      throw new ConfigError([{ place: { file, line, column: bare.column }, path: "", ...withCure(bare) }]);
-    throw new ConfigError(
-      errors.map((error) => ({ place: placeOf(error.pos[0]), path: "", ...withCure(explained(error)) })),
-    );
-  }
+  const errors = primaryErrors([...document.errors, ...document.warnings], lines);
+  if (errors.length > 0)
+    throw new ConfigError(errors.map((error) => syntaxProblem(placeOf(error.pos[0]), explained(error))));
   const values = readNodes(document.contents);
   if (values.refused !== undefined) {
     const { offset, ...finding } = values.refused;
-    throw new ConfigError([{ place: placeOf(offset), path: "", ...withCure(finding) }]);
+    throw new ConfigError([syntaxProblem(placeOf(offset), finding)]);
   }
   const nodes = new NodeFinder(document.contents, values.anchors);
   const place = ({ path, at }: Fault): Place => placeOf(nodes.offset(path, at));
@@ -87,84 +60,26 @@ export function readSource(text: string, file: string, read?: (text: string) => 
     problems: (faults, hidden = 0) =>
       sorted(
         withoutConsequences(faults, values.value).map((fault) =>
-          problemOf(
-            { ...fault, path: fault.path.length > hidden ? fault.path.slice(hidden) : fault.path },
+          problemAt(
             place(fault),
+            formatPath(fault.path.length > hidden ? fault.path.slice(hidden) : fault.path),
+            fault,
           ),
         ),
       ),
   };
 }
 
-function parsed(text: string, lineCounter?: LineCounter): ReturnType<typeof parseDocument> {
+function parsed(text: string, lineCounter: LineCounter): ReturnType<typeof parseDocument> {
   const { stackTraceLimit } = Error;
   // Turn off stack traces while parsing. The parser creates an Error for every problem, and would otherwise spend most
   // of its time capturing their stack traces.
   Error.stackTraceLimit = 0;
   try {
-    return parseDocument(text, lineCounter === undefined ? parseOptions : { ...parseOptions, lineCounter });
+    return parseDocument(text, { ...parseOptions, lineCounter });
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
-}
-
-function faultsIn(text: string, read: (text: string) => unknown = () => undefined): number | undefined {
-  const { errors, warnings } = parsed(text);
-  if (errors.length + warnings.length > 0) return undefined;
-  try {
-    read(text);
-    return 0;
-  } catch (error) {
-    return error instanceof ConfigError ? error.problems.length : Infinity;
-  }
-}
-
-/** Detects keys below a section that is written in its short form, such as `image:` below `mesos: 1.11.0`. */
-function shortFormWithKeys(
-  text: string,
-  file: string,
-  faults: (text: string) => number | undefined,
-): Problem | undefined {
-  const pattern = /^( *)(\w+): +(["']?\d[\w.-]{1,30}["']?) *\r?\n(?=(\1 +)\w+:)/m;
-  const found = pattern.exec(text);
-  if (found === null || faults(text.replace(pattern, "$1$2:\n$4version: $3\n")) !== 0) return undefined;
-  const [, indent = "", key = "", version = ""] = found;
-  return {
-    place: { file, line: text.slice(0, found.index).split("\n").length, column: indent.length + 1 },
-    path: "",
-    message: `${key} has both a value and keys below it`,
-    cure: `move the value to a line of its own below ${key}:, as version: ${version}`,
-  };
-}
-
-/** Detects an unquoted range, whose `>` starts a block in YAML, or `${VAR}`, whose brace starts a mapping. */
-function needsQuotes(line: string): { column: number; message: string; remedy: string } | undefined {
-  const range = /(?<=: )>=? ?\d[\w.<>= -]*\w/.exec(line);
-  if (range !== null)
-    return {
-      column: range.index + 1,
-      message: "this is not YAML: the range is not in quotes",
-      remedy: `write "${range[0]}"`,
-    };
-  const found = /(?<=[:,[{]\s*)(?!["'{[])[^\s"',]*\$\{\w+\}[^\s"',}\]]*/.exec(line);
-  return found === null
-    ? undefined
-    : {
-        column: found.index + 1,
-        message: "this is not YAML: ${...} is not in quotes",
-        remedy: `write "${printable(found[0])}"`,
-      };
-}
-
-const spaces = (width: number): string => (width === 0 ? "no space" : count(width, "space"));
-
-function indented({ line, has, wants }: MovedLine, file: string): Problem {
-  return {
-    place: { file, line, column: has + 1 },
-    path: "",
-    message: `this line is indented by ${spaces(has)}, which matches none of the lines around it`,
-    cure: `indent it by ${spaces(wants)}, with the lines that belong to it`,
-  };
 }
 
 /**
@@ -178,11 +93,11 @@ function rejectExtremeNesting(text: string, file: string): void {
   if (found === null) return;
   const before = text.slice(0, found.index).split("\n");
   const place = { file, line: before.length, column: (before.at(-1) ?? "").length + 1 };
-  throw new ConfigError([{ place, path: "", message: tooDeep[0], cure: tooDeep[1] }]);
+  throw new ConfigError([syntaxProblem(place, { message: tooDeep[0], remedy: tooDeep[1] })]);
 }
 
-function problemOf({ path, message, remedy, rule }: Fault, place: Place): Problem {
-  return { place, path: formatPath(path), message, cure: remedy, ...(rule === undefined ? {} : { rule }) };
+function syntaxProblem(place: Place, finding: Finding): Problem {
+  return problemAt(place, "", { ...finding, kind: "syntax" });
 }
 
 function sorted(problems: readonly Problem[]): Problem[] {
@@ -199,16 +114,17 @@ function sorted(problems: readonly Problem[]): Problem[] {
 
 /**
  * Drops errors that merely follow from an earlier one. The parser reports resource exhaustion at every nesting level,
- * and a single tab causes errors on all later lines.
+ * a single tab causes errors on all later lines, and a missing quote causes several on its own line.
  */
-function primaryErrors(errors: readonly YAMLError[]): readonly YAMLError[] {
+function primaryErrors(errors: readonly YAMLError[], lines: LineCounter): readonly YAMLError[] {
   const exhausted = errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");
   if (exhausted !== undefined) return [exhausted];
   const tabs = errors.filter(({ code }) => code === "TAB_AS_INDENT");
-  return (tabs.length > 0 ? tabs : errors).slice(0, MAX_SYNTAX_ERRORS);
+  const byLine = Map.groupBy(tabs.length > 0 ? tabs : errors, ({ pos }) => lines.linePos(pos[0]).line);
+  return [...byLine.values()].flatMap((onLine) => onLine.slice(0, 1)).slice(0, MAX_SYNTAX_ERRORS);
 }
 
-function explained({ code, message }: YAMLError): { message: string; remedy: string } {
+function explained({ code, message }: YAMLError): Finding {
   const known: Partial<Record<YAMLError["code"], [string, string]>> = {
     MULTIPLE_DOCS: [
       "a second YAML document begins here",
@@ -218,18 +134,16 @@ function explained({ code, message }: YAMLError): { message: string; remedy: str
     RESOURCE_EXHAUSTION: tooDeep,
     TAG_RESOLVE_FAILED: [
       `YAML tags are not supported (${printable(message)})`,
-      message.includes("!reset") ? "write null, without the tag" : "remove the !... tag",
+      "remove the !... tag; to unset a Compose file's key, write null",
     ],
     BLOCK_AS_IMPLICIT_KEY: [
       "this is not YAML: a second `key: value` begins on one line",
-      "put the value in quotes if it holds a colon and a space, or begin a new line",
+      "check the indentation here and just below, and quote a value that has a colon and a space",
     ],
   };
   const [what, remedy] = known[code] ?? [
     `this is not YAML: ${printable(message.slice(0, 200))}`,
-    message.startsWith("Missing , ")
-      ? "put a comma before this item, or close the bracket that is open above"
-      : "check the brackets, quotes and indentation here and just above",
+    "check the indentation and brackets here and just above, and quote a value that has one of > { } [ ] *",
   ];
   return { message: what, remedy };
 }
@@ -257,12 +171,9 @@ function refuseFence(text: string, file: string): void {
   if (fence === undefined) return;
   const last = lines.findIndex((line, i) => i > first && line.trim().startsWith(fence));
   const which = last < 0 ? `line ${first + 1}` : `lines ${first + 1} and ${last + 1}`;
-  throw new ConfigError([
-    {
-      place: { file, line: first + 1, column: 1 },
-      path: "",
-      message: "the file begins with a Markdown fence, which is not YAML",
-      cure: `remove ${which}`,
-    },
-  ]);
+  const finding = {
+    message: "the file begins with a Markdown fence, which is not YAML",
+    remedy: `remove ${which}`,
+  };
+  throw new ConfigError([syntaxProblem({ file, line: first + 1, column: 1 }, finding)]);
 }

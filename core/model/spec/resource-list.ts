@@ -1,6 +1,5 @@
 import { isMapping } from "../../base/json";
 import { type Finding, type Rule, show } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 
 /**
@@ -41,10 +40,9 @@ function memberFault(resource: unknown): Finding | undefined {
   const known = Object.keys(MEMBERS);
   const member = typeof type === "string" ? MEMBERS[type] : undefined;
   if (member === undefined) {
-    const near = typeof type === "string" ? nearest(type.toUpperCase(), known) : undefined;
     return {
       message: `${show(name)} has the type ${show(type ?? "")}, which Mesos does not know`,
-      remedy: near === undefined ? `write type: ${oneOf(known)}` : `write type: ${near}`,
+      remedy: `write type: ${oneOf(known)}`,
     };
   }
   if (valueOf(resource[member]) !== undefined) return undefined;

@@ -25,7 +25,7 @@ const folders = {
     compose/node-settings compose/overrides compose/request compose/run compose/selection
     compose/version-variables containers/compose-syntax containers/container-settings containers/ignored-keys
     containers/names containers/shared-folders fields/resources files/build-outputs files/file-schema
-    files/files-beside files/json-schema files/load files/mounted-paths files/similar-files files/wrong-kind
+    files/files-beside files/json-schema files/load files/mounted-paths files/wrong-kind
     flags/closed-acls flags/flag-names flags/known-flags images/image-source matrix/matrix
     matrix/matrix-of-one-version matrix/test-service matrix/test-upgrade matrix/upgrade-target
     services/app-env services/mesos-dns-config services/service-specs stack/encrypted-values

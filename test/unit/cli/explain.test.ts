@@ -100,7 +100,10 @@ describe("mesos-matrix explain", () => {
     assert.match(textOf("mesosphere/mesos-master:1.0.11.0.1-2.0.93.ubuntu1404", "image"), /the right one is/);
     assert.match(textOf("mesosphere/marathon:v1.6.322", "image"), /cannot start: .*GLIBCXX/);
     for (const source of ["clusterd", "simulator", "custom", "archive", "build", "deb", "installTree"]) {
-      assert.match(textOf(source, "image"), new RegExp(`write +image: .*${source}`));
+      assert.match(
+        textOf(source, "image"),
+        new RegExp(`write +image: .*${source === "custom" ? "my/mesos:" : source}`),
+      );
     }
     assert.deepEqual(topicsOf("mesosphere/mesos-master:9.9"), []);
   });

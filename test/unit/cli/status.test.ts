@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { clusterTable } from "../../../automation/cli/cluster/ls";
-import { withOurCommand } from "../../../automation/cli/help";
 import { alignedRows } from "../../../core/base/text";
 import { exitLines, versionsText } from "../../../automation/cli/cluster/status";
 import { clientScheme } from "../../../core/model/scheme";
@@ -58,15 +57,5 @@ describe("the tables of ls and status", () => {
       "b            1.4.3",
     ]);
     assert.deepEqual(clusterTable(rows, 16).slice(2, 5), ["a-long-name", "  1.11.0", "  kept by run 1"]);
-  });
-});
-
-describe("an unknown command", () => {
-  it("gets our name for what another tool calls so", () => {
-    const error = (word: string, guess: string): string =>
-      `error: unknown command '${word}'\n(Did you mean ${guess}?)\n`;
-    assert.equal(withOurCommand("error: unknown command 'destroy'\n"), error("destroy", "down"));
-    assert.equal(withOurCommand(error("test", "lend")), error("test", "run"));
-    assert.equal(withOurCommand(error("stats", "status")), error("stats", "status"));
   });
 });

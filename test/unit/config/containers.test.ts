@@ -11,6 +11,8 @@ import {
   refusals,
   stack,
   stackFile,
+  expecting,
+  type Reason,
 } from "./problems";
 import { buildNotes } from "../../../core/change/notes";
 import { containerImage } from "../../../core/images/sources/container-image";
@@ -60,17 +62,17 @@ describe("containers", () => {
     );
   });
 
-  const mistakes: readonly (readonly [string, RegExp, RegExp])[] = [
+  const mistakes: readonly (readonly [string, Reason, RegExp?])[] = [
     ["a: { image: x, depends_on: «[b] }\nb: { image: x, depends_on: [a] }", /a -> b -> a/, /remove one/],
     ["a: { image: x, depends_on: «[a] }", /a -> a/, /remove one/],
-    ["a: { image: x, depends_on: «[mesos-master] }", /"mesos-master" is not one of/, /once Mesos is ready/],
+    ["a: { image: x, depends_on: «[mesos-master] }", "unknown-value"],
     ["«master-1: { image: x }", /uses for its own containers/, /my-master-1/],
     ["«test: { image: x }", /uses for its own containers/, /rename/],
     ["a-b: { image: x }\na_b: «{ image: x }", /same variables/, /rename/],
     ["a: «{ ports: [80] }", /has no image/, /build: FOLDER/],
     ["a: { image: x, restart: «often }", /not a restart policy/, /on-failure/],
-    ["a: { image: x, «restrat: always }", /no key "restrat"/, /did you mean restart/],
-    ["a: { image: x, «env_file: a.env }", /no key "env_file"/, /containers: compose\.yaml/],
+    ["a: { image: x, «restrat: always }", "unknown-key"],
+    ["a: { image: x, «env_file: a.env }", "unknown-key", /containers: compose\.yaml/],
     ["a: { image: x, privileged: «true }", /controls the machine/, /cap_add/],
     ["a: { image: x, network_mode: «host }", /all cells would share their ports/, /under ports/],
     ["a: { image: x, hostname: «master-1 }", /one of our nodes/, /another name/],
@@ -89,13 +91,13 @@ describe("containers", () => {
     ["a: { image: x, healthcheck: { test: ok, interval: «soon } }", /not a time/, /500ms/],
     ['a: { image: x, environment: { A: «"${HOME:-x}" } }', /"\$\{HOME\}" is not a variable/, /secret/],
     ['a: { image: x, environment: { A: «"pa$sword" } }', /^(?!.*sword).*has a \$/, /write \$\$/],
-    ['a: { image: x, environment: [«"A=${MESOS_MATRIX_A_PORT}"] }', /not a variable that/, /list the port/],
+    ['a: { image: x, environment: [«"A=${MESOS_MATRIX_A_PORT}"] }', "unknown-value"],
     ['a: { image: x, command: «"run ${MESOS_MATRIX_SECRET}" }', /password into/, /environment/],
     ["a: { image: x, entrypoint: «[] }", /nothing to run/, /add command/],
   ];
   for (const [marked, message, remedy] of mistakes)
     it(`refuses ${marked.replace("«", "").replaceAll("\n", ", ")}`, () =>
-      assertRefused(cluster, file(marked), { message, remedy }));
+      assertRefused(cluster, file(marked), expecting(message, remedy)));
 
   it("moves a command that the Docker provider would refuse into the entrypoint", () => {
     const programOf = (settings: string): unknown => {
@@ -138,7 +140,7 @@ describe("containers", () => {
     const text = (key: string): string =>
       `x-all: &all { image: x, ${key}: nobody }\n${file("a: { <<: *all }")}`;
     assert.equal(cluster(text("user")).containers?.[0]?.user, "nobody");
-    assertRefused(cluster, text("«usr"), { message: /no key "usr"/, remedy: /user/ });
+    assertRefused(cluster, text("«usr"), { path: "cluster.containers.a.usr", kind: "unknown-key" });
   });
 
   it("asks for :rw if a volume has no mount point in a read-only folder", () => {
@@ -197,8 +199,8 @@ describe("containers", () => {
     const rest =
       'axes: { timings: [fast] }\ntest: { command: [x], env: { A: "${MESOS_MATRIX_DB_HOST}", B: «"${MESOS_MATRIX_DV_HOST}" } }';
     assertRefused(matrix, matrixFile(keys("db: { image: x }"), rest), {
-      message: /not the address/,
-      remedy: /DB_HOST/,
+      path: "test.env.B",
+      kind: "unknown-value",
     });
   });
 

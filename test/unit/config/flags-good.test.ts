@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { flagNameFault } from "../../../core/config/flags/flag-names";
 import { STILL_ENCRYPTED } from "../../../core/config/stack/encrypted-values";
-import { flagNames } from "../../../core/mesos/flags/flags";
 import { assertRefused, cluster, clusterFile, KEY, matrix, matrixFile, stack, stackFile } from "./problems";
 import { packageRoot } from "../../../core/system/paths";
 
@@ -112,7 +110,6 @@ describe("Mesos flag parsing in a config file", () => {
     const axis = 'axes: { masters.flags.zk_session_timeout: [2secs, «3] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(mesos("1.11.0"), axis), {
       message: /"3" is not a duration/,
-      remedy: /^write 3secs$/,
     });
   });
 
@@ -133,16 +130,6 @@ describe("Mesos flag parsing in a config file", () => {
       message: /agents of 1\.2\.0 do not have it yet .* \(and 2 more like this in other cells\)$/,
       remedy: /1\.5\.0-rc1/,
     });
-  });
-
-  it("suggests the matching flag for an environment variable name such as MESOS_QUIET", () => {
-    for (const role of ["master", "agent"] as const) {
-      for (const name of flagNames(role, "1.11.0")) {
-        const variable = `MESOS_${name.toUpperCase()}`;
-        const remedy = flagNameFault(variable, [{ role, version: "1.11.0" }], [role])?.remedy;
-        assert.equal(remedy, `did you mean ${name}?`, variable);
-      }
-    }
   });
 
   it("accepts a flag as a matrix axis", () => {

@@ -10,8 +10,7 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nagents: [{ flags: { «isolator: posix/cpu } }]`,
     {
       path: "agents[0].flags.isolator",
-      message: /"isolator" is not a flag of agents of 1\.11\.0, nor of any other version/,
-      remedy: /^did you mean isolation\?$/,
+      kind: "unknown-key",
     },
   ],
   [
@@ -19,8 +18,7 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nmasters: { flags: { «isolator: posix/cpu } }`,
     {
       path: "masters.flags.isolator",
-      message: /is not a flag of masters of 1\.11\.0/,
-      remedy: /did you mean isolation\? It is a flag of agents/,
+      kind: "unknown-key",
     },
   ],
   [
@@ -28,8 +26,7 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nagents: [{ flags: { «check-point: true } }]`,
     {
       path: "agents[0].flags.check-point",
-      message: /is not a flag of agents/,
-      remedy: /did you mean checkpoint, which other versions have\?/,
+      kind: "unknown-key",
     },
   ],
   [
@@ -37,28 +34,26 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nflags: { «xyzzy: 1 }`,
     {
       path: "flags.xyzzy",
-      message: /not a flag of masters of 1\.11\.0 or agents of 1\.11\.0/,
-      remedy: /remove it; Mesos exits/,
+      kind: "unknown-key",
     },
   ],
   [
     "the name of an Object.prototype member",
     `${mesos("1.11.0")}\nflags: { «constructor: 1 }`,
-    { path: "flags.constructor", message: /"constructor" is not a flag/, remedy: /remove it/ },
+    { path: "flags.constructor", kind: "unknown-key" },
   ],
   [
     "a flag name written with dashes, as on a command line",
     `${mesos("1.11.0")}\nflags: { «--zk-session-timeout: 2secs }`,
     {
       path: "flags.--zk-session-timeout",
-      message: /is not a flag/,
-      remedy: /did you mean zk_session_timeout\?/,
+      kind: "unknown-key",
     },
   ],
   [
     "the negation of a flag",
     `${mesos("1.11.0")}\nagents: [{ flags: { «no-switch_user: true } }]`,
-    { path: "agents[0].flags.no-switch_user", message: /is not a flag/, remedy: /write switch_user: false/ },
+    { path: "agents[0].flags.no-switch_user", kind: "unknown-key" },
   ],
   [
     "a libprocess setting given as a flag",
@@ -164,7 +159,6 @@ const values: readonly Case[] = [
     {
       path: "flags.zk_session_timeout",
       message: /"2" is not a duration with a unit \(ns, us, ms, secs/,
-      remedy: /write zk_session_timeout: 2secs$/,
     },
   ],
   [
@@ -173,7 +167,6 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.gc_delay",
       message: /"2 hours" is not a duration/,
-      remedy: /write gc_delay: 2hrs$/,
     },
   ],
   [
@@ -182,7 +175,6 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.fetcher_cache_size",
       message: /"2gb" is not a whole number with a size unit/,
-      remedy: /write fetcher_cache_size: 2GB$/,
     },
   ],
   [
@@ -191,18 +183,17 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.fetcher_cache_size",
       message: /"1\.5 GiB"/,
-      remedy: /fetcher_cache_size: 1536MB$/,
     },
   ],
   [
     "a YAML 1.1-style boolean",
     `${mesos("1.11.0")}\nflags: { quiet: «no }`,
-    { path: "flags.quiet", message: /"no" is neither true nor false/, remedy: /write quiet: false$/ },
+    { path: "flags.quiet", message: /"no" is neither true nor false/ },
   ],
   [
     "a fraction for an integer flag",
     `${mesos("1.11.0")}\nflags: { logbufsecs: «1.5 }`,
-    { path: "flags.logbufsecs", message: /"1\.5" is not a whole number/, remedy: /write logbufsecs: 3$/ },
+    { path: "flags.logbufsecs", message: /"1\.5" is not a whole number/ },
   ],
   [
     "a word instead of a number",
@@ -210,7 +201,6 @@ const values: readonly Case[] = [
     {
       path: "agents[0].flags.gc_disk_headroom",
       message: /"much" is not a number/,
-      remedy: /gc_disk_headroom: 0\.5/,
     },
   ],
   [
@@ -219,7 +209,6 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.weights",
       message: /1\.10 is a number, which YAML reads as 1\.1$/,
-      remedy: /weights: "1\.10"/,
     },
   ],
   [
@@ -247,7 +236,6 @@ const values: readonly Case[] = [
     {
       path: "flags.acls",
       message: /is neither JSON nor the path of a file with JSON/,
-      remedy: /write acls: '\{/,
     },
   ],
   [
@@ -256,7 +244,6 @@ const values: readonly Case[] = [
     {
       path: "flags.acls",
       message: /"acls\.json" is neither/,
-      remedy: /acls: \{ file: acls\.json \} for a file on this/,
     },
   ],
   [
@@ -274,7 +261,6 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.credentials",
       message: /^the value is not an absolute path/,
-      remedy: /^write credentials: \{ file: PATH \}/,
     },
   ],
   [
@@ -299,35 +285,25 @@ const values: readonly Case[] = [
   [
     "a list as a flag value",
     `${mesos("1.11.0")}\nflags: { roles: «[a, b] }`,
-    { path: "flags.roles", message: /a list was given, but roles must be a value/, remedy: /write roles:/ },
+    { path: "flags.roles", kind: "wrong-type" },
   ],
   [
     "an empty flag value",
     `${mesos("1.11.0")}\nflags: { quiet: «~ }`,
-    { path: "flags.quiet", message: /quiet is empty/, remedy: /write quiet:/ },
+    { path: "flags.quiet", kind: "wrong-type" },
   ],
   [
     "flags that are not a mapping",
     `${mesos("1.11.0")}\nmasters: { flags: «[quiet] }`,
     {
       path: "masters.flags",
-      message: /flags must be a mapping/,
-      remedy: /flags: \{ zk_session_timeout: 2secs \}/,
+      kind: "wrong-type",
     },
   ],
   [
     "registry_strict on Mesos 1.0 and newer",
     `${mesos("1.0.0")}\nmasters: { flags: { registry_strict: «true } }`,
     { path: "masters.flags.registry_strict", message: /makes masters of 1\.0\.0 exit/, remedy: /remove it/ },
-  ],
-  [
-    'registry_strict: "yes" without suggesting "true" instead',
-    `${mesos("1.11.0")}\nmasters: { flags: { registry_strict: «"yes" } }`,
-    {
-      path: "masters.flags.registry_strict",
-      message: /makes masters of 1\.11\.0 exit/,
-      remedy: /^remove it$/,
-    },
   ],
 ];
 
@@ -436,7 +412,6 @@ const together: readonly Case[] = [
       path: "agents[0].flags.jwt_secret_key",
       message:
         /--jwt_secret_key needs a Mesos configured with --enable-ssl, and mesosphere's image may lack it/,
-      remedy: /image: \{ custom:/,
     },
   ],
   [
@@ -474,7 +449,7 @@ const together: readonly Case[] = [
   [
     "an empty mapping as a variable's value",
     `${mesos("1.11.0")}\nmasters: { env: { «A: {} } }`,
-    { path: "masters.env.A.secret", message: /secret is missing/, remedy: /add secret:/ },
+    { path: "masters.env.A.secret", kind: "missing" },
   ],
   [
     "a secret in LIBPROCESS_SSL_KEY_FILE, which expects a path",

@@ -10,7 +10,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "without a region",
     `${MESOS}\ntarget: «gcp`,
-    { path: "cluster.target", message: /names no region/, remedy: /region: europe-west1/ },
+    { path: "cluster.target", message: /names no region/, remedy: /region: "europe-west1"/ },
   ],
   [
     "with a zone instead of a region",
@@ -79,7 +79,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with an unknown disk type",
     target(`${REGION}, disk: { type: «pd-sdd }`),
-    { message: /not a disk type/, remedy: /pd-ssd/ },
+    { path: "cluster.target.disk.type", kind: "unknown-value" },
   ],
   [
     "with a label name that Google refuses",

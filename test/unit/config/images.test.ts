@@ -59,8 +59,8 @@ describe("agent install script", () => {
       cluster,
       clusterFile('mesos: "1.11.0"\nagents: [{ install: «[apt update, apt install jq] }]'),
       {
-        message: /must be shell commands/,
-        remedy: /install: "apt update && apt install jq"/,
+        path: "cluster.agents[0].install",
+        kind: "wrong-type",
       },
     );
   });
@@ -191,27 +191,27 @@ describe("custom image config", () => {
     [
       'whose "build" is a path instead of a mapping',
       "mesos: { version: 1.9.0, image: { build: «images/mesos } }",
-      { message: /"images\/mesos" is text/, remedy: /\{ context: \.\.\. \}/ },
+      { path: "cluster.mesos.image.build", kind: "wrong-type" },
     ],
     [
       "with an invalid build argument name",
       'mesos: { version: 1.9.0, image: { build: { context: ., args: { «my-arg: "1" } } } }',
-      { message: /"my-arg"/, remedy: /my_arg/ },
+      { message: /"my-arg"/ },
     ],
     [
       "with an invalid base image name",
       'mesos: { version: 1.9.0, image: { installTree: { folder: b, base: «"Ubuntu:22.04" } } }',
-      { message: /is not a valid (?:repository name|tag)/, remedy: /ubuntu/ },
+      { message: /not a valid image name/ },
     ],
     [
       "for ZooKeeper that comes from an install tree",
       "mesos: 1.9.0\nzookeeper: { image: { «installTree: b } }",
-      { message: /image has no key "installTree"/, remedy: /./ },
+      { path: "cluster.zookeeper.image.installTree", kind: "unknown-key" },
     ],
     [
       "without {version} if masters and agents have different versions",
       "mesos: { version: 1.9.0, image: «{ archive: mesos.tar } }\nagents: [{ version: 1.8.1 }]",
-      { message: /cannot be Mesos 1\.9\.0, 1\.8\.1/, remedy: /img\/mesos-\{version\}\.tar/ },
+      { message: /cannot be Mesos 1\.9\.0, 1\.8\.1/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -219,16 +219,15 @@ describe("custom image config", () => {
   }
 
   it("requires a {version} placeholder if an axis has several Mesos versions", () => {
-    const cases: readonly (readonly [string, RegExp])[] = [
-      ["«{ custom: { repository: my/mesos, tag: latest } }", /tag: "\{version\}"/],
-      ["«{ archive: mesos.tar }", /archive: .*\{version\}/],
-      ['«{ build: { context: ., args: { A: "1" } } }', /args: .*\{version\}/],
-      ["«{ installTree: { folder: build } }", /installTree: "builds\/\{version\}"/],
-    ];
-    for (const [image, remedy] of cases) {
-      const message = /cannot be Mesos 1\.9\.0, 1\.10\.0, and \{version\} does not appear in/;
-      assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", message, remedy });
-    }
+    const message = /cannot be Mesos 1\.9\.0, 1\.10\.0, and \{version\} does not appear in/;
+    for (const image of [
+      "«my/mesos:latest",
+      "«{ custom: { repository: my/mesos, tag: latest } }",
+      "«{ archive: mesos.tar }",
+      '«{ build: { context: ., args: { A: "1" } } }',
+      "«{ installTree: { folder: build } }",
+    ])
+      assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", message });
     assertRefused(matrix, matrixText("«{ archive: a.tar }", 'mesos: ">=1.7 latest-patch"'), {
       message: /and \d+ more/,
       remedy: /\{version\}/,
@@ -296,15 +295,11 @@ describe('the "mesos.commit" key', () => {
       `mesos: { commit: «HEAD, base: master, ${image} }`,
       { message: /"HEAD"/, remedy: /rev-parse/ },
     ],
-    [
-      "in upper case",
-      `mesos: { commit: «ABCDEF1, base: master, ${image} }`,
-      { message: /./, remedy: /"abcdef1"/ },
-    ],
+    ["in upper case", `mesos: { commit: «ABCDEF1, base: master, ${image} }`, { message: /./ }],
     [
       "that YAML reads as a number",
       `mesos: { commit: «0123456, base: master, ${image} }`,
-      { message: /number/, remedy: /quotes/ },
+      { path: "cluster.mesos.commit", kind: "wrong-type" },
     ],
     [
       "without a base version",
@@ -420,8 +415,9 @@ describe("an image named as in Docker", () => {
 agents: [{ version: "1.10.0", image: ${image("agent")} }]
 zookeeper: { version: "3.6", image: ${image("zookeeper")} }
 marathon: { version: "1.8.244", image: ${image("marathon")} }
-mesosDns: { version: "0.5.2", image: ${image("dns")} }
-loadBalancer: { version: "2.6", image: ${image("balancer")}, command: [serve] }`);
+mesosDns: { version: "0.6.0", image: ${image("dns")} }
+loadBalancer: { version: "2.6", image: ${image("balancer")}, command: [serve] }
+allow: [mesos-dns-no-state]`);
     assert.deepEqual(
       withImages((name) => `"my/${name}:{version}"`),
       withImages((name) => `{ custom: { repository: my/${name}, tag: "{version}" } }`),

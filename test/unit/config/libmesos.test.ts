@@ -33,10 +33,11 @@ describe('the "libmesos" key', () => {
       remedy: /1\.6\.1/,
     });
     assertRefused(cluster, file('mesos: "1.8.1", libmesos: «"1.10"'), {
-      message: /not a full version/,
-      remedy: /^write "1\.10\.0"$/,
+      message: /published no library for "1\.10"/,
+      remedy: /1\.10\.0/,
     });
     assertRefused(cluster, file('mesos: "1.3.0", libmesos: «true'), {
+      kind: "incompatible",
       message: /no libmesos was published for Mesos 1\.3\.0/,
       remedy: /write libmesos: "1\.4\.3"/,
     });
@@ -91,15 +92,15 @@ describe('the "java" key', () => {
     assert.equal(agentStays(on("8"), on('"8"', "1.9.0")), true);
   });
 
-  it("refuses other versions, and recognises their usual spellings", () => {
-    for (const [java, remedy] of [
-      ["7", /8, 11, 17, 21 or 25, or add another Java with install/],
-      ["1.8", /^write 8$/],
-      ["11.0.2", /write java: 11$/],
+  it("refuses other versions", () => {
+    for (const [java, kind] of [
+      ["7", "invalid"],
+      ["1.8", "invalid"],
+      ["11.0.2", "wrong-type"],
     ] as const)
       assertRefused(cluster, file(`mesos: "1.8.1", agents: [{ java: «${java} }]`), {
-        message: /Java/,
-        remedy,
+        path: "cluster.agents[0].java",
+        kind,
       });
   });
 });

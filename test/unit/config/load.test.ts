@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { clusterSpec } from "../../../components/program/cluster-spec";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +11,7 @@ import {
   requireReadableByPulumi,
 } from "../../../core/config/files/load";
 import { ConfigError } from "../../../core/validation/problem";
-import { clusterFile, KEY, refusals, stackFile } from "./problems";
+import { clusterFile, KEY, refusals, stackFile, mistakes } from "./problems";
 import { useScratch } from "../../helpers/scratch";
 
 const MESOS = 'mesos: "1.11.0"';
@@ -42,13 +41,6 @@ describe("config file loading", () => {
     );
   });
 
-  it("points a stack without config at the stacks next to it that have a cluster", () => {
-    scratch.file("Pulumi.dev.yaml", stackFile(MESOS));
-    scratch.file("Pulumi.empty.yaml", "config: {}");
-    const [problem] = refusals(() => parseAny("encryptionsalt: a", scratch.at("Pulumi.new.yaml")));
-    assert.match(problem?.cure ?? "", /^copy the cluster from Pulumi\.dev\.yaml, or add config: /);
-  });
-
   it("holds only a stack's file and its project's to the YAML that Pulumi reads", () => {
     requireReadableByPulumi(scratch.file("cluster.yaml", "name:\u00A0a"));
     const project = scratch.file("Pulumi.yaml", "runtime: nodejs\nname:\u00A0a");
@@ -56,24 +48,6 @@ describe("config file loading", () => {
       requireReadableByPulumi(scratch.file("Pulumi.dev.yaml", stackFile(MESOS))),
     );
     assert.deepEqual(problem?.place, { file: project, line: 2, column: 6 });
-  });
-
-  it("does not send a misplaced key to a namesake that takes another type of value", () => {
-    const file = scratch.file("c.yaml", clusterFile(`${MESOS}\nzookeeper: { env: { A: b } }`));
-    const [problem] = refusals(() => loadClusterFile(file));
-    assert.match(
-      problem?.cure ?? "",
-      /^remove it, or move it to cluster\.masters\. The keys here are .*version/,
-    );
-    assert.doesNotMatch(problem?.cure ?? "", /secret/);
-  });
-
-  it("offers a script the version that JavaScript has shortened", () => {
-    const remedyFor = (mesos: number): string | undefined =>
-      refusals(() => clusterSpec({ mesos } as never))[0]?.cure;
-    assert.match(remedyFor(1.1) ?? "", /^write "1\.10\.0" for 1\.10, .*"1\.1\.0"/);
-    assert.match(remedyFor(0.2) ?? "", /^write "0\.20\.0" for 0\.20, which JavaScript reads as 0\.2$/);
-    assert.equal(remedyFor(1.9), 'write "1.9.0"');
   });
 
   it("names an unnamed cluster after its file", () => {
@@ -101,10 +75,9 @@ describe("config file loading", () => {
   it('reports only the "kind" error if a cluster file\'s kind is wrong or missing', () => {
     const text = clusterFile(MESOS);
     for (const kind of ["kind: Clusters", ""]) {
-      const problems = refusals(() => parseAny(text.replace("kind: Cluster", kind), "c.yaml"));
       assert.deepEqual(
-        problems.map(({ path, cure }) => `${path}: ${cure}`),
-        [`kind: ${kind === "" ? "add" : "write"} kind: Cluster`],
+        mistakes(() => parseAny(text.replace("kind: Cluster", kind), "c.yaml")),
+        [kind === "" ? "kind: missing" : "kind: invalid"],
       );
     }
   });
@@ -127,14 +100,8 @@ describe("config file loading", () => {
     );
   });
 
-  it("rejects a missing file and suggests a similar name", () => {
-    scratch.file("matrix.yaml", "");
-    assert.equal(
-      refusal(scratch.at("matrx.yaml")),
-      `DIR/matrx.yaml: there is no such file\n  did you mean ${scratch.at("matrix.yaml")}?`,
-    );
-    assert.match(refusal(scratch.at("other.yaml")), /there is no such file\n {2}check the path/);
-    assert.match(refusal(scratch.at("none", "x.yaml")), /there is no such file\n {2}check the path/);
+  it("rejects a missing file", () => {
+    assert.match(refusal(scratch.at("matrx.yaml")), /^DIR\/matrx\.yaml: there is no such file\n/);
   });
 
   it("rejects a directory", () => {

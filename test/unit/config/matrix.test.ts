@@ -27,8 +27,7 @@ test: { command: ["true"] }`;
       notes('[npm, ci, "&&", npm, test]')[0] ?? "",
       /npm gets "&&" as an argument\n {2}write \["sh", "-c", "npm ci && npm test"\]/,
     );
-    assert.match(notes('["npm test"]')[0] ?? "", /write \["npm", "test"\]/);
-    assert.match(notes('["npm ci && npm test"]')[0] ?? "", /write \["sh", "-c", "npm ci && npm test"\]/);
+    assert.match(notes('["npm test"]')[0] ?? "", /with the space/);
     assert.deepEqual(notes('[sh, -c, "npm ci && npm test"]'), []);
     assert.deepEqual(notes('["/opt/my tools/test", a]'), []);
     assert.match(notes('[mvn, "-Dm=${MESOS_MATRIX_MASTR}"]')[0] ?? "", /mean \$\{MESOS_MATRIX_MASTER\}\?/);
@@ -186,7 +185,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "an axis that is not a list",
     `axes: { mesos: «1.9.0 }\n${TEST}`,
-    { path: "axes.mesos", message: /must be a list/, remedy: /mesos: \["1\.9\.0"\]/ },
+    { path: "axes.mesos", kind: "wrong-type" },
   ],
   [
     "equal values on an axis",
@@ -196,26 +195,25 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a misspelled axis",
     `axes: { mesos: [1.9.0], «zookeper: ["3.8"] }\n${TEST}`,
-    { path: "axes.zookeper", message: /"zookeper" is not an axis/, remedy: /did you mean zookeeper\?/ },
+    { path: "axes.zookeper", kind: "unknown-key" },
   ],
   [
     "a misspelled field path",
     `axes: { mesos: [1.9.0], «"agents[0].verison": [1.9.0] }\n${TEST}`,
-    { message: /is not an axis/, remedy: /did you mean agents\[0\]\.version\?/ },
+    { path: 'axes["agents[0].verison"]', kind: "unknown-key" },
   ],
   [
     "an axis that resembles no field",
     `axes: { mesos: [1.9.0], «colour: [red] }\n${TEST}`,
     {
       path: "axes.colour",
-      message: /"colour" is not an axis/,
-      remedy: /mesos, zookeeper, marathon, timings/,
+      kind: "unknown-key",
     },
   ],
   [
     "an axis named like an Object.prototype member",
     `axes: { mesos: [1.9.0], «constructor: [x] }\n${TEST}`,
-    { path: "axes.constructor", message: /"constructor" is not an axis/, remedy: /mesos/ },
+    { path: "axes.constructor", kind: "unknown-key" },
   ],
   [
     "an agents axis without a group index",
@@ -247,8 +245,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `axes: { mesos: [1.9.0, «1.10] }\n${TEST}`,
     {
       path: "axes.mesos[1]",
-      message: /1\.10 is a number, which YAML reads as 1\.1,/,
-      remedy: /write "1\.10\.0"/,
+      kind: "wrong-type",
     },
   ],
   [
@@ -295,8 +292,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\nexclude: [{ «meso: 1.9.0 }]\n${TEST}`,
     {
       path: "exclude[0].meso",
-      message: /"meso" is not an axis of this matrix/,
-      remedy: /did you mean mesos\?/,
+      kind: "unknown-key",
     },
   ],
   [
@@ -314,11 +310,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\n«exclude: [{ mesos: 1.9.0 }, { mesos: 1.11.0 }]\n${TEST}`,
     { path: "exclude", message: /every cell is excluded/, remedy: /exclude less/ },
   ],
-  [
-    "a matrix without a test",
-    AXIS,
-    { path: "test", message: /test is missing/, remedy: /add test: \{ command: \[node, my-test\.js\] \}/ },
-  ],
+  ["a matrix without a test", AXIS, { path: "test", kind: "missing" }],
   [
     "an empty command",
     `${AXIS}\ntest: { command: «[] }`,
@@ -329,8 +321,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\ntest:\n  command: «npm test --silent`,
     {
       path: "test.command",
-      message: /is text, but command must be a list of strings/,
-      remedy: /command: \[npm, test, "--silent"\]/,
+      kind: "wrong-type",
     },
   ],
   [
@@ -338,8 +329,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\ntest:\n  command: «npm test && echo "ok"`,
     {
       path: "test.command",
-      message: /no shell reads it/,
-      remedy: /command: \[sh, "-c", "npm test && echo \\"ok\\""\]/,
+      kind: "wrong-type",
     },
   ],
   [
@@ -347,8 +337,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\ntest: { command: [sleep, «0.50] }`,
     {
       path: "test.command[1]",
-      message: /reads as 0\.5, but command\[1\] must be text/,
-      remedy: /put it in quotes: "0\.50"/,
+      kind: "wrong-type",
     },
   ],
   [
@@ -359,7 +348,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a test image with a name that Docker refuses",
     `${AXIS}\ntest: { command: [x], image: «"Node:26" }`,
-    { path: "test.image", message: /"Node:26" is not a valid image name/, remedy: /"node:26"/ },
+    { path: "test.image", message: /"Node:26" is not a valid image name/ },
   ],
   [
     "JUnit files outside the cell's own folder",
@@ -380,8 +369,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\ntest: { command: [x], env: { A: «"\${MESOS_MATRIX_MASTR}" } }`,
     {
       path: "test.env.A",
-      message: /is not a variable that tests get/,
-      remedy: /did you mean \$\{MESOS_MATRIX_MASTER\}/,
+      kind: "unknown-value",
     },
   ],
   [
@@ -397,7 +385,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a cluster key at the top level of the file",
     `${AXIS}\n${TEST}\n«masters: { count: 1 }`,
-    { path: "masters", message: /no key "masters"/, remedy: /it belongs to cluster/ },
+    { path: "masters", kind: "unknown-key" },
   ],
 ];
 

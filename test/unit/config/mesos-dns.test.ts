@@ -1,9 +1,22 @@
 import assert from "node:assert/strict";
-import { assertRefused, cluster, clusterFile, matrix, matrixFile } from "./problems";
+import {
+  assertRefused,
+  cluster,
+  clusterFile,
+  matrix,
+  matrixFile,
+  expecting,
+  type Reason,
+  mistakes,
+} from "./problems";
 
 const BASE = 'mesos: { version: "1.7.3", image: simulator }';
-const refused = (dns: string, message: RegExp, remedy: RegExp): void =>
-  assertRefused((text) => cluster(text), clusterFile(`${BASE}\nmesosDns: ${dns}`), { message, remedy });
+const refused = (dns: string, message: Reason, remedy?: RegExp): void =>
+  assertRefused(
+    (text) => cluster(text),
+    clusterFile(`${BASE}\nmesosDns: ${dns}`),
+    expecting(message, remedy),
+  );
 
 describe("Mesos-DNS config", () => {
   it("accepts keys that the chosen Mesos-DNS release supports", () => {
@@ -15,7 +28,7 @@ describe("Mesos-DNS config", () => {
   });
 
   it("rejects a version that has no image, unless the user brings one", () => {
-    const remedy = /write "0\.6\.0", which works with every Mesos, or add image: \{ custom/;
+    const remedy = /write "0\.6\.0", which works with every Mesos, or add image: /;
     refused('«"0.7.0-rc2"', /no image of Mesos-DNS 0\.7\.0-rc2: only 0\.5\.2 or 0\.6\.0/, remedy);
     refused('{ version: «"0.8.0", image: mesosphere }', /no image of Mesos-DNS 0\.8\.0/, remedy);
     refused('{ version: «"0.5.2", image: go }', /only 0\.6\.0 can be built/, remedy);
@@ -24,15 +37,10 @@ describe("Mesos-DNS config", () => {
   });
 
   it("rejects a key that the chosen Mesos-DNS release would ignore", () => {
-    refused(
-      '{ version: "0.6.0", config: { «refreshSecond: 5 } }',
-      /ignore it/,
-      /did you mean refreshSeconds\?/,
-    );
+    refused('{ version: "0.6.0", config: { «refreshSecond: 5 } }', "unknown-key");
     refused(
       '{ version: "0.5.1", image: { custom: { repository: my/dns, tag: "1" } }, config: { «enumerationOn: true } }',
-      /0\.5\.1 reads no key/,
-      /explain mesos-dns:0\.5\.1$/,
+      "unknown-key",
     );
   });
 
@@ -67,6 +75,9 @@ describe("Mesos-DNS config", () => {
   it("is validated against every Mesos-DNS release on a matrix axis", () => {
     const keys = `${BASE}\nmesosDns: { version: "0.6.0", config: { enumerationOn: true } }`;
     const rest = 'axes: { mesosDns: ["0.6.0", "0.5.1"] }\ntest: { command: ["true"] }';
-    assert.throws(() => matrix(matrixFile(keys, rest)), /Mesos-DNS 0\.5\.1 reads no key "enumerationOn"/);
+    assert.equal(
+      mistakes(() => matrix(matrixFile(keys, rest)))[0],
+      "cluster.mesosDns.config.enumerationOn: unknown-key",
+    );
   });
 });

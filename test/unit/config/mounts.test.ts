@@ -89,8 +89,8 @@ describe("host mount config", () => {
       remedy: /target of its own/,
     });
     assertRefused(cluster, file('[«"a:/a:rw"]'), {
-      message: /a:\/a:rw/,
-      remedy: /\{ source: a, target: \/a, readOnly: false \}/,
+      path: "cluster.masters.mounts[0]",
+      kind: "wrong-type",
     });
   });
 

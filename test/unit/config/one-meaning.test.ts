@@ -3,7 +3,17 @@ import Ajv2020 from "ajv/dist/2020";
 import { parse } from "yaml";
 import { fileJsonSchema } from "../../../core/config/files/json-schema";
 import { parseAny } from "../../../core/config/files/load";
-import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
+import {
+  assertRefused,
+  cluster,
+  clusterFile,
+  matrix,
+  matrixFile,
+  stack,
+  stackFile,
+  expecting,
+  type Reason,
+} from "./problems";
 
 const MESOS = 'mesos: "1.8.1"';
 const MARATHON = `${MESOS}\nmarathon: "1.7.216"`;
@@ -67,7 +77,6 @@ describe("lenient parsing of unambiguous values", () => {
       assert.deepEqual(parseAny(text, "matrix.yaml"), { kind: "Matrix", matrix: matrix(matrixFile(MESOS)) });
       assertRefused(cluster, text.replace(`kind: ${kind}`, `kind: «${kind}`), {
         message: /describes a matrix/,
-        remedy: /run/,
       });
     }
     const text = clusterFile(MESOS).replace("Cluster", "cluster");
@@ -88,10 +97,10 @@ describe("lenient parsing of unambiguous values", () => {
 });
 
 describe("parsing of ambiguous or invalid values", () => {
-  const refused: readonly (readonly [keys: string, message: RegExp, remedy: RegExp])[] = [
-    ['masters: { count: «"three" }', /"three" is text, but count must be a whole number/, /count: 3/],
+  const refused: readonly (readonly [keys: string, message: Reason, remedy?: RegExp])[] = [
+    ['masters: { count: «"three" }', "wrong-type"],
     ['masters: { count: «"7" }', /^7 masters/, /./],
-    ["agents: [{ attributes: { rack: «007 } }]", /007 is a number, which YAML reads as 7/, /rack: "007"/],
+    ["agents: [{ attributes: { rack: «007 } }]", "wrong-type"],
     ["name: «Blue", /"Blue"/, /blue/],
     [
       "apps: [{ id: /a, cmd: x, env: { V: «1.10 } }]",
@@ -101,7 +110,7 @@ describe("parsing of ambiguous or invalid values", () => {
   ];
   for (const [keys, message, remedy] of refused) {
     it(`rejects \`${keys.replace("«", "")}\``, () => {
-      assertRefused(cluster, clusterFile(`${MARATHON}\n${keys}`), { message, remedy });
+      assertRefused(cluster, clusterFile(`${MARATHON}\n${keys}`), expecting(message, remedy));
     });
   }
 });

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { badSuggestions } from "../advice/edits";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { longSentences } from "../sentences";
@@ -13,46 +12,31 @@ const MARK = "«";
 export const KEY = "mesos-matrix:cluster";
 
 export function cluster(text: string, defaultName = "test"): ClusterSpec {
-  return reading(text, (one) => parseCluster(one, "cluster.yaml", { defaultName }));
+  return parseCluster(text, "cluster.yaml", { defaultName });
 }
 
 export function matrix(text: string): MatrixSpec {
-  return reading(text, (one) => parseMatrix(one, "matrix.yaml"));
+  return parseMatrix(text, "matrix.yaml");
 }
 
 export function stack(text: string, decrypted?: unknown): ClusterSpec {
-  return reading(text, (one) =>
-    parseStackConfig(one, "Pulumi.dev.yaml", { key: KEY, decrypted, name: "dev" }),
-  );
+  return parseStackConfig(text, "Pulumi.dev.yaml", { key: KEY, decrypted, name: "dev" });
 }
 
-/** The file behind each error, so that `refusals` can edit it. */
-const files = new WeakMap<object, { text: string; read: (text: string) => unknown }>();
-
-function reading<T>(text: string, read: (text: string) => T): T {
-  try {
-    return read(text);
-  } catch (error) {
-    if (error instanceof ConfigError) files.set(error, { text, read });
-    throw error;
-  }
-}
-
-/**
- * Calls `read`, which must throw a ConfigError, and returns the problems listed in that error. Every value that they suggest
- * must be accepted.
- */
+/** Calls `read`, which must throw a ConfigError, and returns the problems listed in that error. */
 export function refusals(read: () => unknown): readonly Problem[] {
   try {
     read();
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const file = files.get(error);
-    const bad = file && error.problems.flatMap((problem) => badSuggestions(problem, file.text, file.read));
-    assert.ok(!bad?.length, bad?.join("\n\n"));
     return error.problems;
   }
   return assert.fail("expected a ConfigError");
+}
+
+/** Like `refusals`, but returns only each problem's path and kind, as in `cluster.agnets: unknown-key`. */
+export function mistakes(read: () => unknown): string[] {
+  return refusals(read).map(({ path, kind }) => `${path}: ${kind}`);
 }
 
 /** Returns the message of the ConfigError that `read` throws, or an empty string if it succeeds. */
@@ -69,20 +53,40 @@ export function refusalOf(read: () => unknown): string {
 /** A config error that a test expects. Its expected position is marked with `«` in the test's YAML text. */
 export interface Expected {
   readonly path?: string;
-  readonly message: RegExp;
-  readonly remedy: RegExp;
+  /** If left out, the problem must come from a rule. */
+  readonly kind?: Problem["kind"];
+  /** Tells apart the rules of one kind. Only test/unit/config/mistake.test.ts checks the renderer's sentences. */
+  readonly message?: RegExp;
+  readonly remedy?: RegExp;
+}
+
+/** The kind of a mistake, or words that identify the rule which it breaks. */
+export type Reason = Problem["kind"] | RegExp;
+
+/** Builds the expectation for a row of a table. */
+export function expecting(reason: Reason, remedy?: RegExp): Expected {
+  return {
+    ...(typeof reason === "string" ? { kind: reason } : { message: reason }),
+    ...(remedy && { remedy }),
+  };
 }
 
 /** Asserts that `read` reports exactly one error for the text, at the position marked with `«`. */
 export function assertRefused(read: (text: string) => unknown, marked: string, expected: Expected): void {
   const before = marked.slice(0, marked.indexOf(MARK)).split("\n");
-  const problems = refusals(() => reading(marked.replace(MARK, ""), read));
+  const problems = refusals(() => read(marked.replace(MARK, "")));
   assert.equal(problems.length, 1, `expected exactly one problem:\n${new ConfigError(problems).message}`);
   const [problem] = problems;
   assert.ok(problem !== undefined);
-  assert.match(problem.message, expected.message);
-  assert.match(problem.cure, expected.remedy);
-  assert.deepEqual(longSentences(`${problem.message}\n${problem.cure}`), []);
+  const kinds = expected.kind === undefined ? ["invalid", "incompatible"] : [expected.kind];
+  assert.ok(kinds.includes(problem.kind), `${problem.kind}: ${problem.message}`);
+  if (expected.message !== undefined) assert.match(problem.message, expected.message);
+  if (expected.remedy !== undefined) assert.match(problem.cure, expected.remedy);
+  // The remedy for an unknown name may be a list.
+  assert.deepEqual(
+    longSentences(`${problem.message}\n${problem.kind.startsWith("unknown") ? "" : problem.cure}`),
+    [],
+  );
   if (expected.path !== undefined) assert.equal(problem.path, expected.path);
   assert.equal(
     `${problem.place.line}:${problem.place.column}`,

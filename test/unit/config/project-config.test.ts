@@ -46,7 +46,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
   it("belongs only to the stacks in the project's stackConfigDir", () => {
     const text = project(`${KEY}: { value: ${three} }`, "name: shop\nstackConfigDir: stacks");
     assert.equal(load(text, salt, "stacks/Pulumi.dev.yaml").masters.count, 3);
-    assert.equal(refusals(() => load(text))[0]?.message, "it is missing, so this stack has no cluster");
+    assert.equal(refusals(() => load(text))[0]?.kind, "missing");
   });
 
   it("can be checked without a stack's file", () => {
@@ -68,8 +68,8 @@ describe("a cluster in the config of Pulumi.yaml", () => {
   it("does not hide a misspelt key in the stack's file", () => {
     const read = (stack: string): ClusterSpec => load(project(`${KEY}: { value: ${three} }`), stack);
     assertRefused(read, `config:\n  «mesos-matrix:clutser: ${three}\n`, {
-      message: /is not a config key/,
-      remedy: /did you mean mesos-matrix:cluster/,
+      path: "mesos-matrix:clutser",
+      kind: "unknown-key",
     });
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertRefused, cluster, clusterFile, matrix, matrixFile } from "./problems";
+import { assertRefused, cluster, clusterFile, matrix, matrixFile, expecting } from "./problems";
 
 const BASE = 'mesos: { version: "1.7.3", image: simulator }';
 const SIM = 'marathon: { version: "1.7.216", image: simulator }';
@@ -90,14 +90,8 @@ describe("service config", () => {
       "an invalid id in an app copied from Marathon's API",
       `${SIM}\napps: [{ app: { id: «A } }]`,
       /not an id that/,
-      /write \/a:/,
     ],
-    [
-      'a Marathon release candidate spelled "rc" instead of "RC"',
-      'marathon: «"1.4.0-rc8"',
-      /1\.4\.0-rc8/,
-      /write "1\.4\.0-RC8"/,
-    ],
+    ['a Marathon release candidate spelled "rc" instead of "RC"', 'marathon: «"1.4.0-rc8"', /1\.4\.0-rc8/],
     [
       "a Marathon count of zero",
       "marathon: { version: 1.8.222, count: «0 }",
@@ -107,8 +101,7 @@ describe("service config", () => {
     [
       "an image source that is available only for Mesos",
       "marathon: { version: 1.8.222, image: «redjack }",
-      /redjack/,
-      /simulator/,
+      "unknown-value",
     ],
     [
       "a Marathon flag set as an environment variable",
@@ -131,7 +124,6 @@ describe("service config", () => {
       "an invalid app id inside a group",
       `${SIM}\napps: [{ id: /g, apps: [{ id: «A }] }]`,
       /not an id that Marathon/,
-      /write a:/,
     ],
     ["two apps with the same id", `${SIM}\napps: [{ id: /a }, { id: «a }]`, /two entries/, /of its own/],
     [
@@ -143,8 +135,7 @@ describe("service config", () => {
     [
       "a misspelled variable in an app",
       `${SIM}\napps: [{ id: /a, cmd: «"\${MESOS_MATRIX_ZKK}" }]`,
-      /token/,
-      /MATRIX_ZK\}/,
+      "unknown-value",
     ],
     [
       "MESOS_MATRIX_MASTER in an app, since the leader may change",
@@ -152,7 +143,7 @@ describe("service config", () => {
       /may change before/,
       /MESOS_MATRIX_ZK/,
     ],
-    ["an unknown mode", `${SIM}\nloadBalancer: { mode: «event }`, /"event"/, /did you mean events/],
+    ["an unknown mode", `${SIM}\nloadBalancer: { mode: «event }`, "unknown-value"],
     [
       "a command for a built-in load balancer",
       `${SIM}\nloadBalancer: { image: marathon-lb, «command: [sse] }`,
@@ -165,15 +156,10 @@ describe("service config", () => {
       /command: overrides groups/,
       /in the arguments of command/,
     ],
-    [
-      "Marathon without a version",
-      "«marathon: { count: 2 }",
-      /no version is given for Marathon/,
-      /version: "1\.8\.244"/,
-    ],
+    ["Marathon without a version", "«marathon: { count: 2 }", "missing"],
   ] as const) {
     it(`refuses ${title}`, () => {
-      assertRefused(cluster, clusterFile(`${BASE}\n${keys}`), { message, remedy });
+      assertRefused(cluster, clusterFile(`${BASE}\n${keys}`), expecting(message, remedy));
     });
   }
 
@@ -197,6 +183,7 @@ describe("service config", () => {
 
   it("reports an error at the right position if a service is given in short form", () => {
     assertRefused(cluster, clusterFile('mesos: "1.4.3"\nmarathon: «"1.8.222"'), {
+      kind: "incompatible",
       message: /Marathon 1\.8\.222 is too new for masters of Mesos 1\.4\.3/,
       remedy: /marathon-master-too-old/,
     });

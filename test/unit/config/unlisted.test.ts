@@ -10,7 +10,16 @@ import type { PlanInputs } from "../../../core/model/inputs";
 import { clusterNotes, matrixNotes } from "../../../core/change/notes";
 import { versionMismatch } from "../../../core/readiness/reported-version";
 import { image, planInputs, samplePlan } from "../fixtures";
-import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
+import {
+  assertRefused,
+  cluster,
+  clusterFile,
+  matrix,
+  matrixFile,
+  stack,
+  stackFile,
+  expecting,
+} from "./problems";
 
 const own = "{ archive: rc.tar }";
 const ownOfCommit = "{ archive: commit.tar }";
@@ -85,14 +94,14 @@ describe("a cluster of a version that the table lacks", () => {
     "mesos: 1.11.0\nagents: [{ version: «1.12.0-rc1 }]",
   ]) {
     it(`is refused without a source of the user's: ${keys.replace("\n", ", ")}`, () => {
-      const remedy = /the nearest are 1\.11\.0.*write \{ version: "1\.12\.0-rc1", image: \{ custom:/;
+      const remedy = /the nearest are 1\.11\.0.*name its image/;
       assertRefused(cluster, clusterFile(keys), { message: /is not a known Mesos version/, remedy });
     });
   }
 
-  it("is refused if its version is malformed, with the right spelling", () => {
+  it("is refused if its version is malformed", () => {
     const text = clusterFile(`mesos: { version: «1.12-RC1, image: ${own} }`);
-    assertRefused(cluster, text, { message: /was never a release/, remedy: /write "1\.12\.0-rc1"/ });
+    assertRefused(cluster, text, { path: "cluster.mesos.version", message: /not a Mesos version/ });
   });
 
   it("gives tests the nearest earlier libmesos, and says so", () => {
@@ -225,15 +234,16 @@ for (const [name, mesos] of Object.entries({
 
     for (const [flags, message] of [
       ["«quorum: 1", /set by mesos-matrix itself/],
-      ['«"../../x": { file: a }', /is not a flag/],
-      ['«"a=b --c": 1', /is not a flag/],
+      ['«"../../x": { file: a }', "unknown-key"],
+      ['«"a=b --c": 1', "unknown-key"],
       ["credentials: «hunter2", /^the value is not an absolute path/],
     ] as const) {
       it(`still exclude ${flags.replace("«", "")}`, () => {
-        assertRefused(cluster, clusterFile(`mesos: ${mesos}\nmasters: { flags: { ${flags} } }`), {
-          message,
-          remedy: /./,
-        });
+        assertRefused(
+          cluster,
+          clusterFile(`mesos: ${mesos}\nmasters: { flags: { ${flags} } }`),
+          expecting(message),
+        );
       });
     }
   });
@@ -360,21 +370,10 @@ describe("a value on the mesos axis that brings its own source", () => {
         "mesos: { version: 1.11.0, image: apache }\nmasters: { flags: { «offer_timeuot: 5secs } }",
         `axes:\n  agents.*.version: [${candidate}]\ntest: { command: [a] }`,
       ),
-      /offer_timeuot/,
-      /did you mean offer_timeout/,
+      "unknown-key",
     ],
-    [
-      "a misspelt key",
-      axisFile(`«{ version: 1.12.0-rc1, imgae: ${own} }`),
-      /"imgae" is not a key/,
-      /did you mean image/,
-    ],
-    [
-      "a source without image:",
-      axisFile("«{ version: 1.12.0-rc1, archive: a }"),
-      /"archive" is not a key/,
-      /write image: \{ archive/,
-    ],
+    ["a misspelt key", axisFile(`«{ version: 1.12.0-rc1, imgae: ${own} }`), "unknown-key"],
+    ["a source without image:", axisFile("«{ version: 1.12.0-rc1, archive: a }"), "unknown-key"],
     ["no version", axisFile(`«{ image: ${own} }`), /has no version/, /add version/],
     [
       "a commit without a base",
@@ -408,6 +407,6 @@ describe("a value on the mesos axis that brings its own source", () => {
       /cluster\.mesos/,
     ],
   ] as const) {
-    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, { message, remedy }));
+    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, expecting(message, remedy)));
   }
 });

@@ -10,7 +10,7 @@ import { readContents } from "../../../core/system/secrets";
 import { ConfigError } from "../../../core/validation/problem";
 import { earlierCredentials } from "../../../core/security/earlier-credentials";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
-import { assertRefused, cluster, clusterFile } from "./problems";
+import { assertRefused, cluster, clusterFile, expecting } from "./problems";
 import type { StoredContainer } from "../../../core/model/cluster-change";
 
 const mesos = (version: string): string => `mesos: { version: "${version}", image: simulator }`;
@@ -60,7 +60,6 @@ describe("a flag that is set through its MESOS_ variable", () => {
       "a password in place of a file, without repeating it",
       'agents: [{ env: { MESOS_CREDENTIAL: «"ops pw-71" } }]',
       /^the value is not an absolute path in the container, which MESOS_CREDENTIAL requires$/,
-      /^write MESOS_CREDENTIAL: \{ secret: \{ file: PATH \} \}/,
     ],
     [
       "ACLs that lock out the agents",
@@ -82,7 +81,7 @@ describe("a flag that is set through its MESOS_ variable", () => {
     ],
   ] as const)
     it(`is refused for ${title}`, () => {
-      assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\n${keys}`), { message, remedy });
+      assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\n${keys}`), expecting(message, remedy));
     });
 
   it("may still have the forms that only Mesos can check", () => {

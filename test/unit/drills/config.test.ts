@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { clusterDrills } from "../../../core/model/spec/drill-spec";
-import { assertRefused, matrix, matrixFile } from "../config/problems";
+import { assertRefused, matrix, matrixFile, expecting, type Reason } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const three = `${apache}\nmasters: { count: 3 }`;
@@ -50,7 +50,7 @@ describe("drill config in a matrix file", () => {
     assert.equal(matrix(withAxis(apache, axes)).cells.length, 1);
   });
 
-  const refused: readonly (readonly [string, string, RegExp, RegExp])[] = [
+  const refused: readonly (readonly [string, string, Reason, RegExp?])[] = [
     [
       "the leader-dies drill on a cluster with one master",
       withKey(apache, "«drill: leader-dies"),
@@ -88,49 +88,30 @@ describe("drill config in a matrix file", () => {
       /takes at least 300 s, but the test is stopped after 300 s/,
       /test\.timeout/,
     ],
-    [
-      "a misspelt drill name",
-      withKey(three, "drill: «leader-die"),
-      /is not a drill/,
-      /did you mean leader-dies/,
-    ],
-    [
-      "a misspelt drill name on an axis",
-      withAxis(three, "{ drill: [«agent-lots] }"),
-      /is not a drill/,
-      /agent-lost/,
-    ],
+    ["a misspelt drill name", withKey(three, "drill: «leader-die"), "unknown-value"],
+    ["a misspelt drill name on an axis", withAxis(three, "{ drill: [«agent-lots] }"), "unknown-value"],
     [
       'an unknown value for "when"',
       withKey(three, "drill: { name: agent-lost, when: «soon }"),
-      /not a moment/,
-      /task, /,
+      "unknown-value",
     ],
-    [
-      "a time without a unit",
-      withKey(three, "drill: { name: agent-lost, for: «20 }"),
-      /must be a time with its unit/,
-      /20s/,
-    ],
+    ["a time without a unit", withKey(three, "drill: { name: agent-lost, for: «20 }"), "wrong-type"],
     [
       "a waiver for an unknown claim",
       withKey(three, "drill: { name: agent-lost, waive: [tasks, «orphans] }"),
-      /is not the id of a claim/,
-      /leader, subscription, tasks, updates, strays, whole, outcome, repeats, .* offers or coverage/,
+      "unknown-value",
     ],
     [
       "a waiver that is not a list",
       withKey(three, "drill: { name: agent-lost, waive: «strays }"),
-      /a list of claims/,
-      /\[strays\]/,
+      "wrong-type",
     ],
     ["a drill without a name", withKey(three, "«drill: { for: 5s }"), /has no name/, /axis called drill/],
-    ["a list of drills", withKey(three, "drill: «[agent-lost, leader-dies]"), /a list/, /axes:/],
+    ["a list of drills", withKey(three, "drill: «[agent-lost, leader-dies]"), "wrong-type"],
     [
       'an axis named "test.drill" instead of "drill"',
       withAxis(three, "{ «test.drill: [agent-lost] }"),
-      /not an axis/,
-      /write drill/,
+      "unknown-key",
     ],
     [
       "a drill during an upgrade",
@@ -140,5 +121,5 @@ describe("drill config in a matrix file", () => {
     ],
   ];
   for (const [what, text, message, remedy] of refused)
-    it(`refuses ${what}`, () => assertRefused(matrix, text, { message, remedy }));
+    it(`refuses ${what}`, () => assertRefused(matrix, text, expecting(message, remedy)));
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertRefused, matrix, matrixFile } from "../config/problems";
+import { assertRefused, matrix, matrixFile, expecting, type Reason } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const withContainers = `${apache}\ncontainers: { db: { image: db }, app: { image: app } }`;
@@ -21,11 +21,11 @@ describe("a drill at a message, in a matrix file", () => {
     ]);
   });
 
-  const refusals: readonly (readonly [title: string, text: string, message: RegExp, remedy: RegExp])[] = [
-    ["an unknown call", file(dies("{ call: «ACEPT }")), /not a call/, /did you mean ACCEPT\?/],
-    ["an unknown event", file(dies("{ event: «OFFER }")), /not an event/, /did you mean OFFERS\?/],
-    ["an event under call", file(dies("{ call: «UPDATE }")), /not a call/, /write event: UPDATE/],
-    ["an unknown state", file(dies("{ event: UPDATE, state: «RUNNING }")), /not the state/, /TASK_RUNNING/],
+  const refusals: readonly (readonly [title: string, text: string, message: Reason, remedy?: RegExp])[] = [
+    ["an unknown call", file(dies("{ call: «ACEPT }")), "unknown-value"],
+    ["an unknown event", file(dies("{ event: «OFFER }")), "unknown-value"],
+    ["an event under call", file(dies("{ call: «UPDATE }")), "unknown-value"],
+    ["an unknown state", file(dies("{ event: UPDATE, state: «RUNNING }")), "unknown-value"],
     [
       "a state for another message",
       file(dies("«{ call: KILL, state: TASK_LOST }")),
@@ -68,5 +68,5 @@ describe("a drill at a message, in a matrix file", () => {
     ],
   ];
   for (const [title, text, message, remedy] of refusals)
-    it(`refuses ${title}`, () => assertRefused(matrix, text, { message, remedy }));
+    it(`refuses ${title}`, () => assertRefused(matrix, text, expecting(message, remedy)));
 });

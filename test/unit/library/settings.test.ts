@@ -12,6 +12,7 @@ import type { ignoredShape } from "../../../core/config/containers/container-set
 import { nameRule } from "../../../core/validation/name";
 import type { OwnMesosImageInput } from "../../../core/config/images/image-schema";
 import { useStateFolder } from "../../helpers/scratch";
+import { type ConfigError } from "../../../core/validation/problem";
 
 type ClusterConfig = z.input<typeof clusterSchema>;
 type SameKeys<A, B> = [Exclude<A, B> | Exclude<B, A>] extends [never] ? true : never;
@@ -76,21 +77,17 @@ describe("Cluster settings parsing", () => {
     });
   });
 
-  const hints: readonly (readonly [settings: object, hint: string])[] = [
-    [{ readyTimeout: 60_000 }, 'write "60s" if you meant milliseconds'],
-    [{ loadBalancer: true, marathon: "1.8.222" }, "must be an object"],
-    [{ target: { kind: "gcp" } }, 'region: "europe-west1"'],
-    [{ target: { kind: "ssh" } }, 'hosts: ["192.0.2.10"] }, or hostsFrom and the name'],
-    [{ registry: { address: "a.example", username: "ann" } }, 'add password: { secret: { env: "NAME" } }'],
-    [{ containers: { db: {} } }, 'add image: "NAME", or build: "FOLDER"'],
-    [{ masters: { env: { A: [] } } }, 'must be a string, or { secret: { env: "NAME" } }'],
-  ];
-  for (const [wrong, hint] of hints)
-    it(`writes its hint in JavaScript: ${hint}`, async () => {
-      const settings = { mesos: "1.11.0", ...wrong };
-      const hasHint = (error: Error): boolean => error.message.includes(hint);
-      assert.throws(() => checkPlainSettings({ kind: "Cluster", name: "ci" }, settings), hasHint);
-      await assert.rejects(spec(settings), hasHint);
+  for (const [wrong, mistake] of [
+    [{ readyTimeout: 60_000 }, "readyTimeout: wrong-type"],
+    [{ target: { kind: "gcp" } }, "target: invalid"],
+    [{ masters: { env: { A: [] } } }, "masters.env.A: wrong-type"],
+  ] as const)
+    it(`finds a mistake before and after it resolves the inputs: ${mistake}`, async () => {
+      const settings = { mesos: "1.11.0", ...(wrong as object) };
+      const isMistake = ({ problems }: ConfigError): boolean =>
+        problems.map(({ path, kind }) => `${path}: ${kind}`).join() === mistake;
+      assert.throws(() => checkPlainSettings({ kind: "Cluster", name: "ci" }, settings), isMistake);
+      await assert.rejects(spec(settings), isMistake);
     });
 
   it("reads app definitions from files", async () => {

@@ -28,39 +28,10 @@ describe("Mesos flag value validation", () => {
     });
   }
 
-  it('suggests the correct Mesos syntax for a value such as "2s"', () => {
-    const suggestion = (type: string, text: string): unknown => flagValueFault(type, text)?.meant;
-    const durations = {
-      "2": "2secs",
-      "2s": "2secs",
-      "2 sec": "2secs",
-      "3Minutes": "3mins",
-      "1h": "1hrs",
-      "5 d": "5days",
-    };
-    for (const [text, right] of Object.entries(durations))
-      assert.equal(suggestion("duration", text), right, text);
-    const sizes = { "2gb": "2GB", "2G": "2GB", "2GiB": "2GB", "1.5 GB": "1536MB", "512b": "512B" };
-    for (const [text, right] of Object.entries(sizes)) assert.equal(suggestion("bytes", text), right, text);
-    const booleans = { yes: "true", Off: "false", TRUE: "true", N: "false" };
-    for (const [text, right] of Object.entries(booleans)) assert.equal(suggestion("bool", text), right, text);
-    for (const [type, text] of [
-      ["duration", "2 constructor"],
-      ["duration", "soon"],
-      // A size without a unit is ambiguous, so no correction is suggested.
-      ["bytes", "2048"],
-      ["bytes", "1.3KB"],
-      ["bool", "maybe"],
-    ] as const) {
-      assert.equal(suggestion(type, text), undefined, text);
-    }
-  });
-
   it("suggests only values that are themselves valid", () => {
     for (const type of ["duration", "bytes", "bool", "int", "double", "json", "path", "int-list"]) {
       for (const text of ["", "2", "2 sec", "2gb", "yes", "1.0", "x"]) {
         const fault = flagValueFault(type, text);
-        if (fault?.meant !== undefined) assert.equal(flagValueFault(type, fault.meant), undefined);
         // The examples are YAML, so strip their quotes.
         const example = fault?.example.replace(/^(['"])(.*)\1$/, "$2");
         if (example !== undefined) assert.equal(flagValueFault(type, example), undefined, example);

@@ -12,7 +12,7 @@ import { marathonExit, marathonExits } from "../../../core/mesos/services/marath
 import flagFile from "../../../core/mesos/data/marathon-flags.json";
 import { planCluster } from "../../../core/plan/cluster";
 import { readMarathonFlags } from "../../../packages/simulator/src/marathon/flags";
-import { assertRefused, cluster, clusterFile } from "../config/problems";
+import { assertRefused, cluster, clusterFile, expecting } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 import { assertSource } from "./sources";
 
@@ -95,13 +95,7 @@ const withFlags = (version: string, flags: string): string =>
 
 describe("Marathon flag parsing in a config file", () => {
   for (const [title, version, flags, message, remedy] of [
-    [
-      "that no Marathon release has",
-      "1.7.216",
-      "«zk_sesion_timeout: 1",
-      /is not a flag of Marathon 1\.7\.216/,
-      /did you mean zk_session_timeout/,
-    ],
+    ["that no Marathon release has", "1.7.216", "«zk_sesion_timeout: 1", "unknown-key"],
     [
       "that was added later",
       "0.8.2",
@@ -149,7 +143,7 @@ describe("Marathon flag parsing in a config file", () => {
     ],
   ] as const) {
     it(`rejects a flag ${title}`, () => {
-      assertRefused(cluster, withFlags(version, flags), { message, remedy });
+      assertRefused(cluster, withFlags(version, flags), expecting(message, remedy));
     });
   }
 

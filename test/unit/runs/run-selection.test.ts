@@ -67,7 +67,7 @@ describe("the --only option", () => {
       refusal({ only: ["mesoz=1.7.1"] }),
       /"mesoz" is not an axis of this matrix\n {2}did you mean mesos\?/,
     );
-    assert.match(refusal({ only: ["1.7.1"] }), /"1\.7\.1" names no axis\n {2}write mesos=1\.7\.1;/);
+    assert.match(refusal({ only: ["1.7.1"] }), /"1\.7\.1" names no axis/);
     assert.match(refusal({ only: [" "] }), /--only: it is empty/);
   });
 });

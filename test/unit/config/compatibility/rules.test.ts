@@ -264,7 +264,7 @@ const scenes: Readonly<
   "image-of-branch": {
     speaks: images("1.8.0", { kind: "mesos" }),
     at: "masters.image",
-    remedy: /version: "1\.8\.2", image: \{ custom: \{ repository: mesos\/mesos-centos, tag: "1\.8\.x"/,
+    remedy: /version: "1\.8\.2", image: "mesos\/mesos-centos:1\.8\.x"/,
     silent: [images("master", { kind: "mesos" }), images("1.7.1", mesosphere)],
   },
   "image-tag-misspelt": {
@@ -650,13 +650,9 @@ describe("the compatibility rule set", () => {
     }
   });
 
-  it("rejects an unknown rule id and suggests the closest one", () => {
-    assert.match(
-      ruleIdRule("agents-newer-than-masters")?.remedy ?? "",
-      /did you mean agent-newer-than-master\?/,
-    );
+  it("rejects an unknown rule id", () => {
+    assert.equal(ruleIdRule("agents-newer-than-masters")?.kind, "unknown-value");
     assert.equal(ruleIdRule("marathon-master-too-old"), undefined);
-    assert.match(ruleIdRule("x")?.remedy ?? "", /the id that a refusal names/);
   });
 
   it("suggests a fix that depends on why a MESOS_* variable matches no flag", () => {
