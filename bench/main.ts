@@ -26,7 +26,8 @@ const parts = {
   lend: measureLend,
   build: measureFirstBuild,
   scale: measureScale,
-  machines: measureMachines,
+  machines: inLab("machines-bench.js"),
+  project: inLab("project-bench.js"),
 };
 type Part = keyof typeof parts;
 const allParts = Object.keys(parts) as Part[];
@@ -63,11 +64,13 @@ async function main(rounds: number, options: Options): Promise<void> {
   await node("dist/test/lab/current-bench.js", `${rounds}`, ...flags);
 }
 
-/** Its hosts come from test/lab, and it prints its own table. */
-async function measureMachines({ rounds }: Bench): Promise<void> {
-  await node("packages/toolchain/setup.js", "--only", "lab-base");
-  await node("packages/toolchain/compile.js");
-  await node("dist/test/lab/machines-bench.js", `${rounds}`);
+/** A part whose hosts come from test/lab, and which prints its own table. */
+function inLab(script: string): (bench: Bench) => Promise<void> {
+  return async ({ rounds }) => {
+    await node("packages/toolchain/setup.js", "--only", "lab-base");
+    await node("packages/toolchain/compile.js");
+    await node(`dist/test/lab/${script}`, `${rounds}`);
+  };
 }
 
 async function node(script: string, ...args: string[]): Promise<void> {
