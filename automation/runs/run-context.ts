@@ -21,6 +21,7 @@ import { runProgram } from "../../core/system/program";
 import { hasDockerTasks } from "../../core/model/spec/nodes";
 import { machinesOf } from "../../core/config/targets/run-on";
 import { CloudPools } from "./machines/cloud-pools";
+import { RunSources } from "./prepare/run-sources";
 
 /** The context that every phase of a run gets. */
 export interface Run {
@@ -40,8 +41,7 @@ export interface Run {
   readonly records: RunRecord[];
   /** The unfiltered facts of each baseline's last attempt, by the cell's name. */
   readonly baselineFacts: Map<string, BaselineFacts | undefined>;
-  /** Lists the tags that `test.build` has set on this machine. Defined if Docker tasks run on other machines. */
-  readonly builtImages?: (() => Promise<string[]>) | undefined;
+  readonly sources: RunSources;
   /** Takes over the values that each cell learns to hide. */
   readonly filter: SecretFilter;
   /** The key for the marks of hidden values. It must never be written. */
@@ -88,6 +88,7 @@ export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise
   }
   const key = newRedactionKey();
   const workers = new WorkerPool();
+  const sources = new RunSources(options.signal, builtImages);
   const frameworkSeen = new AbortController();
   // Every running cell listens.
   setMaxListeners(0, frameworkSeen.signal);
@@ -97,12 +98,13 @@ export async function openRun(matrix: MatrixSpec, given: RunnerOptions): Promise
     runOn,
     cloud: options.cloudPools ?? new CloudPools(),
     baselineFacts: new Map(),
-    builtImages,
+    sources,
     filter: keyedFilter(key, matrix.test.show),
     emit: options.onEvent,
     note: (text) => options.onEvent({ kind: "note", text }),
     [Symbol.asyncDispose]: async () => {
       lock?.release();
+      await sources[Symbol.asyncDispose]();
       await workers.close();
     },
   };

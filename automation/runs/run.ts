@@ -166,9 +166,11 @@ function chooseNext(
  */
 async function tidyUp(run: PreparedRun): Promise<void> {
   await (run.remote ?? run.hosts)?.stopJoining();
-  const closing = preparedEngines(run).map(async ({ shared, images, warm }) => {
+  const closing = preparedEngines(run).map(async (engine) => {
+    const { shared, images, warm } = engine;
     run.record.leave(await shared.close());
-    await images.close();
+    const left = await images.close();
+    if (left !== undefined && (run.remote?.lasting.some((one) => one === engine) ?? true)) run.note(left);
     warm?.close();
   });
   await allWhenSettled(closing);

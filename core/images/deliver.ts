@@ -4,12 +4,14 @@ import { docker } from "../engine/docker";
 import type { SshHostPlan } from "../model/plan";
 import { type HostEngine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
+import { localBase } from "./debian-base";
 import { findImage, sentName } from "./engine-images";
 import { enginePlatform, samePlatform } from "./platform";
 import type { Registry } from "./registry/login";
 import { findPinned } from "./on-hosts";
 import { isConverted } from "./registry/schema-1/converted-name";
 import { pull } from "./registry/pull";
+import { isOwnName } from "./tags";
 import { type ImageHost, upload, type UploadOptions } from "./upload/upload";
 
 /** The image fields that are needed to deliver an image to a host. */
@@ -80,10 +82,10 @@ export async function deliver(
     );
   }
   onProgress(`sending ${reference}`);
-  // A name would move the host's tag, on which others may rely. Ours have a hash of the image's inputs.
+  // A name would move the host's tag, on which others may rely.
   const isNamed =
     delivery.withoutName !== true &&
-    reference.startsWith(buildPrefix) &&
+    (isOwnName(reference) || reference === localBase) &&
     (await findImage(reference, delivery.from))?.id === id;
   const name = isNamed ? reference : id;
   const sent = await idOnHost(await upload({ id, name, engine: delivery.from }, host, delivery));

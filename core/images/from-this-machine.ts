@@ -5,15 +5,44 @@ import { docker, NoEngineError, type WorkOptions } from "../engine/docker";
 import { forwardedAddress, onThisMachine, perEngine, selectedMachine } from "../system/machine-selection";
 import { type BuiltImage, type EngineImage, findImage } from "./engine-images";
 import { enginePlatform, processorOf, samePlatform } from "./platform";
-import { findFor } from "./registry/for-platform";
+import { copyName, findFor } from "./registry/for-platform";
 import { pull, type PullOptions } from "./registry/pull";
+import { listedName } from "./tags";
 
 type Options = PullOptions & { readonly refresh?: boolean | undefined };
 
+/** This machine's images as a run first saw them, by their names or sources. All of its machines get these. */
+export type FirstSeen = Map<string, BuiltImage | undefined>;
+
 const state = perEngine(() => ({
   shared: new Map<string, Promise<EngineImage | undefined>>(),
+  firstSeen: new Map() as FirstSeen,
   hasLocalEngine: true,
 }));
+
+/** Adds the selected machine to those of a run. */
+export function startSharing(firstSeen: FirstSeen): void {
+  Object.assign(state(), { firstSeen, shared: new Map() });
+}
+
+/** Gets an image from this machine's engine, unless the run has done that for another machine. */
+export async function asFirstSeen(
+  key: string,
+  find: () => Promise<BuiltImage | undefined>,
+): Promise<BuiltImage | undefined> {
+  const { firstSeen } = state();
+  if (selectedMachine() === undefined) return onLocalEngine(find);
+  return firstSeen.has(key) ? firstSeen.get(key) : firstSeen.getOrInsert(key, await onLocalEngine(find));
+}
+
+/** Returns the image that a name means in this run. */
+export function localImage(reference: string, refreshing?: PullOptions): Promise<BuiltImage | undefined> {
+  return asFirstSeen(`${listedName(reference)}${refreshing ? " refreshed" : ""}`, async () => {
+    if (refreshing && ((await findImage(reference))?.digests.length ?? 0) > 0)
+      await pull(reference, refreshing.registry, { ...refreshing, platform: undefined });
+    return findFor(reference, undefined);
+  });
+}
 
 /**
  * Delivers the first of these images that this machine has to the selected machine, and returns its copy there. Returns
@@ -86,11 +115,11 @@ export async function onLocalEngine<T>(work: () => Promise<T>): Promise<T | unde
 async function share(reference: string, options: Options): Promise<EngineImage | undefined> {
   const native = await enginePlatform();
   const { platform = native } = options;
-  const own = await onLocalEngine(async () => {
-    if (options.refresh === true && ((await findImage(reference))?.digests.length ?? 0) > 0)
-      await pull(reference, options.registry, { ...options, platform: undefined });
-    return (await findFor(reference, platform)) ?? findImage(reference);
-  });
+  const named = await localImage(reference, options.refresh === true ? options : undefined);
+  const own =
+    named !== undefined && samePlatform(named.platform, platform)
+      ? named
+      : ((await onLocalEngine(() => findImage(copyName(reference, platform)))) ?? named);
   if (own === undefined) return undefined;
   if (samePlatform(own.platform, platform) && samePlatform(platform, native))
     return sendImage({ id: own.id, reference }, options);

@@ -8,7 +8,12 @@ import { buildPrefix } from "./build/docker-build";
 export async function userTags(): Promise<string[]> {
   const listed = await docker(["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"], { timeout: 120 });
   const tags = listed.split("\n").filter((tag) => tag !== "" && !tag.includes("<none>"));
-  return [...new Set(tags.map(listedName))].filter((tag) => !tag.startsWith(buildPrefix));
+  return [...new Set(tags.map(listedName))].filter((tag) => !isOwnName(tag));
+}
+
+/** Whether we named an image after its inputs, so that the name means the same on every machine. */
+export function isOwnName(name: string): boolean {
+  return name.startsWith(buildPrefix) && /[:-][0-9a-f]{12}$/.test(name);
 }
 
 /** Returns a text for each tag that changes when it is set again, even to the same image. It is empty for a missing tag. */

@@ -2,7 +2,7 @@
 // images that tasks are likely to name, have the agents' Docker proxies run them by id, and check afterwards what ran.
 import { inBatches } from "../base/collections";
 import { PreconditionError } from "../base/errors";
-import { docker } from "../engine/docker";
+import { docker, timedLines } from "../engine/docker";
 import { createVolume } from "./copies/volumes";
 import { inspectContainers, listVolumes } from "../engine/docker-queries";
 import { taskContainers } from "../engine/task-containers";
@@ -10,7 +10,7 @@ import { copyRole, LABEL, type Labels } from "../model/labels";
 import type { ClusterSpec, TestSpec } from "../model/spec/spec";
 import { selectedMachine } from "../system/machine-selection";
 import { type EngineImage, findImage, sentName } from "./engine-images";
-import { onLocalEngine, sharedImage } from "./from-this-machine";
+import { localImage, onLocalEngine, sharedImage } from "./from-this-machine";
 import type { PullOptions } from "./registry/pull";
 import { listedName, spellingsOf, tagStamps, userTags } from "./tags";
 import { testImageOf } from "../config/images/image-source";
@@ -26,7 +26,7 @@ export interface TaskImage extends Pick<EngineImage, "content" | "digests"> {
 export interface OtherImage {
   readonly name: string;
   /** `retagged`: they ran this machine's image, but the name was given to another one on their machine during the test. */
-  readonly why: "other" | "retagged";
+  readonly why: "other" | "missing" | "retagged";
 }
 
 /** An entry of the table that `images/docker-tasks/docker-proxy/task-images.ts` reads. */
@@ -37,6 +37,7 @@ interface PinnedImage {
   readonly stamp: string;
 }
 
+const logLines = 10_000;
 const tableLabel = "mesos-matrix.task-images";
 /** The proxy puts the name that a task asked for into this label. */
 const requestedLabel = "mesos-matrix.task-image";
@@ -100,7 +101,7 @@ export async function prepareTaskImages(
     sent.set(tag, image?.id);
   }
   const describe = async (tag: string): Promise<TaskImage[]> => {
-    const own = await onLocalEngine(() => findImage(tag));
+    const own = await localImage(tag);
     if (own === undefined) return [];
     return [
       { tag, content: own.content, digests: own.digests, idThere: sent.get(tag) ?? (await idThere(own)) },
@@ -128,12 +129,18 @@ export async function pinTaskImages(
     await createVolume(volume, { ...labels, [LABEL.role]: copyRole, [tableLabel]: JSON.stringify(table) });
 }
 
-/** Checks the images of a cluster's Docker tasks on one engine. Mesos keeps a finished task's container for hours. */
+/**
+ * Checks the images of a cluster's Docker tasks on one engine. Mesos keeps a finished task's container for hours.
+ * @param agents the containers whose logs may name images that the engine lacked. Such a task never got a container.
+ */
 export async function otherImages(
   cluster: string,
   images: readonly TaskImage[],
+  agents: readonly string[],
   engine: string | undefined,
 ): Promise<OtherImage[]> {
+  const logs = await Promise.all(agents.map((agent) => timedLines(agent, logLines, engine).catch(() => [])));
+  const unpulled = new Set(unpulledImages(logs.flat()));
   const tasks = await inBatches(await taskContainers(cluster, engine), (some) =>
     inspectContainers(some, { engine }),
   );
@@ -146,6 +153,7 @@ export async function otherImages(
   for (const own of images) {
     const { tag: name } = own;
     const ids = [...new Set(byName.get(name)?.map(({ Image }) => Image))];
+    if (ids.length === 0 && unpulled.has(name)) found.push({ name, why: "missing" });
     if (ids.length === 0) continue;
     const ran = await Promise.all(ids.map((id) => findImage(id, engine)));
     const before = table.find(({ names }) => names[0] === name)?.stamp;
@@ -157,6 +165,13 @@ export async function otherImages(
     else if (isRetagged) found.push({ name, why: "retagged" });
   }
   return found;
+}
+
+/** Lists the images that an agent has failed to pull. Old releases omit the word "run". */
+export function unpulledImages(log: readonly string[]): string[] {
+  return log
+    .flatMap((line) => /Failed to (?:run )?'[^']* pull ([^\s']+)'/.exec(line)?.[1] ?? [])
+    .map(listedName);
 }
 
 /** The variants of a published image for two processors share a digest. */

@@ -1,13 +1,13 @@
 // Many projects have a cluster.yaml. So a name that we derive from a file leads only to a cluster of that file's project.
-import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { orUndefined, PreconditionError } from "../base/errors";
+import { PreconditionError } from "../base/errors";
 import { printable } from "../base/text";
 import { nearestName } from "../validation/name";
 import { stemOf } from "../config/cluster/cluster-file";
 import type { ClusterSpec } from "../model/spec/spec";
 import { readRecord } from "../records/cluster-record";
 import { runProgram } from "../system/program";
+import { realPath } from "../system/try-read";
 
 /**
  * Names a file so that it is the same in every checkout: `acme/shop:deploy/cluster.yaml` in a clone of that repository, and
@@ -55,7 +55,7 @@ export async function requireOwnProject(
 }
 
 function folderOf(file: string): string {
-  return path.dirname(orUndefined(() => realpathSync(file)) ?? file);
+  return path.dirname(realPath(file));
 }
 
 function withoutFileName(origin: string): string {

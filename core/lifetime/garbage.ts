@@ -29,7 +29,7 @@ export function judgeGarbage(
   now: Date,
   life: (process: string) => Liveness = livenessOf,
 ): Decision {
-  const { name, expires, owner, kept, extended, run, stack, warm, otherEngine } = cluster;
+  const { name, run, stack, warm, otherEngine } = cluster;
   const worker = cluster.worker ?? warm?.claim;
   if (worker !== undefined) return { remove: false, why: holderReason(worker, life) };
   if (otherEngine !== undefined && cluster.machine === undefined)
@@ -50,6 +50,28 @@ export function judgeGarbage(
       remove: false,
       why: "its name is not one that mesos-matrix gives, so it belongs to someone else",
     };
+  const byOwner = judgeOwned(cluster, now, life);
+  if (byOwner !== undefined) return byOwner;
+  const gone = cluster.target === "local" && !cluster.here && !cluster.pool;
+  return {
+    remove: false,
+    why: gone
+      ? `its containers are gone; \`${advise("down", { name, kind: "lasting" })}\` removes its record`
+      : "it has no expiry date",
+  };
+}
+
+/** Judges a cluster or a run's volume by its owner and its expiry. Returns undefined if they decide nothing. */
+export function judgeOwned(
+  {
+    owner,
+    expires,
+    kept = false,
+    extended = false,
+  }: Partial<Pick<KnownCluster, "owner" | "expires" | "kept" | "extended">>,
+  now: Date,
+  life: (process: string) => Liveness = livenessOf,
+): Decision | undefined {
   const lives = owner === undefined ? undefined : life(owner);
   if (lives === "lives" && !kept)
     return { remove: false, why: `its runner, process ${pidOf(owner ?? "")}, is alive` };
@@ -61,14 +83,7 @@ export function judgeGarbage(
   if (lives === "dead" && !extended)
     return { remove: true, why: `its runner, process ${pidOf(owner ?? "")}, is dead` };
   if (lives === "elsewhere") return { remove: false, why: "its runner is, or was, on another machine" };
-  if (expires !== undefined) return { remove: false, why: `it lives until ${expires}` };
-  const gone = cluster.target === "local" && !cluster.here && !cluster.pool;
-  return {
-    remove: false,
-    why: gone
-      ? `its containers are gone; \`${advise("down", { name, kind: "lasting" })}\` removes its record`
-      : "it has no expiry date",
-  };
+  return expires === undefined ? undefined : { remove: false, why: `it lives until ${expires}` };
 }
 
 /** The facts from a cluster's stack and engines. */

@@ -4,6 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import type { SshLogin } from "../model/spec/spec";
 import { shellQuoted } from "../base/shell";
+import { type ProcessGuard, startGuard } from "../system/guard";
 import { addForward, control, forwardsIn, forwardThrough, type LoginSockets } from "./control";
 import { type FailureKind, sshFailure } from "./failure";
 import { HostError } from "./host-error";
@@ -61,6 +62,7 @@ export class SshLink {
   /** The arguments of the forwards that were added to the user's own connection, which outlives this one. */
   readonly #borrowed: string[] = [];
   #users = 1;
+  readonly #guard: ProcessGuard;
 
   private constructor(
     readonly host: Reachable,
@@ -68,7 +70,11 @@ export class SshLink {
     private readonly session: ShellSession,
     /** The control socket of the user's own connection, if that is used instead of a new one. */
     private readonly shared: string | undefined,
-  ) {}
+  ) {
+    // ssh outlives its input as long as a forward is open, such as that of an orphaned `docker events`.
+    const script = 'ssh -F /dev/null -S "$0/c" -O exit host; rm -rf "$0"';
+    this.#guard = startGuard(["sh", "-c", script, folder]);
+  }
 
   /**
    * @param given keys to use in place of the login's own
@@ -226,6 +232,7 @@ export class SshLink {
     }
     await this.session.close();
     await rm(this.folder, { recursive: true, force: true });
+    this.#guard.dismiss();
   }
 
   async #forward(...args: readonly string[]): Promise<void> {

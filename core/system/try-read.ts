@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   readSync,
+  realpathSync,
   type Stats,
 } from "node:fs";
 import * as path from "node:path";
@@ -44,6 +45,11 @@ export function tryReadFolder(folder: string): Dirent[] {
 /** Inspects a path without following a final link. Returns undefined if it is missing or inaccessible. */
 export function tryLstat(file: string): Stats | undefined {
   return orUndefined(() => lstatSync(file));
+}
+
+/** Resolves a path's links. Returns a missing or inaccessible path unchanged. */
+export function realPath(file: string): string {
+  return orUndefined(() => realpathSync(file)) ?? file;
 }
 
 /** Lists a folder in alphabetical order. Unlike `tryReadFolder`, it throws if the folder exists but cannot be read. */

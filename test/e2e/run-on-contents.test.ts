@@ -89,6 +89,20 @@ needsLab.describe("the files and images of a cell on another machine", function 
     );
   });
 
+  it("count as read if the cluster did that before the test began @soak", async () => {
+    project.file("conf/env", '{"PATH":"/usr/bin:/bin"}');
+    const agent = {
+      mounts: [{ source: "conf", target: "/conf" }],
+      flags: { executor_environment_variables: "file:///conf/env" },
+    };
+    const command = ["sh", "-c", "echo >>conf/env"];
+    assertUnverified(
+      await run({ cluster: { agents: [agent] }, command, test: { framework: false } }),
+      /conf\/env changed on this machine/,
+    );
+    assert.deepEqual(await leftovers(), []);
+  });
+
   it("follow an edit on a warm cluster, which keeps the only copy @soak", async () => {
     project.file("conf/a", "");
     project.file("large", Buffer.alloc(5e6));
@@ -110,27 +124,35 @@ needsLab.describe("the files and images of a cell on another machine", function 
     assert.deepEqual(await leftovers(), []);
   });
 
-  it("are removed if the run is interrupted while a cell gets its copy @soak", async () => {
-    for (let i = 0; i < 5000; i++) project.file(`many/${i}`, "");
-    const args = argsFor({ command: ["true"], test: { image: localBase, framework: false } });
-    const running = start(["bin/mesos-matrix", ...args], { cwd: project.path, seconds: 500 });
-    await running.sees(/create on lab1$/m);
-    await until("the cell's copy", async () => (await leftovers()).find((name) => name.includes("-copy-")));
-    running.child.kill("SIGINT");
-    const { code, stderr } = await running.ended;
-    assert.deepEqual([code, await leftovers()], [130, []], stderr);
-  });
+  for (const [moment, line, volume] of [
+    ["sends them", /^lab1: sending \d+ MB of /m, "-sent-"],
+    ["gives a cell its copy", /create on lab1$/m, "-copy-"],
+  ] as const)
+    it(`are removed if the run is interrupted while it ${moment} @soak`, async () => {
+      for (let i = 0; i < 10_000; i++) project.file(`many/${i}`, "");
+      const args = argsFor({ command: ["true"], test: { image: localBase, framework: false } });
+      const running = start(["bin/mesos-matrix", ...args], { cwd: project.path, seconds: 500 });
+      await running.sees(line);
+      await until("the volume", async () => (await leftovers()).find((name) => name.includes(volume)));
+      running.child.kill("SIGINT");
+      const { code, stderr } = await running.ended;
+      assert.deepEqual([code, await leftovers()], [130, []], stderr);
+    });
 
   it("are removed or named by the next run after a kill, and removed by gc @soak", async () => {
     const change = {
       command: ["sh", "-c", "[ -e next ] || sleep 170"],
       test: { image: localBase, framework: false },
     };
+    const logins = (): Promise<string> =>
+      lab.host(1).must("sh", "-c", "grep -als '^sshd.*: dev' /proc/[0-9]*/cmdline; true");
     const kill = async (): Promise<void> => {
       const running = start(["bin/mesos-matrix", ...argsFor(change)], { cwd: project.path, seconds: 500 });
       await running.sees(/test on lab1$/m);
+      assert.notEqual(await logins(), "");
       running.child.kill("SIGKILL");
       await running.ended;
+      await until("the end of its login", async () => (await logins()) === "" || undefined);
     };
     const sent = async (): Promise<string[]> => (await leftovers()).filter((name) => name.includes("-sent-"));
     await kill();
@@ -163,9 +185,11 @@ needsLab.describe("the files and images of a cell on another machine", function 
       built.add((await docker(args, { timeout: 200, env: { DOCKER_BUILDKIT: "0" } })).trim());
     };
     let theirs: string;
+    const dockerTask = [process.execPath, path.join(__dirname, "../fixtures/programs/docker-task.js")];
 
     beforeEach(async () => {
-      image = `${uniqueName("run-on")}:dev`;
+      // Our own images have this prefix too.
+      image = `mesos-matrix/${uniqueName("run-on")}:dev`;
       project.file("image", image);
       project.file("task/Dockerfile", `FROM ${localBase}\nLABEL test=${image}\nCOPY job.sh /\n`);
       const recipe = `FROM ${localBase}\nRUN echo 'echo theirs' >/job.sh`;
@@ -184,16 +208,55 @@ needsLab.describe("the files and images of a cell on another machine", function 
       await preload(lab, [await dockerProxyImage(quietOptions)]);
       const change = {
         cluster: { agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:512" }] },
-        command: [process.execPath, path.join(__dirname, "../fixtures/programs/docker-task.js")],
+        command: dockerTask,
       };
       await build("exit 1");
-      assertUnverified(await run(change), /Docker tasks ran another image than this machine's run-on/);
+      assertUnverified(await run(change), /Docker tasks ran another image than this machine's \S+run-on/);
 
       project.file("task/job.sh", "exit 2");
       const test = { build: ["sh", "-c", 'DOCKER_BUILDKIT=0 docker build -q -t "$(cat image)" task'] };
       const { verdict, unverified, failedTasks } = await run({ ...change, test });
       assert.deepEqual([verdict, unverified], ["failed", undefined]);
       assert.match(JSON.stringify(failedTasks), /status 2/);
+    });
+
+    it("are not passed off as this machine's if an agent has its own docker_socket @soak", async () => {
+      await build("exit 0");
+      const agent = {
+        containerizers: "docker,mesos",
+        resources: "cpus:1;mem:512",
+        flags: { docker_socket: "/run/docker.sock" },
+      };
+      const change = { cluster: { agents: [agent] }, command: dockerTask, test: { env: { IMAGE: image } } };
+      assertUnverified(await run(change), /ran another image than this machine's .*\n.*push or pull it/);
+
+      await lab.host(1).must("sh", "-c", 'docker tag "$0" aside && docker rmi "$0"', image);
+      try {
+        assertUnverified(await run(change), /could not get this machine's .*\n.*push or pull it/);
+      } finally {
+        await lab.host(1).must("docker", "tag", "aside", image);
+      }
+    });
+
+    it("are those of the run's start on a machine that comes back, and nothing is said to stay @soak", async () => {
+      await build("cat word");
+      project.file("word", "first");
+      // The machine's own /dev/shm is empty again after its reboot.
+      await lab.host(1).must("touch", "/dev/shm/wait");
+      const args = argsFor({
+        command: ["sh", "-c", "[ ! -e /shm/wait ] || sleep 170; sh /job.sh"],
+        test: { image, mounts: [{ source: "/dev/shm", target: "/shm" }], framework: false },
+      });
+      const running = start(["bin/mesos-matrix", ...args], { cwd: project.path, seconds: 550 });
+      await running.sees(/test on lab1$/m);
+      project.file("word", "second");
+      await build("echo rebuilt");
+      await lab.host(1).reboot();
+      const { stdout, stderr } = await running.ended;
+      assert.match(stderr, /^lab1 joins the run$/m);
+      assert.deepEqual(reportOf(stdout).cells[0]!.testTail, ["first"], stderr);
+      assert.doesNotMatch(stderr, /may still have/);
+      assert.deepEqual(await leftovers(), []);
     });
 
     it("are this machine's for the test, also as the base of its Dockerfile, or from an archive @soak", async () => {

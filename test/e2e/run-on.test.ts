@@ -159,14 +159,12 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
     mkdirSync(project.at("out"));
     const cluster = { agents: [{ mounts: [{ source: "out", target: "/out", readOnly: false }] }] };
     const test = { image: localBase, framework: false };
-    const args = [
-      ...argsFor({ cluster, command: ["mkdir", "out/once"], test }, lab.hosts.slice(0, 1)),
-      "--reuse",
-    ];
+    const args = [...argsFor({ cluster, command: ["mkdir", "out/once"], test }), "--reuse"];
     const first = await run(args);
     try {
       const { report, stdout } = await run(args);
-      assert.deepEqual([outcomes(report), report.cells[0]!.reused], [["passed on lab1"], true], stdout);
+      assert.deepEqual([outcomes(report), report.cells[0]!.reused], [outcomes(first.report), true], stdout);
+      assert.equal(report.cells[0]!.verdict, "passed");
     } finally {
       await cli(["down", first.report.cells[0]!.cluster!], { env });
     }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { chmodSync, rmSync, symlinkSync } from "node:fs";
+import { RunSources } from "../../automation/runs/prepare/run-sources";
 import { bindMountArgs, docker } from "../../core/engine/docker";
 import { listContainers, listVolumes } from "../../core/engine/docker-queries";
 import { fillCopy, planCopies, type PlannedCopy, restoreCopies } from "../../core/images/copies/cluster-copy";
@@ -31,8 +32,9 @@ describe("a cluster's copy of a folder", function () {
 
   /** Does what a run does for a warm cluster. */
   async function provide(top = project.path): Promise<PlannedCopy> {
+    await using sources = new RunSources();
     const [copy] = planCopies({ ...clusterSpec(), name }, [
-      await sendFolder(top, [], senderFor(name), options),
+      await sendFolder(top, sources.folder(top, []), senderFor(name), options),
     ]);
     await fillCopy(copy!, { labels: { [LABEL.cluster]: name }, isRestorable: true }, options);
     await removeSent(name);
@@ -81,12 +83,20 @@ describe("a cluster's copy of a folder", function () {
       ["3", "0"],
     );
 
-    await inContainer(second.path, "rm /m/edited; touch /m/written");
-    await restoreCopies(
-      (await ofCluster()).map(({ Name, Labels }) => ({ name: Name, labels: Labels! })),
-      options,
-    );
-    assert.equal(await listing(second.path), expected);
+    const inode = (): Promise<string> => inContainer(second.path, "stat -c '%i %z' /m/large");
+    const untouched = await inode();
+    for (const script of [
+      "rm edited; touch written; tee ./-odd* <large >/dev/null; chmod 700 long/long; ln -sfn other link",
+      "mv kind swapped; mv long kind; mv swapped long; cp -p edited old; echo 3 >edited; touch -r old edited",
+    ]) {
+      await inContainer(second.path, `cd /m; ${script}`);
+      await restoreCopies(
+        (await ofCluster()).map(({ Name, Labels }) => ({ name: Name, labels: Labels! })),
+        options,
+      );
+      assert.equal(await listing(second.path), expected);
+    }
+    assert.equal(await inode(), untouched);
   });
 
   it("shows what containers read through a read-only mount, and what they write", async () => {
@@ -117,7 +127,11 @@ describe("a cluster's copy of a folder", function () {
   it("leaves no volume if its upload is interrupted @long", async () => {
     project.file("large", randomBytes(100e6));
     const stop = new AbortController();
-    const sending = sendFolder(project.path, [], senderFor(name), { ...options, signal: stop.signal });
+    await using sources = new RunSources();
+    const sending = sendFolder(project.path, sources.folder(project.path, []), senderFor(name), {
+      ...options,
+      signal: stop.signal,
+    });
     const isOurs = { label: [`mesos-matrix.sent-by=${name}`] };
     await eventually("the upload", 60, async () => {
       const volume = (await listVolumes(isOurs)).map(({ Name }) => Name);

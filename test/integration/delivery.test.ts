@@ -3,6 +3,7 @@ import { deliver } from "../../core/images/deliver";
 import { findImage } from "../../core/images/engine-images";
 import { resolveImages } from "../../core/images/resolve";
 import { prepareCells } from "../../automation/runs/prepare/prepare-cells";
+import { RunSources } from "../../automation/runs/prepare/run-sources";
 import type { CellSpec } from "../../core/model/spec/spec";
 import { docker } from "../../core/engine/docker";
 import { withLinks } from "../../core/connection/host-links";
@@ -47,7 +48,7 @@ describe("image delivery", function () {
     const test = { command: ["true"], image: undefined, timeout: 1, env: {}, junit: undefined };
     const messages: string[] = [];
     const { images } = await prepareCells(
-      { run: "r", test, cells },
+      { run: "r", test, cells, sources: new RunSources() },
       { onProgress: (line) => messages.push(line), signal: undefined },
     );
     assert.equal(images.size, 6);

@@ -14,7 +14,7 @@ import { collectProjects } from "./gc-projects";
 import { showStorage, type StorageOptions } from "./gc-storage";
 import type { Interruption } from "../../terminal/interruption";
 import { print, info } from "../messages";
-import type { LeftCopy } from "../../../core/images/copies/leftovers";
+import type { LeftCopy } from "../../../core/lifetime/left-copies";
 import { identityOf } from "../../../core/model/identity";
 import { type Confirmed, confirmGarbage } from "../../../core/lifetime/confirm-garbage";
 import { stackRefusal } from "../../clusters/removal/plan-removal";
@@ -71,7 +71,7 @@ export async function gcCommand(
     everything || names.includes(name) || run === options.run;
   const seenCopies = new Set<string>();
   const collectCopies = async (): Promise<void> => {
-    const { leftCopies } = await import("../../../core/images/copies/leftovers.js");
+    const { leftCopies } = await import("../../../core/lifetime/left-copies.js");
     for (const copy of await leftCopies()) {
       if (seenCopies.has(copy.name) || !includes({ name: copy.name, run: copy.run ?? "" })) continue;
       seenCopies.add(copy.name);

@@ -39,9 +39,9 @@ export interface AttemptFacts {
   readonly agents?: readonly CellAgent[] | undefined;
   /** Set if the test ran on this machine, and its cluster had copies of its mounts on another one. */
   readonly splitFiles?: SplitFiles | undefined;
-  /** Set if Docker tasks could run on another machine. */
+  /** Set if Docker tasks could run on another machine. An agent without a Docker proxy uses its host's tags. */
   readonly otherImages?:
-    | { readonly found: readonly OtherImage[]; readonly isSpread: boolean }
+    | { readonly found: readonly OtherImage[]; readonly usesHostTags: boolean }
     | { readonly gap: string }
     | undefined;
   /** An earlier cell whose cluster was kept, and can write to folders that the cells share. */

@@ -7,6 +7,7 @@ import { cellSecrets } from "../../../core/system/secrets";
 import type { CellJob } from "../../worker/protocol";
 import { asFailure, type Cell } from "./cell";
 import type { CellFilter } from "./redact-cell";
+import type { CellCopies } from "./companions/copies";
 import type { CellRecorder } from "./companions/recorder";
 import { waitForTurn } from "./wait-for-turn";
 
@@ -15,9 +16,10 @@ export async function getCluster(
   planned: CellJob,
   hiding: CellFilter,
   recorder: CellRecorder,
+  copies?: CellCopies,
 ): Promise<Cell> {
   const { filter: secrets, context } = hiding;
-  const created = await prepareOnMachine(planned, context)
+  const created = await prepareOnMachine(planned, copies, context)
     .then(
       () => createOrReuse(planned, hiding, recorder),
       (error: unknown) => ({ up: asFailure(error), change: planned.change }),
@@ -46,17 +48,13 @@ export async function getCluster(
 /** Gives a cluster on another machine this run's files and images, before its containers or apps start. */
 async function prepareOnMachine(
   { change, copies, taskImages, warm }: CellJob,
+  files: CellCopies | undefined,
   { signal, progress }: CellFilter["context"],
 ): Promise<void> {
   if (copies === undefined) return;
   const { plan } = change.after;
-  if (copies.length > 0) {
-    if (warm?.leader === undefined) progress("create", "copying the mounted files");
-    const { fillCopy } = await import("../../../core/images/copies/cluster-copy.js");
-    const options = { onProgress: () => undefined, signal, registry: undefined };
-    for (const copy of copies)
-      await fillCopy(copy, { labels: plan.labels, isRestorable: warm !== undefined }, options);
-  }
+  if (files !== undefined && warm?.leader === undefined) progress("create", "copying the mounted files");
+  await files?.provide(signal);
   if (taskImages !== undefined)
     await (await import("../../../core/images/task-images.js")).pinTaskImages(plan, taskImages);
 }

@@ -45,8 +45,10 @@ function otherTaskImages(images: NonNullable<AttemptFacts["otherImages"]>): stri
           "build or pull that image in test.build",
         ]
       : [
-          `Docker tasks ran another image than this machine's ${name}`,
-          images.isSpread
+          why === "missing"
+            ? `Docker tasks could not get this machine's ${name}`
+            : `Docker tasks ran another image than this machine's ${name}`,
+          images.usesHostTags
             ? "push or pull it, so that this machine and the hosts have the same one"
             : "name it in test.env, so that the run sends it",
         ],

@@ -24,13 +24,14 @@ export async function runCell(job: CellJob, worker: JobContext): Promise<CellOut
   mkdirSync(job.out, { recursive: true });
   using hiding = new CellFilter(job, worker);
   await using recorder = new CellRecorder(job, hiding.filter, worker.signal);
+  await using copies = job.copies?.[0] && new (await import("./companions/copies.js")).CellCopies(job);
 
   // A cell that has started ahead also waits for its turn here.
-  const cell = await getCluster(job, hiding, recorder);
+  const cell = await getCluster(job, hiding, recorder, copies);
   // Another process is working on this stack, so leave it alone.
   if (cell.up.kind === "locked") return outcomeOf({ up: cell.up, interrupted: false }, job.policy);
 
-  await using companions = await companionsOf(cell, recorder);
+  await using companions = await companionsOf(cell, recorder, copies?.companion(cell));
   const { transcript, ...tested } = await testCluster(cell, companions);
   const { builds, warnings, ...facts } = await companions.end(tested);
 

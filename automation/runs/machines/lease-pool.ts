@@ -78,8 +78,13 @@ export class LeasePool<M extends PoolMachine = PoolMachine> {
   /**
    * Logs in to the machines, and returns once one is ready, or none can be used.
    * @param patience how many seconds that machine then waits for the others
+   * @param isNeeded picks the machines for which it waits as long as they answer
    */
-  async open(machines: readonly ListedMachine[], patience: number): Promise<void> {
+  async open(
+    machines: readonly ListedMachine[],
+    patience: number,
+    isNeeded: (machine: PoolMachine) => boolean = () => false,
+  ): Promise<void> {
     this.listed = machines;
     // After the second Ctrl-C, nothing waits for a silent machine.
     this.#giveUp = addAbortListener(this.run.options.giveUp, () =>
@@ -92,6 +97,9 @@ export class LeasePool<M extends PoolMachine = PoolMachine> {
       await Promise.race(this.#joining);
     }
     await within(Promise.all(this.#joining), patience, () => undefined);
+    const isAwaited = (one: PoolMachine): boolean =>
+      one.problem === undefined && !this.all.some((joined) => joined === one) && isNeeded(one);
+    while (this.isExpectingMore && this.#loggedIn.some(isAwaited)) await Promise.race(this.#joining);
     if (this.#signal.aborted) return;
     for (const error of this.failures.values()) {
       if (expectedFailure(error) !== undefined) continue;
@@ -105,6 +113,14 @@ export class LeasePool<M extends PoolMachine = PoolMachine> {
   /** The machines that can take cells now. */
   get available(): readonly M[] {
     return this.all.filter(({ problem }) => problem === undefined);
+  }
+
+  /** The machines that outlive the run, each as it last joined. */
+  get lasting(): readonly M[] {
+    return this.all.filter(
+      (machine) =>
+        !this.isOwn(machine.listed) && this.all.findLast((one) => one.is(machine.listed)) === machine,
+    );
   }
 
   get isExpectingMore(): boolean {
@@ -223,8 +239,11 @@ export class LeasePool<M extends PoolMachine = PoolMachine> {
     let machine: PoolMachine | undefined;
     try {
       link = await logIn({ ...listed.host, name }, cluster, { onProgress, signal: this.#signal });
-      // A frozen engine would keep the checks waiting after the end of the run.
-      using _stop = addAbortListener(this.#signal, () => void link?.close());
+      // A frozen engine would keep the first checks waiting after the end of the run. Once it is watched, the login
+      // stays, so that `admit` can remove what it has sent.
+      using _stop = addAbortListener(this.#signal, () => {
+        if (machine?.engine === undefined) void link?.close();
+      });
       const facts = await surveyMachine(link);
       await within(predecessors, precedenceSeconds, () => undefined);
       if (this.#absorb(listed, facts.identity)) {

@@ -6,12 +6,14 @@ import { machineCapacity } from "../../../core/checks/capacity";
 import { connectOver, listMachines } from "../../../core/hosts/machines/connect";
 import type { GcpTargetSpec, RunOnSpec, TestSpec } from "../../../core/model/spec/spec";
 import { billingNote } from "../../../core/placement/gcp";
+import { allWarm } from "../../../core/records/warm-record";
 import { loginText } from "../../../core/ssh/login";
 import { removeAbandonedClusters } from "../../clusters/removal/remove-cluster";
 import type { Run } from "../run-context";
 import { poolFor } from "./capacity";
 import type { Pool, PoolOptions } from "./cloud-pools";
 import { LeasePool } from "./lease-pool";
+import type { PoolMachine } from "./machine";
 import { type PreparedMachine, prepareMachine } from "./prepare-machine";
 
 /** How long the first machine that is ready waits for the others, so that it does not get all the first cells. */
@@ -48,7 +50,10 @@ export async function openMachines(
   });
   if (cloudOptions.signal.aborted) return pool;
   const target = runOn.kind === "ssh" ? runOn : { hosts: [], hostsFrom: cloud?.name };
-  await pool.open(await listMachines(target), headStartSeconds);
+  // A cell would otherwise get a second cluster on the machine that is ready first.
+  const warm = reuse ? allWarm().filter(({ folder }) => folder === process.cwd()) : [];
+  const hasWarm = ({ name }: PoolMachine): boolean => warm.some(({ machine }) => machine?.name === name);
+  await pool.open(await listMachines(target), headStartSeconds, hasWarm);
   if (run.options.signal.aborted) return pool;
   if (pool.all.length === 0) {
     await pool.close();

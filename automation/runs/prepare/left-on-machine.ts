@@ -1,12 +1,12 @@
 import { advise } from "../../../core/base/advice";
 import { errorMessage } from "../../../core/base/errors";
 import { list } from "../../../core/base/text";
-import { leftCopies } from "../../../core/images/copies/leftovers";
 import { removeVolumes } from "../../../core/images/copies/volumes";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
+import { judgeOwned } from "../../../core/lifetime/garbage";
+import { leftCopies } from "../../../core/lifetime/left-copies";
 import { loginText } from "../../../core/ssh/login";
 import type { RemoteMachine } from "../../../core/system/machine-selection";
-import { livenessOf } from "../../../core/system/process-name";
 
 /**
  * Removes the files that killed runs have sent to the selected machine, and names their clusters. Removing a cluster
@@ -15,11 +15,7 @@ import { livenessOf } from "../../../core/system/process-name";
 export async function noteLeftovers(machine: RemoteMachine, note: (text: string) => void): Promise<void> {
   const [copies, clusters] = await Promise.all([leftCopies(), labelledClusters()]);
   const abandoned = clusters.filter(
-    ({ owner, kept, extended, expires }) =>
-      owner !== undefined &&
-      (livenessOf(owner) === "elsewhere" || kept || extended
-        ? Date.parse(expires ?? "") <= Date.now()
-        : livenessOf(owner) === "dead"),
+    (one) => one.owner !== undefined && judgeOwned(one, new Date())?.remove === true,
   );
   if (abandoned.length > 0)
     note(

@@ -18,12 +18,14 @@ import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { isPrecondition } from "../../../core/connection/failure";
 import { readContents } from "../../../core/system/secrets";
 import { maxPreparations } from "../scheduling/next-step";
+import type { RunSources } from "./run-sources";
 import type { ChosenCell } from "../selection/selection";
 import { prepareTest } from "../test/test-program";
 import { contentsOf, secretVariables } from "../../../core/plan/contents";
 import { onMachine, selectedMachine } from "../../../core/system/machine-selection";
 import type { SentFolder } from "../../../core/images/copies/send";
 import type { VolumeOwner } from "../../../core/images/copies/volumes";
+import { startSharing } from "../../../core/images/from-this-machine";
 import type { TaskImage } from "../../../core/images/task-images";
 import { listedName } from "../../../core/images/tags";
 import { hasDockerTasks } from "../../../core/model/spec/nodes";
@@ -50,8 +52,11 @@ export interface Preparation {
   readonly recorder?: Recorder | undefined;
   /** Prepares a cell that `onlyFirst` left out. Returns undefined if that was interrupted. */
   readonly prepare: (cell: ChosenCell) => Promise<Prepared | undefined>;
-  /** Interrupts the calls of `prepare`, waits for them, and removes what was sent to another machine. */
-  readonly close: () => Promise<void>;
+  /**
+   * Interrupts the calls of `prepare`, waits for them, and removes what was sent to another machine.
+   * @returns a note if that is still there
+   */
+  readonly close: () => Promise<string | undefined>;
 }
 
 interface Request {
@@ -61,8 +66,7 @@ interface Request {
   readonly cells: readonly ChosenCell[];
   /** Whether to leave the images of all cells but the first to `prepare`. */
   readonly onlyFirst?: boolean;
-  /** Lists the tags that `test.build` has set on this machine. */
-  readonly builtImages?: (() => Promise<string[]>) | undefined;
+  readonly sources: RunSources;
   /** Reports what is left on another machine. By default, that counts as progress. */
   readonly note?: (text: string) => void;
 }
@@ -81,14 +85,18 @@ export async function prepareCells(request: Request, options: Options): Promise<
   const { removeSent, senderFor } = await import("../../../core/images/copies/send.js");
   const { noteLeftovers, unremoved } = await import("./left-on-machine.js");
   const { run, note = options.onProgress } = request;
+  startSharing(request.sources.images);
   await noteLeftovers(machine, note);
   const remove = (): Promise<void> => onMachine(machine, () => removeSent(run));
   try {
     const prepared = await prepareOnEngine(request, senderFor(run), options);
-    const close = async (): Promise<void> => {
+    const close = async (): Promise<string | undefined> => {
       await prepared.close();
-      if (prepared.sent?.values().some((folders) => folders.length > 0) === true)
-        await remove().catch((error: unknown) => note(unremoved(machine, error)));
+      if (prepared.sent?.values().some((folders) => folders.length > 0) !== true) return undefined;
+      return remove().then(
+        () => undefined,
+        (error: unknown) => unremoved(machine, error),
+      );
     };
     return { ...prepared, close };
   } catch (error) {
@@ -100,7 +108,7 @@ export async function prepareCells(request: Request, options: Options): Promise<
 
 /** @param owner set on another machine, for the volumes that the run needs there */
 async function prepareOnEngine(
-  { run, test, cells, onlyFirst = false, builtImages }: Request,
+  { run, test, cells, onlyFirst = false, sources }: Request,
   owner: VolumeOwner | undefined,
   given: Options,
 ): Promise<Preparation> {
@@ -108,7 +116,7 @@ async function prepareOnEngine(
   const signal = AbortSignal.any([closed.signal, ...(given.signal === undefined ? [] : [given.signal])]);
   const options = { ...given, signal };
   const later: Promise<unknown>[] = [];
-  const close = async (): Promise<void> => {
+  const close = async (): Promise<undefined> => {
     closed.abort();
     await Promise.allSettled(later);
   };
@@ -137,9 +145,10 @@ async function prepareOnEngine(
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
-  const taskImages = await imagesOfTasks(clusters, test, builtImages, options);
+  const taskImages = await imagesOfTasks(clusters, test, sources, options);
   const sent =
-    owner && (await (await import("../test/test-copies.js")).sendFiles(wanted, test, owner, options));
+    owner &&
+    (await (await import("../test/test-copies.js")).sendFiles(wanted, test, { owner, sources }, options));
   const libmesosOf = libmesosOnce(test, owner, options);
   const stopped = (): boolean => signal.aborted;
   const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {
@@ -199,7 +208,7 @@ async function prepareOnEngine(
 async function imagesOfTasks(
   clusters: readonly ClusterSpec[],
   test: TestSpec,
-  built: Request["builtImages"],
+  { builtImages }: RunSources,
   options: Options,
 ): Promise<TaskImage[] | undefined> {
   const [first] = clusters;
@@ -209,7 +218,7 @@ async function imagesOfTasks(
   const { appImages, pullAgain } = await import("../../../core/change/app-images.js");
   const { mentionedNames, prepareTaskImages } = await import("../../../core/images/task-images.js");
   const needed = [...new Set(clusters.flatMap(appImages))];
-  const likely = [...((await built?.()) ?? []), ...mentionedNames(clusters, test)];
+  const likely = [...((await builtImages?.()) ?? []), ...mentionedNames(clusters, test)];
   const images = isHere
     ? undefined
     : await prepareTaskImages({ needed, likely }, { ...options, registry: registryOf(first.registry) });

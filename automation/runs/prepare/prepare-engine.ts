@@ -36,7 +36,7 @@ export async function prepareEngine(
   cells: readonly ChosenCell[],
   { test, reuse, remove, ...work }: EngineOptions,
 ): Promise<PreparedEngine> {
-  const { id, matrix, options, filter, note, builtImages } = run;
+  const { id, matrix, options, filter, note, sources } = run;
   // Take the target from the first cell that will run, because all cells have the same target.
   const target = clustersOf(cells)[0]?.target;
   const warm = reuse && target !== undefined ? await openWarmClusters(run, test) : undefined;
@@ -46,7 +46,7 @@ export async function prepareEngine(
   // A build cannot be paused, so it must be over before a cell starts that allows no work ahead of time.
   const onlyFirst = cells.every(({ cell }) => overlapOf(cell, options.lookAhead) === "ahead");
   const how = { ...work, refresh: options.refreshImages };
-  const images = await prepareCells({ run: id, test, cells: inOrder, onlyFirst, builtImages, note }, how);
+  const images = await prepareCells({ run: id, test, cells: inOrder, onlyFirst, sources, note }, how);
   const recorder = images.recorder && "image" in images.recorder ? images.recorder.image.id : undefined;
   if (warm !== undefined) warm.recorder = recorder;
   const shared = new SharedClusters({

@@ -32,12 +32,17 @@ export interface MachineStanding {
   readonly load: number;
   /** Set if an earlier attempt ran there. A failure on another machine as well shows that this one is not to blame. */
   readonly wasTried?: boolean;
+  /** Decides between equal loads, in favour of the larger machine. */
+  readonly slots?: number;
 }
 
 /** The order in which a cell takes machines, whether it needs one or several. Equals keep their order. */
 export function bestFirst<T extends MachineStanding>(machines: readonly T[]): T[] {
   return machines.toSorted(
-    (a, b) => Number(a.wasTried === true) - Number(b.wasTried === true) || a.load - b.load,
+    (a, b) =>
+      Number(a.wasTried === true) - Number(b.wasTried === true) ||
+      a.load - b.load ||
+      (b.slots ?? 0) - (a.slots ?? 0),
   );
 }
 
@@ -52,20 +57,17 @@ export function nextPlacement<M, C extends WaitingCell<M>>(
   choose: (cells: readonly C[], machine: M) => C | undefined,
 ): CellPlacement<M, C> | undefined {
   const free = queue.filter(({ machine }) => machine === undefined);
-  const byLoad = machines.toSorted((a, b) => busyness(a) - busyness(b) || b.slots - a.slots);
+  const ranked = (tried: readonly M[] = []): MachineState<M>[] =>
+    bestFirst(
+      machines.map((one) => ({ ...one, load: busyness(one), wasTried: tried.includes(one.machine) })),
+    );
   for (const cell of free) {
-    const fit = byLoad.filter(({ machine }) => !cell.unfit.has(machine));
-    const { tried, home } = cell;
-    const standings = fit.map((one) => ({
-      ...one,
-      load: busyness(one),
-      wasTried: tried?.includes(one.machine) === true,
-    }));
-    const { machine } =
-      (tried === undefined ? fit.find((one) => one.machine === home) : bestFirst(standings)[0]) ?? {};
+    const { tried, home, unfit } = cell;
+    const fit = tried === undefined ? machines.filter(({ machine }) => machine === home) : ranked(tried);
+    const { machine } = fit.find((one) => !unfit.has(one.machine)) ?? {};
     if (machine !== undefined) return { cell, machine };
   }
-  for (const state of byLoad) {
+  for (const state of ranked()) {
     const { machine } = state;
     const rounds = ({ overlap }: C): number => (overlap === "ahead" ? 2 : 1);
     const cell = choose(

@@ -1,8 +1,7 @@
-import { realpathSync } from "node:fs";
-import { orUndefined } from "../../../core/base/errors";
 import { list, printable } from "../../../core/base/text";
 import { needsCopy, sharedFolders } from "../../../core/config/containers/shared-folders";
 import type { TestSpec } from "../../../core/model/spec/spec";
+import { realPath } from "../../../core/system/try-read";
 import type { ChosenCell } from "../selection/selection";
 
 interface Sharing {
@@ -17,10 +16,7 @@ export function foldersTakenInTurn({ cells, test, hasCopies }: Sharing): string[
   return sharedFolders(
     cells.map(({ cell }) => cell),
     test,
-    (mount) =>
-      hasCopies && needsCopy(mount, process.cwd())
-        ? undefined
-        : (orUndefined(() => realpathSync(mount.source)) ?? mount.source),
+    (mount) => (hasCopies && needsCopy(mount, process.cwd()) ? undefined : realPath(mount.source)),
   );
 }
 

@@ -14,6 +14,7 @@ import { sendFolder, type SentFolder } from "../../../core/images/copies/send";
 import { nameInVolume, scriptOnVolumes, type VolumeOwner } from "../../../core/images/copies/volumes";
 import { registryOf } from "../../../core/images/registry/look-up";
 import type { TestSpec } from "../../../core/model/spec/spec";
+import type { RunSources } from "../prepare/run-sources";
 import type { ChosenCell } from "../selection/selection";
 import { copyTimeout } from "./test-files-copy";
 
@@ -21,16 +22,17 @@ import { copyTimeout } from "./test-files-copy";
 export async function sendFiles(
   cells: readonly ChosenCell[],
   test: TestSpec,
-  owner: VolumeOwner,
+  { owner, sources }: { readonly owner: VolumeOwner; readonly sources: RunSources },
   work: WorkOptions,
 ): Promise<Map<number, SentFolder[]>> {
   const ofTest = test.image === undefined ? [] : [process.cwd(), ...copiedSources(test.mounts ?? [])];
-  const sources = cells.map(({ cell }) => [...ofTest, ...copiedSources(clusterMounts(cell.cluster))]);
-  const tops = sources.map(outermost);
+  const mounted = cells.map(({ cell }) => [...ofTest, ...copiedSources(clusterMounts(cell.cluster))]);
+  const tops = mounted.map(outermost);
   const options = { ...work, registry: registryOf(cells[0]?.cell.cluster.registry) };
-  const needed = [...new Set(sources.flat())];
+  const needed = [...new Set(mounted.flat())];
   const sent: SentFolder[] = [];
-  for (const top of new Set(tops.flat())) sent.push(await sendFolder(top, needed, owner, options));
+  for (const top of new Set(tops.flat()))
+    sent.push(await sendFolder(top, sources.folder(top, needed), owner, options));
   return new Map(cells.map(({ index }, i) => [index, sent.filter(({ top }) => tops[i]?.includes(top))]));
 }
 

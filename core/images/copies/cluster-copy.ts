@@ -1,21 +1,21 @@
 // A cluster on another machine has one copy of each outermost folder that it or its test mounts.
-import { realpathSync } from "node:fs";
 import * as path from "node:path";
 import { Readable } from "node:stream";
-import { orUndefined } from "../../base/errors";
 import { isInside } from "../../base/paths";
 import { shortDigest } from "../../base/short-digest";
 import { dockerStream } from "../../engine/docker";
 import { listVolumes } from "../../engine/docker-queries";
 import { copyRole, LABEL, type Labels } from "../../model/labels";
 import type { ClusterSpec } from "../../model/spec/spec";
+import { realPath } from "../../system/try-read";
 import type { PullOptions } from "../registry/pull";
 import { fileAt, manifestChanges, manifestText, parseManifest } from "./manifest";
-import { explained, type SentFolder } from "./send";
+import type { SentFolder } from "./send";
 import {
   copyLabel,
   transferTimeout,
   createVolume,
+  explained,
   nameInVolume,
   nullSeparated,
   runScript,
@@ -39,6 +39,10 @@ export interface PlannedCopy extends Copy {
 
 /** The file `copied` is older than all that a cluster and its test write to the copy. */
 const markAsFresh = "touch /to/copied";
+
+/** Writes a record for each entry of a copy, which changes if that is written, replaced or moved. */
+const listEntries = (file: string): string =>
+  `find ${nameInVolume} -type d -printf '%i %m %U %G\\t%p\\0' -o -printf '%i %C@\\t%p\\0' >${file}; sort -z -o ${file} ${file}`;
 
 /** Drops the paths that are inside others, after resolving their links. */
 export function outermost(sources: readonly string[]): string[] {
@@ -91,7 +95,7 @@ export async function fillCopy(
   const script = `exec 9</to; flock 9; cd /to
     if [ -e manifest ]; then cmp -s manifest /from/manifest || cat manifest; exit; fi
     rm -rf ${nameInVolume} original; cp -a /from/${nameInVolume} .
-    ${isRestorable ? `cp -a ${nameInVolume} original; cp /from/manifest .` : ""}
+    ${isRestorable ? `cp -a ${nameInVolume} original; ${listEntries("restored")}; cp /from/manifest .` : ""}
     ${markAsFresh}`;
   try {
     await createVolume(volume, all);
@@ -116,12 +120,15 @@ export async function copiesOf(labels: Labels): Promise<Copy[]> {
   }));
 }
 
-/** Undoes the writes to a cluster's copies. No container may mount them. */
+/** Undoes the writes to a cluster's copies, by replacing only the entries that have changed. No container may mount them. */
 export async function restoreCopies(
   volumes: readonly { readonly name: string; readonly labels: Labels }[],
   options: PullOptions,
 ): Promise<void> {
-  const script = `rm -rf /to/${nameInVolume}; cp -a /to/original /to/${nameInVolume}; ${markAsFresh}`;
+  const script = `cd /to; touch restored; ${listEntries("used")}
+    comm -z -13 restored used >changed; cut -z -f2- changed | xargs -0 rm -rf --
+    cp -a --update --no-target-directory original ${nameInVolume}
+    ${listEntries("restored")}; ${markAsFresh}`;
   const restorable = volumes.filter(({ labels }) => copyLabel.restorable in labels);
   await Promise.all(restorable.map(({ name }) => runScript(script, { to: name }, options)));
 }
@@ -135,13 +142,9 @@ async function update({ volume, sent }: PlannedCopy, outdated: string, options: 
     tar --create --format posix --numeric-owner --directory /from --no-recursion --null --files-from - >changes
     tar --extract --numeric-owner <changes
     tar --extract --numeric-owner --transform 's/^${nameInVolume}/original/S' <changes
+    ${listEntries("updated")}; comm -z -12 restored updated >unchanged; mv unchanged restored
     rm changes; cp /from/manifest .; ${markAsFresh}`;
   const args = await scriptOnVolumes(script, { from: sent.volume, to: volume }, options);
   const stdin = Readable.from([deletions, nullSeparated(toSend)]);
   await dockerStream(args, { timeout: transferTimeout, signal: options.signal, stdin });
-}
-
-/** Returns a missing path unchanged, so that Docker reports it. */
-export function realPath(source: string): string {
-  return orUndefined(() => realpathSync(source)) ?? source;
 }

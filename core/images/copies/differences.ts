@@ -16,11 +16,15 @@ export interface Differences {
   readonly unseen: readonly string[];
 }
 
-/** @param mountPoints the paths in the copy that Docker creates, if they are missing */
+/**
+ * @param mountPoints the paths in the copy that Docker creates, if they are missing
+ * @param isResult recognises a JUnit file, which the run collects from either side
+ */
 export async function differencesOf(
   { top, manifest }: Pick<SentFolder, "top" | "manifest">,
   { seen, written, changedFolders, deleted }: CopyUse,
   mountPoints: readonly string[],
+  isResult: (name: string) => boolean,
 ): Promise<Differences> {
   const sent = new Map(manifest);
   const here = new Set(await namesBelow(top));
@@ -30,11 +34,21 @@ export async function differencesOf(
     (seen?.read.has(name) ?? true) || isLink(was) ? name : [],
   );
   const now = await readManifest(top, used);
-  const added = topmost(here, sent).filter((name) => !isByProduct(name));
+  const newNames = [...here].filter((name) => !sent.has(name));
+  const results = [...newNames, ...written].filter(isResult);
+  const holdsResult = (name: string): boolean =>
+    !sent.has(name) && results.some((one) => isInside(one, name));
+  // Test tools write more reports beside their JUnit files.
+  const reportFolders = [...new Set(results.map(parentOf))].filter((folder) => !sent.has(folder));
+  const isReport = (name: string): boolean =>
+    holdsResult(name) || reportFolders.some((folder) => isInside(name, folder));
+  const hasOnlyReports = (name: string): boolean =>
+    holdsResult(name) && newNames.every((one) => !isInside(one, name) || isReport(one));
+  const added = topmost(newNames, sent).filter((name) => !isByProduct(name) && !hasOnlyReports(name));
   const removed = topmost(sent.keys(), here);
   const isMountPoint = (name: string): boolean => mountPoints.some((point) => isInside(point, name));
   const relevant = (names: readonly string[]): string[] =>
-    [...new Set(names)].filter((name) => !isBytecode(name)).sort();
+    [...new Set(names)].filter((name) => !isBytecode(name) && !isResult(name)).sort();
   return {
     outdated: relevant([
       ...used.filter((name) => now.get(name) !== sent.get(name)),
@@ -43,7 +57,7 @@ export async function differencesOf(
     unsent: relevant(added),
     unseen: relevant([
       ...written.filter((name) => sent.has(name) || !isMountPoint(name)),
-      ...changedFolders.filter((name) => !sent.has(name) && !isMountPoint(name)),
+      ...changedFolders.filter((name) => !sent.has(name) && !isMountPoint(name) && !holdsResult(name)),
       ...deleted.filter((name) => sent.has(name)),
     ]),
   };

@@ -1,5 +1,5 @@
 // Describes a file or folder, so that another machine gets only the parts that it lacks.
-import { createHash, type Hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import {
   closeSync,
   constants,
@@ -54,13 +54,9 @@ export async function namesBelow(top: string, needed: readonly string[] = []): P
 }
 
 /** Reads the fingerprints of some entries of a folder. It leaves out those that are gone, and sockets and devices. */
-export async function readManifest(
-  top: string,
-  names: Iterable<string>,
-  signal?: AbortSignal,
-): Promise<Manifest> {
+export async function readManifest(top: string, names: Iterable<string>): Promise<Manifest> {
   const manifest = new Map<string, string>();
-  const pause = pacer(signal);
+  const pause = pacer();
   for (const name of names) {
     using entry = openEntry(fileAt(top, name));
     if (entry === undefined) continue;
@@ -86,7 +82,13 @@ export function openEntry(file: string): OpenEntry | undefined {
     return {
       stat,
       linkTarget,
-      content: () => (descriptor === undefined || !stat.isFile() ? [] : chunks(descriptor, stat.size, hash)),
+      *content() {
+        if (descriptor === undefined || !stat.isFile()) return;
+        for (const chunk of chunksOf(descriptor, 0, stat.size)) {
+          hash.update(chunk);
+          yield chunk;
+        }
+      },
       fingerprint: () => (stat.isDirectory() ? rights : `${rights} ${hash.digest("hex").slice(0, 24)}`),
       [Symbol.dispose]: () => {
         if (descriptor !== undefined) closeSync(descriptor);
@@ -137,13 +139,12 @@ export function pacer(signal?: AbortSignal): () => Promise<void> {
   };
 }
 
-function* chunks(descriptor: number, size: number, hash: Hash): Generator<Buffer> {
+export function* chunksOf(descriptor: number, start: number, size: number): Generator<Buffer> {
   for (let at = 0; at < size; at += chunkSize) {
     // An archive states a file's size before its content, so a file that has shrunk ends with zeros.
     const chunk = Buffer.alloc(Math.min(chunkSize, size - at));
     for (let filled = 0, read = 1; filled < chunk.length && read > 0; filled += read)
-      read = readSync(descriptor, chunk, filled, chunk.length - filled, null);
-    hash.update(chunk);
+      read = readSync(descriptor, chunk, filled, chunk.length - filled, start + at + filled);
     yield chunk;
   }
 }

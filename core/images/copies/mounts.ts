@@ -7,10 +7,12 @@ import { copyRole, LABEL } from "../../model/labels";
 import type { ClusterSpec, ContainerMount } from "../../model/spec/spec";
 import { ownershipLabels } from "../../plan/cluster";
 import { newRunId } from "../../system/names";
+import { realPath } from "../../system/try-read";
 import { type ImageOptions, registryOf } from "../registry/look-up";
 import { apacheImage } from "../sources/apache/apache";
-import { copiesOf, type Copy, fillCopy, outermost, pathInCopies, planCopies, realPath } from "./cluster-copy";
+import { copiesOf, type Copy, fillCopy, outermost, pathInCopies, planCopies } from "./cluster-copy";
 import { removeSent, senderFor, sendFolder } from "./send";
+import { takeSnapshot } from "./snapshot";
 import { createVolume, nameInVolume, removeVolumes, type VolumeOwner } from "./volumes";
 
 /** Lists the sources of the mounts that need a copy, with links resolved. */
@@ -91,11 +93,15 @@ async function provideCopies(spec: ClusterSpec, ownership: Ownership, work: Work
   const id = newRunId();
   const sender = senderFor(id);
   try {
-    for (const top of missing)
-      for (const copy of planCopies(spec, [await sendFolder(top, sources, sender, options)])) {
+    for (const top of missing) {
+      using snapshot = await takeSnapshot(top, sources, work.signal);
+      for (const copy of planCopies(spec, [
+        await sendFolder(top, Promise.resolve(snapshot), sender, options),
+      ])) {
         await fillCopy(copy, { labels, isRestorable: false }, options);
         copies.push(copy);
       }
+    }
     return copies;
   } finally {
     // The next run on that machine removes them, if it is lost now.

@@ -1,22 +1,23 @@
 // A run sends each folder to a machine once, before its first cell. Its clusters get their copies from there.
 import { randomBytes } from "node:crypto";
-import { lstatSync } from "node:fs";
-import { pipeline } from "node:stream";
-import { constants, createGzip } from "node:zlib";
+import { Readable } from "node:stream";
+import { promisify } from "node:util";
+import { constants, gzip, gzipSync } from "node:zlib";
 import { sum } from "../../base/collections";
-import { isError, orUndefined, PreconditionError } from "../../base/errors";
-import { DockerError, dockerStream, NoEngineError } from "../../engine/docker";
+import { dockerStream } from "../../engine/docker";
 import { listVolumes } from "../../engine/docker-queries";
+import type { DockerVolume } from "../../engine/docker-types";
 import { LABEL } from "../../model/labels";
 import { ownProcess } from "../../system/process-name";
 import type { PullOptions } from "../registry/pull";
 import { megabytes } from "../transfer-progress";
-import { fileAt, type Manifest, manifestChanges, namesBelow, parseManifest, readManifest } from "./manifest";
-import { packWithManifest } from "./pack";
+import { type Manifest, manifestChanges, parseManifest } from "./manifest";
+import { packSnapshot, type FolderSnapshot } from "./snapshot";
 import {
   copyLabel,
   transferTimeout,
   createVolume,
+  explained,
   nameInVolume,
   nullSeparated,
   removeVolumes,
@@ -56,29 +57,28 @@ export async function removeSent(run: string): Promise<void> {
 
 /**
  * Sends a file or folder to the selected machine. If a warm cluster there has an earlier copy, only the changes travel.
- * @param needed the paths in it that are mounted
+ * @param taking its snapshot, which is read while the machine prepares the volume
  * @throws PreconditionError if a file cannot be read or stored
  */
 export async function sendFolder(
   top: string,
-  needed: readonly string[],
+  taking: Promise<FolderSnapshot>,
   { prefix, labels }: VolumeOwner,
   options: PullOptions,
 ): Promise<SentFolder> {
+  const prepare = async (): Promise<readonly [DockerVolume, Manifest]> => {
+    const created = await createVolume(`${prefix}-${sourceId(top)}`, labels);
+    return [created, await startFromWarmCopy(top, created.Name, options)];
+  };
   try {
-    const { Name: volume, Mountpoint: mountpoint } = await createVolume(`${prefix}-${sourceId(top)}`, labels);
-    const before = await startFromWarmCopy(top, volume, options);
-    const names = await namesBelow(top, needed);
-    // Only a file that the machine has is worth reading twice.
-    const known = await readManifest(
-      top,
-      names.filter((name) => before.has(name)),
-      options.signal,
-    );
-    const changes = manifestChanges(before, new Map(names.map((name) => [name, known.get(name) ?? ""])));
-    const manifest = new Map(known);
-    for (const name of changes.toSend) manifest.delete(name);
-    await transfer({ top, volume, manifest }, changes, options);
+    const preparing = prepare();
+    await Promise.allSettled([taking, preparing]);
+    const [snapshot, [{ Name: volume, Mountpoint: mountpoint }, before]] = await Promise.all([
+      taking,
+      preparing,
+    ]);
+    const { manifest } = snapshot;
+    await transfer(snapshot, volume, manifestChanges(before, manifest), options);
     return { top, volume, mountpoint, manifest: [...manifest] };
   } catch (error) {
     throw explained(top, error);
@@ -105,31 +105,37 @@ async function startFromWarmCopy(top: string, to: string, options: PullOptions):
 }
 
 async function transfer(
-  { top, volume, manifest }: Pick<SentFolder, "top" | "volume"> & { readonly manifest: Map<string, string> },
+  snapshot: FolderSnapshot,
+  volume: string,
   { toDelete, toSend }: ReturnType<typeof manifestChanges>,
   options: PullOptions,
 ): Promise<void> {
-  const sizes = toSend.map((name) => orUndefined(() => lstatSync(fileAt(top, name))));
-  const bytes = sum(sizes.map((stat) => (stat?.isFile() === true ? stat.size : 0)));
-  options.onProgress(`sending ${megabytes(bytes)} MB of ${top}`);
+  const bytes = sum(toSend.map((name) => snapshot.entries.get(name)?.size ?? 0));
+  options.onProgress(`sending ${megabytes(bytes)} MB of ${snapshot.top}`);
   const deletions = nullSeparated(toDelete);
   const script = `cd /to; gunzip | { head -c ${deletions.length} | xargs -0 rm -rf --; tar --extract --numeric-owner; }; test -s manifest`;
   const args = await scriptOnVolumes(script, { to: volume }, options);
   async function* input(): AsyncGenerator<Uint8Array> {
     yield deletions;
-    yield* inBlocks(packWithManifest(top, toSend, manifest));
+    yield* packSnapshot(snapshot, toSend);
   }
   const unreadable = new AbortController();
-  const stdin = pipeline(
-    input,
-    createGzip({ level: constants.Z_BEST_SPEED, chunkSize: blockSize }),
-    (error) => {
+  const stdin = Readable.from(inBlocks(input()))
+    .map(compress, { concurrency: 4 })
+    .on("error", (error) => {
       // A failed script closes its input, and has the better message.
-      if (error && error.code !== "ERR_STREAM_PREMATURE_CLOSE") unreadable.abort(error);
-    },
-  );
+      if (error.name !== "AbortError") unreadable.abort(error);
+    });
   const signal = AbortSignal.any([unreadable.signal, ...(options.signal ? [options.signal] : [])]);
   await dockerStream(args, { timeout: transferTimeout, signal, stdin });
+}
+
+/** Compression is slower than a local network. So blocks are compressed in parallel, and only if a sample shrinks. */
+function compress(block: Buffer): Promise<Buffer> {
+  const sample = block.subarray(block.length >> 1).subarray(0, 4096);
+  const isWorthIt = gzipSync(sample, { level: constants.Z_BEST_SPEED }).length < 0.9 * sample.length;
+  const level = isWorthIt ? constants.Z_BEST_SPEED : constants.Z_NO_COMPRESSION;
+  return promisify(gzip)(block, { level, chunkSize: blockSize });
 }
 
 const blockSize = 256 * 1024;
@@ -146,11 +152,4 @@ async function* inBlocks(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Buffe
     [block, length] = [[], 0];
   }
   yield Buffer.concat(block);
-}
-
-/** Words a failure of the engine or of the user's files. */
-export function explained(top: string, error: unknown): unknown {
-  if (!isError(error) || error instanceof NoEngineError) return error;
-  if (!(error instanceof DockerError) && !("syscall" in error)) return error;
-  return new PreconditionError(`${top} cannot be copied to the machine: ${error.message}`, { cause: error });
 }

@@ -1,9 +1,10 @@
 // Another machine cannot mount this one's files, so its engine keeps copies of them in volumes. A container mounts a
 // copy by its path there, because a volume cannot stand for a single file.
 import * as os from "node:os";
+import { isError, PreconditionError } from "../../base/errors";
 import { shortDigest } from "../../base/short-digest";
 import { waitUntil } from "../../base/wait";
-import { docker } from "../../engine/docker";
+import { docker, DockerError, NoEngineError } from "../../engine/docker";
 import { engineRequest } from "../../engine/docker-api";
 import { listContainers } from "../../engine/docker-queries";
 import type { DockerVolume } from "../../engine/docker-types";
@@ -48,17 +49,27 @@ export async function createVolume(name: string, labels: Labels): Promise<Docker
 /** Also removes the containers that use the volumes, because a script outlives a client that was interrupted. */
 export async function removeVolumes(names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
-  const listUsers = async (): Promise<string[]> =>
-    (await listContainers({ volume: names })).map(({ id }) => id);
-  const users = await listUsers();
-  if (users.length > 0) {
-    await docker(["rm", "--force", ...users], {
-      detached: true,
-      ignoreError: /no such|already in progress/i,
-    });
-    await waitUntil(listUsers, (left) => left.length === 0, { timeoutSeconds: 30, pauseMilliseconds: 200 });
-  }
-  await docker(["volume", "rm", "--force", ...names], { detached: true, timeout: 120 });
+  const tryOnce = async (): Promise<DockerError | undefined> => {
+    const users = (await listContainers({ volume: names })).map(({ id }) => id);
+    if (users.length > 0)
+      await docker(["rm", "--force", ...users], {
+        detached: true,
+        ignoreError: /no such|already in progress/i,
+      });
+    return docker(["volume", "rm", "--force", ...names], { detached: true, timeout: 120 }).then(
+      () => undefined,
+      (error: unknown) => {
+        // The engine is still creating or removing such a container.
+        if (error instanceof DockerError && /in use|being used/.test(error.message)) return error;
+        throw error;
+      },
+    );
+  };
+  const { value: failure } = await waitUntil(tryOnce, (error) => error === undefined, {
+    timeoutSeconds: 30,
+    pauseMilliseconds: 200,
+  });
+  if (failure !== undefined) throw failure;
 }
 
 /** The arguments of a `docker run` that gives a shell script the volume `to` at `/to`, and `from` at `/from`. */
@@ -88,4 +99,11 @@ export async function runScript(
 /** Lists entries of a copy for `xargs -0` or `tar --null`. */
 export function nullSeparated(names: readonly string[], folder = nameInVolume): Buffer {
   return Buffer.from(names.map((name) => `${folder}${name === "" ? "" : `/${name}`}\0`).join(""));
+}
+
+/** Words a failure of the engine or of the user's files. */
+export function explained(top: string, error: unknown): unknown {
+  if (!isError(error) || error instanceof NoEngineError) return error;
+  if (!(error instanceof DockerError) && !("syscall" in error)) return error;
+  return new PreconditionError(`${top} cannot be copied to the machine: ${error.message}`, { cause: error });
 }

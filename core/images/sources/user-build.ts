@@ -5,17 +5,17 @@ import type { OwnImage } from "../../model/spec/spec";
 import { PreconditionError } from "../../base/errors";
 import { withContextFolder } from "../build/context";
 import { contentHash, filesIn, type HashedFile } from "../content-hash";
-import { build } from "../engine-images";
+import { build, inspectBuiltImage } from "../engine-images";
 import { enginePlatform, samePlatform } from "../platform";
 import { found, type FoundImage, type ImageOptions } from "../registry/look-up";
 import { baseImage } from "../debian-base";
 import { allFiles } from "./build-context";
 import { currentImage, markCurrent } from "./build-inputs";
 import { imagesIn } from "./dockerfile";
-import { onLocalEngine, sendImage } from "../from-this-machine";
+import { asFirstSeen, onLocalEngine, sendImage } from "../from-this-machine";
 import { withBuildLock } from "../one-builder";
 import { engineVersion, inspectImages } from "../../engine/docker-queries";
-import { onThisMachine, selectedMachine } from "../../system/machine-selection";
+import { selectedMachine } from "../../system/machine-selection";
 
 type Build = Extract<OwnImage, { kind: "build" }>;
 type ListFiles = (context: string, dockerfile: string, withFolders: boolean) => Promise<string[]>;
@@ -86,10 +86,13 @@ async function buildFrom(
   };
   if (await needsLocalImages(inputs.images?.filter((name) => name !== base))) {
     const here = { ...options, platform: options.platform ?? (await enginePlatform()) };
-    const built = await onThisMachine(() =>
-      withBuildLock(`the image of ${context}`, options, () => buildFrom(file, source, here, listFiles)),
-    );
-    return found(built.reference, await sendImage(built, options), "build");
+    const built = await asFirstSeen(JSON.stringify([source, here.platform]), async () => {
+      const image = await withBuildLock(`the image of ${context}`, options, () =>
+        buildFrom(file, source, here, listFiles),
+      );
+      return { ...(await inspectBuiltImage(image.id)), reference: image.reference };
+    });
+    if (built !== undefined) return found(built.reference, await sendImage(built, options), "build");
   }
   const present = options.refresh ? undefined : await currentImage(inputs);
   if (present !== undefined) return found(reference, present, "build");

@@ -11,9 +11,8 @@ import { PreconditionError } from "../../base/errors";
 import { contentHash } from "../content-hash";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";
 import { selectedMachine } from "../../system/machine-selection";
-import { buildPrefix } from "../build/docker-build";
 import { restoreTag } from "../registry/for-platform";
-import { listedName, tagStamps, userTags } from "../tags";
+import { isOwnName, listedName, tagStamps, userTags } from "../tags";
 import { measured, megabytes } from "../transfer-progress";
 
 /** An image source of any kind. It has a path if the source is a local file or folder. */
@@ -82,7 +81,7 @@ export async function archiveImage(file: string, options: WorkOptions): Promise<
   const before = selectedMachine() && (await tagStamps(await userTags()));
   const { id, names } = await load(file, size, options);
   await docker(["image", "tag", id, reference]);
-  for (const name of before === undefined ? [] : names.filter((one) => !one.startsWith(buildPrefix)))
+  for (const name of before === undefined ? [] : names.filter((one) => !isOwnName(one)))
     await restoreTag(name, before?.get(listedName(name))?.split(" ")[0]);
   const image = await findImage(reference);
   if (image === undefined) throw new Error(`docker loaded ${file}, but the engine does not have its image`);

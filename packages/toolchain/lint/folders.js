@@ -66,14 +66,14 @@ const folders = {
     namesakes origin own-engine program-stack project-stack reconcile resource-history resource-ids sighting
     stack-remains stored-machines stored-plans unseen-stack`,
   "core/images": `build/build-once build/package-functions content-hash copies/cluster-copy
-    copies/differences copies/leftovers copies/mounts copies/send copies/volumes copies/watch debian-base
-    deliver emulation libmesos/load-check tags task-images
+    copies/differences copies/mounts copies/send copies/snapshot copies/volumes copies/watch debian-base
+    deliver emulation from-this-machine libmesos/load-check tags task-images
     libmesos/portable-copy on-hosts one-builder platform proxy/download registry/login registry/look-up
     registry/pull resolve sources/container-image sources/helper-images sources/install-tree/pack
     sources/preload sources/user-image unused-images`,
   "core/gcp": `client-config google-apis google-sdk groups hosts-order leftovers machine-types policies
     ports project-check refusals ssh-rule stamp stamped-resources zones`,
-  "core/lifetime": "confirm-garbage garbage lease ownership planned-expiry",
+  "core/lifetime": "confirm-garbage garbage lease left-copies ownership planned-expiry",
   "core/hosts": `check forgotten-hosts host-remedies hosts-of-stack log-in logins machines/connect
     machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
     provider-connections reserve-ports restore-firewalls script`,

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync } from "node:fs";
 import { entries } from "tar";
+import { RunSources } from "../../../automation/runs/prepare/run-sources";
 import { needsCopy } from "../../../core/config/containers/shared-folders";
 import { rangesIn, sampleIn } from "../../../core/hosts/machines/connection";
 import { outermost, pathInCopies, planCopies } from "../../../core/images/copies/cluster-copy";
 import { type Differences, differencesOf } from "../../../core/images/copies/differences";
-import { judgeEarlier, judgeSent } from "../../../core/images/copies/leftovers";
 import {
   type Manifest,
   manifestChanges,
@@ -15,14 +15,17 @@ import {
   parseManifest,
   readManifest,
 } from "../../../core/images/copies/manifest";
-import { packWithManifest } from "../../../core/images/copies/pack";
+import { packSnapshot } from "../../../core/images/copies/snapshot";
 import { parseUse } from "../../../core/images/copies/watch";
-import { useScratch } from "../../helpers/scratch";
+import { judgeOwned } from "../../../core/lifetime/garbage";
+import { judgeEarlier } from "../../../core/lifetime/left-copies";
+import { useScratch, useStateFolder } from "../../helpers/scratch";
 
 const manifestOf = async (top: string): Promise<Manifest> => readManifest(top, await namesBelow(top));
 
 describe("a copy on another machine", () => {
   const project = useScratch();
+  useStateFolder();
 
   it("changes with a file's content or mode, but not with its time or a run's output", async () => {
     const digest = async (): Promise<string> => manifestText(await manifestOf(project.path));
@@ -44,20 +47,30 @@ describe("a copy on another machine", () => {
     );
   });
 
-  it("is known by the bytes that were packed, whatever has happened since the files were listed", async () => {
-    for (const name of ["edited", "gone", "folder/gone"]) project.file(name, "before");
+  it("has the files as the run first read them, and is known by those bytes", async () => {
+    for (const name of ["edited", "folder/gone"]) project.file(name, name);
     symlinkSync("edited", project.at("link"));
-    const names = await namesBelow(project.path);
+    const before = await manifestOf(project.path);
+    await using sources = new RunSources();
+    await sources.folder(project.path, []);
     project.file("edited", "afterwards");
-    rmSync(project.at("gone"));
+    project.file("new", "");
     rmSync(project.at("folder"), { recursive: true });
-    const packed = new Map<string, string>();
-    for await (const entry of entries(packWithManifest(project.path, names, new Map())))
-      packed.set(entry.path, Buffer.from(await entry.bytes()).toString());
-    assert.deepEqual([...packed.keys()].sort(), ["copy/", "copy/edited", "copy/link", "manifest"]);
-    assert.equal(packed.get("copy/edited"), "afterwards");
-    assert.deepEqual(parseManifest(packed.get("manifest")!), await manifestOf(project.path));
+
+    const snapshot = await sources.folder(project.path, []);
+    const packed: Record<string, string> = {};
+    for await (const entry of entries(packSnapshot(snapshot, [...snapshot.manifest.keys()])))
+      packed[entry.path] = Buffer.from(await entry.bytes()).toString();
+    const { manifest, ...files } = packed;
+    assert.deepEqual(files, {
+      ...{ "copy/": "", "copy/edited": "edited", "copy/link": "" },
+      ...{ "copy/folder/": "", "copy/folder/gone": "folder/gone" },
+    });
+    assert.deepEqual(parseManifest(manifest!), before);
   });
+
+  it("leaves out a file that vanishes before it is read", () =>
+    assert.equal(openEntry(project.at("gone/file")), undefined));
 
   for (const [what, change, content] of [
     ["grows", (file: string) => appendFileSync(file, "more"), "four"],
@@ -135,7 +148,10 @@ describe("a copy on another machine", () => {
 
 describe("the differences between a test's files and its cluster's copy", () => {
   const project = useScratch();
-  const edit = (name: string) => (): void => void project.file(name, "new");
+  const edit =
+    (...names: string[]) =>
+    (): void =>
+      names.forEach((name) => project.file(name, "new"));
   const remove = (name: string) => (): void => rmSync(project.at(name), { recursive: true });
   const relink = (): void => {
     rmSync(project.at("current"));
@@ -168,6 +184,17 @@ describe("the differences between a test's files and its cluster's copy", () => 
     ["no new cache", edit(".pytest_cache/a"), "L", {}],
     ["no new log", edit("jobs/run.log"), "Ljobs", {}],
     ["no bytecode", edit("__pycache__/a.pyc"), "R__pycache__/a.pyc W__pycache__/b.pyc", {}],
+    ["no JUnit file of the test", edit("jobs/a.xml"), "Ljobs", {}],
+    ["no new folder of JUnit files and other reports", edit("out/junit/a.xml", "out/junit/a.txt"), "L", {}],
+    [
+      "a build beside such a folder",
+      edit("out/junit/a.xml", "out/app.jar"),
+      "L",
+      { outdated: ["out"], unsent: ["out"] },
+    ],
+    ["a new file beside a JUnit file", edit("jobs/a.xml", "jobs/b.sh"), "", { unsent: ["jobs/b.sh"] }],
+    ["no JUnit file of the cluster, nor its folders", nothing, "F Fout Fout/junit Wout/junit/a.xml", {}],
+    ["a file that the cluster wrote beside one", nothing, "Fout Wout/a.xml Wout/b", { unseen: ["out/b"] }],
     ["no mount point", nothing, "Fvendor Fvendor/modules Wkey", {}],
   ];
   for (const [what, change, records, expected] of table)
@@ -177,10 +204,13 @@ describe("the differences between a test's files and its cluster's copy", () => 
       const sent = { top: project.path, manifest: [...(await manifestOf(project.path))] };
       change();
       const use = parseUse(`ready ${records} `.replaceAll(" ", "\0"));
-      assert.deepEqual(await differencesOf(sent, use, ["vendor/modules", "key"]), {
-        ...{ outdated: [], unsent: [], unseen: [] },
-        ...expected,
-      });
+      assert.deepEqual(
+        await differencesOf(sent, use, ["vendor/modules", "key"], (name) => name.endsWith(".xml")),
+        {
+          ...{ outdated: [], unsent: [], unseen: [] },
+          ...expected,
+        },
+      );
     });
 });
 
@@ -189,14 +219,14 @@ describe("the files that a run has left on another machine", () => {
   const inMinutes = (minutes: number): string => new Date(now + minutes * 60_000).toISOString();
 
   for (const [life, minutes, remove] of [
-    ["lives", -1, undefined],
+    ["lives", -1, false],
     ["dead", 1, true],
     ["elsewhere", 1, false],
     ["elsewhere", -1, true],
   ] as const)
-    it(`are ${remove === true ? "removed" : "left"} if its process is ${life}, and they expire in ${minutes} minutes`, () => {
-      const Labels = { "mesos-matrix.owner": "7.1@a", "mesos-matrix.expires": inMinutes(minutes) };
-      assert.equal(judgeSent({ Name: "v", Mountpoint: "", Labels }, now, () => life)?.remove, remove);
+    it(`are ${remove ? "removed" : "left"} if its process is ${life}, and they expire in ${minutes} minutes`, () => {
+      const volume = { owner: "7.1@a", expires: inMinutes(minutes) };
+      assert.equal(judgeOwned(volume, new Date(now), () => life)?.remove, remove);
     });
 
   it("are removed if release 0.10 made them, unless they are mounted or were used within the hour", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { listedName, spellingsOf } from "../../../core/images/tags";
+import { isOwnName, listedName, spellingsOf } from "../../../core/images/tags";
 import { mentionedNames } from "../../../core/images/task-images";
 import { matrix, matrixFile } from "../config/problems";
 
@@ -16,6 +16,11 @@ describe("the image of a Docker task on another machine", () => {
         assert.deepEqual([listedName(name), spellings.includes(name)], [tag, true], name);
       for (const name of others) assert.ok(!spellings.includes(name), name);
     });
+
+  it("is the user's unless it has our prefix and a hash", () => {
+    const own = ["mesos-matrix/task:e152f82f206c", "mesos-matrix/apache:1.4.3-eef7c7271025"];
+    assert.deepEqual([...own, "mesos-matrix/job:dev", "job:e152f82f206c"].filter(isOwnName), own);
+  });
 
   it("is looked for in the commands and variables of the test and the containers", () => {
     const { cells, test } = matrix(

@@ -5,8 +5,8 @@ import { factsOf, plain } from "./attempt-facts";
 
 describe("a cell that may not have had its run's files and images", () => {
   const same = { outdated: [], unsent: [], unseen: [] };
-  const images = (why: "other" | "retagged", isSpread = false): Partial<AttemptFacts> => ({
-    otherImages: { found: [{ name: "job:dev", why }], isSpread },
+  const images = (why: "other" | "missing" | "retagged", usesHostTags = false): Partial<AttemptFacts> => ({
+    otherImages: { found: [{ name: "job:dev", why }], usesHostTags },
   });
   const table: readonly (readonly [string, Partial<AttemptFacts>, RegExp])[] = [
     ["read an older file", { splitFiles: { ...same, outdated: ["a"] } }, /^a changed on .*\n.*test\.build/m],
@@ -14,6 +14,7 @@ describe("a cell that may not have had its run's files and images", () => {
     ["could not be watched", { splitFiles: { gap: "no answer" } }, /could not compare .*\nno answer/],
     ["ran another image", images("other"), /another image than this machine's job:dev\n.*test\.env/],
     ["ran another image on its hosts", images("other", true), /job:dev\npush or pull it/],
+    ["lacked an image", images("missing"), /could not get this machine's job:dev\n.*test\.env/],
     ["had a tag moved", images("retagged"), /the tag job:dev changed .*\n.*test\.build/],
     ["has tasks that could not be inspected", { otherImages: { gap: "no answer" } }, /tasks\nno answer/],
     ["shares a folder with a kept one", { keptWriter: "mesos=1.4.3" }, /kept cluster of mesos=1\.4\.3/],
@@ -34,7 +35,7 @@ describe("a cell that may not have had its run's files and images", () => {
   });
 
   it("keeps its verdict if nothing differed", () => {
-    const facts = { splitFiles: same, otherImages: { found: [], isSpread: false } };
+    const facts = { splitFiles: same, otherImages: { found: [], usesHostTags: false } };
     for (const code of [0, 1])
       assert.deepEqual(
         judgeAttempt({ ...factsOf({ code }), ...facts }, plain),

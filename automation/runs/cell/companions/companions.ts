@@ -12,18 +12,17 @@ import { TestStatus } from "./status";
 import { tracesInMesos } from "./traces";
 
 /** Lists what accompanies a cell's test. They start in this order, and end in the opposite one. */
-export async function companionsOf(cell: Cell, recorder: Companion): Promise<Companions> {
-  // The recorder attaches while the cluster starts, so it must end even without a test.
-  if (!cell.isTestable) return new Companions([recorder]);
+export async function companionsOf(cell: Cell, recorder: Companion, copies?: Companion): Promise<Companions> {
+  // These two begin while the cluster starts, so they must end even without a test.
+  if (!cell.isTestable) return new Companions([copies, recorder]);
   const { job, plan } = cell;
   const status = new TestStatus(cell);
   // Most cells have no drill and no upgrade, whose code takes long to load.
   const drill = job.drill && (await import("./drill.js")).drillDuringTest(cell, job.drill, status);
   const upgrade = job.upgrade && (await import("./upgrade.js")).upgradeDuringTest(cell, job.upgrade, status);
-  const { copies = [], taskImages, test } = job;
-  const isApart = copies.length > 0 && test.image === undefined && test.service === undefined;
+  const { taskImages } = job;
   return new Companions([
-    isApart ? (await import("./copies.js")).copiesBesideTest(cell, copies) : undefined,
+    copies,
     taskImages && (await import("./task-images.js")).imagesOfTasks(cell, taskImages),
     // It ends after the recorder, which delivers the last updates only then.
     ownCrashWatch(cell),

@@ -1,17 +1,14 @@
 // Finds the files that a killed run, or an earlier release, has left on the selected machine outside any cluster.
-import { inspectContainers, listContainers, listVolumes } from "../../engine/docker-queries";
-import type { DockerVolume } from "../../engine/docker-types";
-import { LABEL } from "../../model/labels";
-import { type Liveness, livenessOf, pidOf } from "../../system/process-name";
-import { copyLabel } from "./volumes";
+import { inspectContainers, listContainers, listVolumes } from "../engine/docker-queries";
+import type { DockerVolume } from "../engine/docker-types";
+import { copyLabel } from "../images/copies/volumes";
+import { LABEL } from "../model/labels";
+import { type Decision, judgeOwned } from "./garbage";
 
-export interface LeftCopy {
+export interface LeftCopy extends Decision {
   readonly name: string;
   /** The run that sent it, if that is known. */
   readonly run?: string | undefined;
-  /** Whether it is certain that no run needs the volume. */
-  readonly remove: boolean;
-  readonly why: string;
 }
 
 /** Release 0.10 kept each copy for a week, with empty volumes beside it whose names add this text and its time of use. */
@@ -19,7 +16,6 @@ const earlier = { label: "mesos-matrix.copy", used: "mesos-matrix.copied", marke
 /** A run of that release may be about to mount a copy that it has used this recently. */
 const earlierGrace = 3_600_000;
 
-/** Lists the copies whose runs are not known to be alive. */
 export async function leftCopies(): Promise<LeftCopy[]> {
   const [sent, old] = await Promise.all([
     listVolumes({ label: [copyLabel.run] }),
@@ -28,25 +24,12 @@ export async function leftCopies(): Promise<LeftCopy[]> {
   // Docker does not count a mount by path as a use of the volume.
   const all = old.length === 0 ? [] : await inspectContainers((await listContainers({})).map(({ id }) => id));
   const mounted = all.flatMap(({ Mounts }) => Mounts.map(({ Source = "" }) => Source));
-  const now = Date.now();
-  return [...sent.flatMap((volume) => judgeSent(volume, now) ?? []), ...judgeEarlier(old, mounted, now)];
-}
-
-/** Returns undefined if the volume's run is alive. */
-export function judgeSent(
-  { Name: name, Labels: labels }: DockerVolume,
-  now: number,
-  life: (process: string) => Liveness = livenessOf,
-): LeftCopy | undefined {
-  const { [LABEL.owner]: owner = "", [LABEL.expires]: expires = "" } = labels ?? {};
-  const run = labels?.[copyLabel.run];
-  const lives = life(owner);
-  if (lives === "lives") return undefined;
-  if (lives === "dead")
-    return { name, run, remove: true, why: `its runner, process ${pidOf(owner)}, is dead` };
-  return Date.parse(expires) <= now
-    ? { name, run, remove: true, why: `it expired at ${expires}` }
-    : { name, run, remove: false, why: `a run on another machine may use it until ${expires}` };
+  const now = new Date();
+  const judged = sent.flatMap(({ Name: name, Labels: labels }) => {
+    const decision = judgeOwned({ owner: labels?.[LABEL.owner], expires: labels?.[LABEL.expires] }, now);
+    return decision === undefined ? [] : { name, run: labels?.[copyLabel.run], ...decision };
+  });
+  return [...judged, ...judgeEarlier(old, mounted, now.getTime())];
 }
 
 /** @param mounted the paths that the machine's containers mount */
