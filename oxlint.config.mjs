@@ -185,6 +185,7 @@ export default defineConfig({
     never(product, restricted),
     allow("core/system/program.ts", processes),
     allow("core/config/compose/run.ts", processes),
+    allow("core/config/stack/evaluation.ts", processes),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
     allow("automation/clusters/removal/{remove-cluster,clean-hosts,forget-host,without-state}.ts", removing),
     allow("automation/clusters/warm/reset.ts", removing),

@@ -1,80 +1,126 @@
-import * as path from "node:path";
-import { projectNames } from "../../core/config/stack/project-config";
-import type { AnyFile } from "../../core/config/files/load";
+import { type AnyFile, stackOfFile } from "../../core/config/files/load";
+import { valueAt } from "../../core/base/json";
+import { list } from "../../core/base/text";
+import { type Evaluation, EvaluationError } from "../../core/config/stack/evaluation";
 import { ConfigError, formatProblem } from "../../core/validation/problem";
-import type { MatrixSpec } from "../../core/model/spec/spec";
+import type { ClusterSpec, MatrixSpec } from "../../core/model/spec/spec";
 import { type Base, openBase } from "./base";
 import { type FileChange, FileComparison } from "./file-changes";
-import { type FileTree, UnreadableError } from "./files/file-tree";
+import { UnreadableError } from "./files/file-tree";
 import type { MatrixFileChanges } from "./matrix";
 import { usesOfCluster, usesOfTest } from "./named-files";
 import { withoutHiddenValues } from "./problems";
-import { changedProgram } from "./program-files";
-import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath, type ConfigSide } from "./side";
+import { Programs } from "./programs";
+import { hasBuild, type LoadedSide, loadSide, shownPath, type ConfigSide } from "./side";
+import { describesCluster } from "./stack-source";
 
-/** A config and its earlier version, each read from its own files. */
+/** A cluster or a matrix and its earlier version, each read from its own files. */
 export interface ConfigVersions {
-  readonly against: string;
-  readonly kind: Base["kind"];
-  /** `absent` if the base has no such config. */
-  readonly before: AnyFile | "absent" | "unreadable";
+  /** `absent` if the base has no such config, and `undeclared` if its program lacks this cluster. */
+  readonly before: AnyFile | "absent" | "undeclared" | "unreadable";
   readonly after: AnyFile;
-  /** The config's earlier path, if it has moved. */
-  readonly movedFrom?: string | undefined;
   /** The files of a cluster whose contents changed. */
   readonly clusterFiles?: readonly FileChange[];
   readonly matrixFiles?: MatrixFileChanges;
-  /** The files of a stack's Pulumi program that differ. */
-  readonly changedProgram: readonly string[];
-  readonly behind?: Base["behind"];
-  readonly stacksGone?: readonly string[];
   readonly doubts: readonly string[];
   readonly notCompared: readonly string[];
 }
 
-/**
- * Reads a config from the work tree and from a git revision or another file, and compares the files that it names.
- * @param config the config as written, without the files that it names
- */
+/** What a file describes now, and what it described in the base. */
+export interface FileVersions extends Pick<ConfigVersions, "doubts" | "notCompared"> {
+  readonly base: Base;
+  /** One entry for a cluster file or a matrix, and one for each cluster of a stack's program. */
+  readonly configs: readonly ConfigVersions[];
+  /** The clusters that only the earlier program declares. */
+  readonly removed?: readonly ClusterSpec[];
+  readonly programs?: readonly [before: Evaluation, after: Evaluation] | undefined;
+  /** Why only the configs were compared, although the stack has a program. */
+  readonly notEvaluated?: string;
+}
+
+/** Reads a config from the work tree and from a git revision or another file, and compares the files that it names. */
 export async function readVersions(
   file: string,
-  config: AnyFile,
   against: string,
   signal: AbortSignal,
-): Promise<ConfigVersions> {
-  const base = await openBase(against, file, config, signal);
-  const named = new Set<string>();
-  const before = base.before && recording(base.before, named);
-  const after = recording(base.after, named);
-  const versions = await compareConfigs({ ...base, before, after }, file, config);
+): Promise<FileVersions> {
+  const base = await openBase(against, file, signal);
+  try {
+    return await withPrograms(base, file);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof EvaluationError)) throw error;
+    const isStack = stackOfFile(file) !== undefined;
+    const known = { base, doubts: [], notCompared: [], notEvaluated: error.reason };
+    if (isStack && !describesCluster(file)) return { ...known, configs: [] };
+    const config = await compareConfigs(base, file).catch((other: unknown) => {
+      // The stack of a matrix may have its settings only in its program.
+      throw !isStack && other instanceof ConfigError
+        ? new ConfigError([...error.problems, ...other.problems])
+        : other;
+    });
+    return { ...known, configs: [config] };
+  }
+}
+
+async function withPrograms(base: Base, file: string): Promise<FileVersions> {
+  using programs = new Programs(base);
+  const now = await clustersOf(programs.of(base.after));
+  const old = base.before && (await clustersOf(programs.of(base.before)));
+  const declaresNone = (side: typeof old): boolean => side?.sides.length === 0;
+  // A program that waits for a query has not declared all that it would.
+  const waiting = [now, old].flatMap((side) => (declaresNone(side) ? (side?.program?.queries ?? []) : []));
+  if (waiting.length > 0) throw new EvaluationError(file, `it needs ${list(waiting, 4)}`);
+  if (declaresNone(now) && (old === undefined || declaresNone(old)))
+    throw new EvaluationError(file, "it declares no cluster");
+
+  const left = new Set(old?.sides);
+  const isOnlyPair = now.sides.length === 1 && left.size === 1;
+  const configs: ConfigVersions[] = [];
+  for (const after of now.sides) {
+    const before = [...left].find((one) => isOnlyPair || nameOf(one) === nameOf(after));
+    if (before !== undefined) left.delete(before);
+    const config = await compareConfigs({ ...base, before, after }, file);
+    configs.push(
+      old === undefined || before !== undefined ? config : { ...config, before: "undeclared", doubts: [] },
+    );
+  }
+  const removed: ClusterSpec[] = [];
+  for (const side of left) {
+    const { config } = await loadSide(side, file).catch((error: unknown) => {
+      throw new EvaluationError(file, whyUnreadable(error, base.name).join("\n"));
+    });
+    if (config.kind === "Cluster") removed.push(config.cluster);
+  }
   return {
-    ...versions,
-    changedProgram: await changedProgram(base, named, signal),
-    behind: base.behind,
-    stacksGone: (base.stacksGone ?? []).map((one) => shownPath(base.after, one)),
+    base,
+    configs,
+    removed,
+    programs: old?.program && now.program && [old.program, now.program],
+    doubts: [...programs.doubts],
+    notCompared: [...programs.notCompared],
   };
 }
 
-/** Adds each path that the config makes a side look up to `named`, relative to the checkout. */
-function recording(side: ConfigSide, named: Set<string>): ConfigSide {
-  const { tree, top } = side;
-  const find: FileTree["find"] = (file) => {
-    // Pulumi.yaml is part of the program, even if it also has the cluster.
-    if (!projectNames.includes(path.basename(file))) named.add(path.relative(top, file));
-    return tree.find(file);
-  };
-  return { ...side, tree: { find, read: (found) => tree.read(found), list: (found) => tree.list(found) } };
+/** Returns a side for each cluster that a stack's program declares, and any other config as it is. */
+async function clustersOf(side: ConfigSide): Promise<{ sides: ConfigSide[]; program?: Evaluation }> {
+  const program = stackOfFile(side.file) === undefined ? undefined : await side.evaluate?.(side.file);
+  if (program === undefined) return { sides: [side] };
+  const { clusters, folder } = program;
+  const sides = clusters.map((cluster) => ({ ...side, declared: { ...cluster, folder } }));
+  // A program may call `prepareCluster` more than once for a cluster.
+  return { program, sides: [...new Map(sides.map((one) => [nameOf(one), one])).values()] };
 }
 
-async function compareConfigs(
-  { name, kind, before, after }: Base,
-  file: string,
-  config: AnyFile,
-): Promise<Omit<ConfigVersions, "changedProgram">> {
-  await checkFiles(after, config, file);
-  let now = await loadSide(after, file);
-  const known = { against: name, kind, after: now.config, notCompared: [] };
-  const absent = (what: string): Omit<ConfigVersions, "changedProgram"> => ({
+function nameOf({ declared }: ConfigSide): unknown {
+  return valueAt(declared?.value, ["name"]) ?? declared?.defaultName;
+}
+
+async function compareConfigs({ name, kind, before, after }: Base, file: string): Promise<ConfigVersions> {
+  let now = await loadSide(after, file, undefined, true);
+  const { config } = now;
+  const known = { after: config, notCompared: [] };
+  const absent = (what: string): ConfigVersions => ({
     ...known,
     before: "absent",
     doubts: [`${what}, so everything is shown as new`],
@@ -98,21 +144,19 @@ async function compareConfigs(
     files.notCompared.add("an env_file of the Compose file (not in git)");
   const changes = await fileChanges(old.config, now.config, files);
   if (kind === "revision") await files.checkConversions();
-  const hasMoved = kind !== "file" && earlierPath !== shownPath(after, after.file);
   return {
     ...known,
     ...changes,
     before: old.config,
     after: now.config,
-    movedFrom: hasMoved ? earlierPath : undefined,
     doubts: [...files.doubts],
-    notCompared: [...files.notCompared].sort(),
+    notCompared: [...files.notCompared],
   };
 }
 
 function whyUnreadable(error: unknown, name: string): string[] {
   if (error instanceof UnreadableError) return [`the config in ${name} cannot be read: ${error.message}`];
-  if (!(error instanceof ConfigError)) throw error;
+  if (!(error instanceof ConfigError) || error instanceof EvaluationError) throw error;
   return withoutHiddenValues(error).problems.map(
     (problem) => `the config in ${name} has a problem: ${formatProblem(problem)}`,
   );

@@ -1,10 +1,10 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, readConfigText, stackOfFile } from "../../core/config/files/load";
+import { readConfigText, stackOfFile } from "../../core/config/files/load";
 import { ConfigError } from "../../core/validation/problem";
 import { orUndefined, PreconditionError } from "../../core/base/errors";
 import { CommitTree } from "./files/commit-tree";
-import { diskTree, type FileTree } from "./files/file-tree";
+import { diskTree } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
 import { checkoutOf, Git, GitError } from "./files/git";
 import { movedFrom, stacksGone } from "./files/moved-config";
@@ -19,8 +19,7 @@ export interface Base {
   /** Undefined if the revision does not have the config. */
   readonly before: ConfigSide | undefined;
   readonly after: ConfigSide;
-  /** The revision's files, even if it does not have the config. */
-  readonly revision?: FileTree;
+  readonly revision?: Pick<Revision, "git" | "commit">;
   readonly kind: "revision" | "checkout" | "file";
   readonly behind?: PreviewReport["behind"];
   /** The configs of the project's other stacks that only the revision has. */
@@ -31,12 +30,7 @@ export interface Base {
  * Decides whether `against` is a file or a git revision, and finds the earlier config.
  * @throws PreconditionError if it is neither, or git refuses the repository
  */
-export async function openBase(
-  against: string,
-  file: string,
-  config: AnyFile,
-  signal: AbortSignal,
-): Promise<Base> {
+export async function openBase(against: string, file: string, signal: AbortSignal): Promise<Base> {
   const isFile = existsAsFile(against);
   if (isFile && looksLikeConfig(against)) return otherFile(against, file, signal);
   let revision: Revision;
@@ -56,13 +50,12 @@ export async function openBase(
   };
   const tree = new CommitTree(git, commit);
   const found = await tree.find(after.file);
-  const old =
-    found?.onDisk === false && !found.isFolder
-      ? after.file
-      : await movedFrom(git, commit, tree, file, config);
+  // With some secrets providers, a stack that has no config has no file either.
+  const isInPlace = (found?.onDisk === false && !found.isFolder) || !existsAsFile(file);
+  const old = isInPlace ? after.file : await movedFrom(git, commit, tree, file);
   const before = old === undefined ? undefined : { ...after, tree, file: old };
   const gone = stackOfFile(file) === undefined ? [] : await stacksGone(git, commit, old ?? after.file);
-  return { name, before, after, revision: tree, kind: "revision", behind, stacksGone: gone };
+  return { name, before, after, revision, kind: "revision", behind, stacksGone: gone };
 }
 
 function existsAsFile(file: string): boolean {

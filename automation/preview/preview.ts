@@ -1,9 +1,10 @@
-import { dirname, relative, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, relative } from "node:path";
 import { advise } from "../../core/base/advice";
-import { MissingFileError } from "../../core/config/compose/run";
+import { readSource } from "../../core/config/yaml/source";
 import {
-  type AnyFile,
   diskFiles,
+  isCluster,
   parseWithoutFiles,
   readConfigText,
   stackOfFile,
@@ -16,18 +17,22 @@ import type { ClusterSpec } from "../../core/model/spec/spec";
 import { PreconditionError } from "../../core/base/errors";
 import { dangersOf } from "../../core/update/changes/dangers";
 import type { Change } from "../../core/model/changes";
-import { list } from "../../core/base/text";
+import { nonEmpty } from "../../core/base/json";
+import { planCluster } from "../../core/plan/cluster";
+import { unresolvedInputs } from "../../core/plan/sample-inputs";
+import { removalFromStack } from "../../core/update/changes/cluster-removal";
 import { billingNotes, buildNotes } from "../../core/change/notes";
 import type { ClusterComparison } from "./against-deployed";
-import { readVersions, type ConfigVersions } from "./against-earlier";
+import { readVersions, type ConfigVersions, type FileVersions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
-import { diskTree } from "./files/file-tree";
+import type { Base } from "./base";
+import { otherChanges } from "./programs";
 import { compareMatrices } from "./matrix";
 import { type MissingConfig, missingConfig } from "./missing-config";
 import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./annotate";
 import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
-import { parsedAmong } from "./side";
+import { shownPath } from "./side";
 import { describesCluster, ownProject } from "./stack-source";
 import { noteLine } from "../../core/model/spec/rule";
 
@@ -81,21 +86,25 @@ async function previewExisting(request: PreviewRequest): Promise<PreviewReport> 
   const { file } = request;
   const stack = request.stack ?? stackOfFile(file);
   let subject = file;
-  let base = baseOf(request, "Cluster");
+  let base = request.against ?? deployed;
   try {
     const project = stack === undefined ? undefined : ownProject(file, request.stack !== undefined);
-    if (stack !== undefined && project !== undefined) {
-      if (!describesCluster(file)) subject = `stack ${stack}`;
+    if (stack !== undefined && project !== undefined && !describesCluster(file)) subject = `stack ${stack}`;
+    if (stack !== undefined && project !== undefined && base === deployed) {
       const report = await previewOwnProgram({ stack, project, subject }, request);
       if (report !== undefined) return report;
     }
-    const text = readConfigText(file);
-    const written = await parsed(text, request);
-    base = baseOf(request, written.kind);
-    if (written.kind !== "Cluster" || base !== deployed)
-      return annotated(await previewEarlier(written, base, request), file);
-    const spec = withNameSource(written.cluster, text, file);
-    const report = await previewDeployed(withFiles(spec, diskFiles(file), file), request);
+    // A matrix is never deployed, so by default it is compared with the last commit.
+    if (stack === undefined && !isCluster(readSource(readConfigText(file), file).value))
+      base = request.against ?? "HEAD";
+    if (base !== deployed) {
+      if (project === undefined) readConfigText(file);
+      const report = { ...(await previewEarlier(base, request)), subject };
+      return existsSync(file)
+        ? annotated(report, file)
+        : withFileAnnotations(report, relative(".", project ?? file));
+    }
+    const report = await previewDeployed(writtenCluster(file), request);
     const notRun = `the program was not run, so this shows only the config; create its stack: ${advise("pulumi", "stack", "init", stack ?? "STACK")}`;
     return annotated(
       project === undefined ? report : { ...report, doubts: [notRun, ...report.doubts] },
@@ -117,23 +126,12 @@ function annotated(report: PreviewReport, file: string): PreviewReport {
   return withFileAnnotations({ ...report, annotations: annotate(readConfigText(file), file, remarks) }, file);
 }
 
-/** A matrix is never deployed, so by default it is compared with the last commit. */
-function baseOf({ against }: PreviewRequest, kind: AnyFile["kind"]): string {
-  return against ?? (kind === "Cluster" ? deployed : "HEAD");
-}
-
-/** The job that previews a pull request lacks the env files that git ignores. Each side checks later that it may. */
-async function parsed(text: string, request: PreviewRequest): Promise<AnyFile> {
-  const { file, signal } = request;
-  try {
-    return parseWithoutFiles(text, file);
-  } catch (error) {
-    if (!(error instanceof MissingFileError)) throw error;
-    const side = { tree: diskTree(signal), file: resolve(file), cwd: process.cwd(), top: process.cwd() };
-    const written = await parsedAmong(side, text, file, () => Promise.resolve(true));
-    if (written.kind === "Cluster" && baseOf(request, written.kind) === deployed) throw error;
-    return written;
-  }
+function writtenCluster(file: string): ClusterSpec {
+  const text = readConfigText(file);
+  const written = parseWithoutFiles(text, file);
+  if (written.kind !== "Cluster")
+    throw fileError(file, "a matrix is never deployed", "compare it with a git revision: --against HEAD");
+  return withFiles(withNameSource(written.cluster, text, file), diskFiles(file), file);
 }
 
 function emptyReport(subject: string, against: string): PreviewReport {
@@ -164,7 +162,7 @@ export async function previewDeployed(spec: ClusterSpec, request: PreviewRequest
 
 /**
  * Runs a stack's program, which may do anything with its config. Returns undefined if it cannot run, because the stack
- * does not exist or the base is not what is deployed, but the config has a cluster that can be compared instead.
+ * does not exist, but the config has a cluster that can be compared instead.
  */
 async function previewOwnProgram(
   { stack, project, subject }: Readonly<Record<"stack" | "project" | "subject", string>>,
@@ -172,22 +170,13 @@ async function previewOwnProgram(
 ): Promise<PreviewReport | undefined> {
   const { file, signal } = request;
   const hasCluster = describesCluster(file);
-  if (baseOf(request, "Cluster") !== deployed) {
-    if (hasCluster) return undefined;
-    const message = "its program declares the clusters, so it can only be compared with what is deployed";
-    const remedy = `leave out --against; in the GitHub Action, set stack: ${stack}`;
-    throw fileError(subject, message, remedy);
-  }
   const [{ previewProgram }, { deployedLabel }] = await Promise.all([
     import("./own-program.js"),
     import("./against-deployed.js"),
   ]);
-  const found = await previewProgram(stack, dirname(project), request).catch(async (error: unknown) => {
+  const found = await previewProgram(stack, dirname(project), request).catch((error: unknown) => {
     // If the config is invalid, report its problems with their lines.
-    if (hasCluster && !signal.aborted && !(error instanceof ConfigError)) {
-      const written = await parsed(readConfigText(file), request);
-      if (written.kind === "Cluster") withFiles(written.cluster, diskFiles(file), file);
-    }
+    if (hasCluster && !signal.aborted && !(error instanceof ConfigError)) writtenCluster(file);
     throw error;
   });
   if (found === undefined) {
@@ -201,54 +190,112 @@ async function previewOwnProgram(
 }
 
 async function previewEarlier(
-  config: AnyFile,
-  base: string,
-  request: PreviewRequest,
+  against: string,
+  { file, yes, signal }: PreviewRequest,
 ): Promise<PreviewReport> {
-  const { file, yes, signal } = request;
-  const versions = await readVersions(file, config, base, signal);
-  const { before, after, doubts, movedFrom, notCompared, changedProgram, behind, stacksGone = [] } = versions;
-  const notRun =
-    `the program's files changed (${list(changedProgram, 4)}), and only the configs were compared; ` +
-    "to run the program, use `preview --stack` without `--against`, or the GitHub Action's input `stack`";
+  const versions = await readVersions(file, against, signal);
+  const { base, configs, notEvaluated } = versions;
+  const { name, kind, before, after, behind } = base;
+  const all = (key: "doubts" | "notCompared"): string[] => [
+    ...new Set([versions, ...configs].flatMap((one) => one[key])),
+  ];
+  const earlierPath = before && shownPath(before, before.file);
+  const onlyConfigs =
+    notEvaluated === undefined
+      ? []
+      : [
+          `${configs.length === 0 ? "nothing was" : "only the configs were"} compared, because the program could not be evaluated: ${notEvaluated}`,
+        ];
+  const isBefore = (state: ConfigVersions["before"]): boolean => configs.some((one) => one.before === state);
   const report = {
-    ...(changedProgram.length === 0 ? {} : { changedProgram }),
-    ...emptyReport(file, versions.against),
-    doubts: changedProgram.length === 0 ? doubts : [notRun, ...doubts],
-    ...(before === "unreadable" ? { unreadable: { confirmed: yes } } : {}),
-    ...(movedFrom === undefined ? {} : { movedFrom }),
+    ...(notEvaluated === undefined ? {} : { notEvaluated }),
+    ...emptyReport(file, name),
+    doubts: [...onlyConfigs, ...all("doubts")],
+    ...(isBefore("unreadable") ? { unreadable: { confirmed: yes } } : {}),
+    ...(kind === "file" || earlierPath === undefined || earlierPath === shownPath(after, after.file)
+      ? {}
+      : { movedFrom: earlierPath }),
     ...(behind === undefined ? {} : { behind }),
-    ...(stacksGone.length === 0 ? {} : { stacksGone }),
-    ...(notCompared.length === 0 ? {} : { notCompared }),
+    ...nonEmpty({
+      stacksGone: base.stacksGone?.map((one) => shownPath(after, one)),
+      notCompared: all("notCompared").sort(),
+    }),
   };
-  if (after.kind === "Cluster")
+  const [first] = configs;
+  if (first?.after.kind !== "Matrix")
     return {
       ...report,
-      ...(before === "absent" && { missingBase: "config" }),
-      cluster: clusterPreview(
-        after.cluster,
-        compareClusters(after.cluster, versions, stackOfFile(file) !== undefined),
-        yes,
-      ),
+      ...(isBefore("absent") && { missingBase: "config" }),
+      cluster: clustersPreview(versions, yes),
     };
-  const old = typeof before === "object" && before.kind === "Matrix" ? before.matrix : undefined;
-  const matrix = compareMatrices(old, after.matrix, versions.matrixFiles);
-  return { ...report, matrix: before === "unreadable" ? { ...matrix, cells: [] } : matrix };
+  const old =
+    typeof first.before === "object" && first.before.kind === "Matrix" ? first.before.matrix : undefined;
+  const matrix = compareMatrices(old, first.after.matrix, first.matrixFiles);
+  return { ...report, matrix: first.before === "unreadable" ? { ...matrix, cells: [] } : matrix };
+}
+
+/** Combines the clusters of a stack's program with its other resources. If it has several, each line names its cluster. */
+function clustersPreview(
+  { base, configs, removed = [], programs }: FileVersions,
+  yes: boolean,
+): ClusterPreview | undefined {
+  const nothing = { steps: [], review: { refused: [], warnings: [] }, remarks: [], pulumi: undefined };
+  const clusters = [
+    ...configs.flatMap((one) =>
+      one.after.kind === "Cluster"
+        ? clusterPreview(one.after.cluster, compareClusters(one.after.cluster, one, base), yes)
+        : [],
+    ),
+    ...removed.map((spec) => {
+      const changes = [removalFromStack(planCluster(spec, unresolvedInputs(spec)))];
+      // As in an update, the `confirm` of a removed cluster goes with it.
+      return { ...clusterPreview({ ...spec, confirm: [] }, { ...nothing, changes }, yes), remarks: [] };
+    }),
+  ];
+  const changed = clusters.filter(({ changes }) => changes.length > 0).map(({ name }) => name);
+  const others = programs === undefined ? [] : otherChanges(...programs, changed);
+  const [first] = clusters;
+  if (first === undefined || clusters.length === 1)
+    return first && { ...first, changes: [...first.changes, ...others] };
+  const named = (key: "steps" | "remarks" | "cautions"): string[] =>
+    clusters.flatMap((one) => one[key]?.map((line) => `${one.name}: ${line}`) ?? []);
+  const changes = clusters.flatMap(({ name, changes: own }) =>
+    own.map((change) => ({ ...change, cluster: name, subject: `${name}: ${change.subject}` })),
+  );
+  // Rows name their cluster only if several have changes.
+  const only = changed.length === 1 ? [`of the program's clusters, only ${changed.join("")} changes`] : [];
+  const open = clusters.flatMap(({ dangers }) => dangers.filter(({ confirmed }) => !confirmed));
+  return {
+    name: clusters.map(({ name }) => name).join(", "),
+    changes: [...changes, ...others],
+    steps: named("steps"),
+    dangers: dangersOf(changes).map((danger) => ({
+      ...danger,
+      confirmed: open.every(({ id }) => id !== danger.id),
+    })),
+    notes: clusters.flatMap(({ name, notes }) =>
+      notes.map((note) => ({ ...note, path: `${name}: ${note.path}` })),
+    ),
+    remarks: [...only, ...named("remarks")],
+    ...nonEmpty({ cautions: [...only, ...named("cautions")] }),
+    pulumi: undefined,
+  };
 }
 
 type Compared = Omit<ClusterComparison, "against" | "doubts">;
 
 function compareClusters(
   spec: ClusterSpec,
-  { against, before, kind, clusterFiles }: ConfigVersions,
-  isStack: boolean,
+  { before, clusterFiles }: ConfigVersions,
+  { name: against, kind, after }: Base,
 ): Compared {
+  const isStack = stackOfFile(after.file) !== undefined;
   const old = typeof before === "object" && before.kind === "Cluster" ? before.cluster : undefined;
   // A copy such as old.yaml gets its default name from its file name, but still describes the same cluster.
   const isCopy = kind === "file" && old?.name === (stackOfFile(against) ?? stemOf(against));
   const compared = againstSpec(isCopy ? { ...old, name: spec.name } : old, spec, clusterFiles, { isStack });
   if (before === "unreadable") return { ...compared, changes: [], steps: [] };
-  if (old === undefined) {
+  if (before === "absent") {
     // The cluster may run already, from a file that we did not find.
     const brief = "If this cluster already runs, the effects are unknown.";
     const consequences = [{ about: "tasks", text: "unknown, if this cluster already runs", brief } as const];

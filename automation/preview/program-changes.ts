@@ -7,7 +7,7 @@ import { capitalized, count, list } from "../../core/base/text";
 import { ownerOf, resourceName } from "../../core/model/logical-names";
 import { type Agreement, ends } from "./agreement";
 import type { PlannedNote } from "../../components/program/preview-notes";
-import { type PulumiStep, type PulumiSteps } from "./pulumi";
+import { type PulumiOperation, type PulumiStep, type PulumiSteps } from "./pulumi";
 import type { ClusterPreview } from "./report";
 
 /** The preview of a user's program, with all of its clusters in one. */
@@ -119,14 +119,28 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
   const owners = new Set(lost.map(({ urn }) => ownerOf(urn)));
   const what = mayStay ? "it is removed, or its plan is not known yet" : "the cluster is removed or renamed";
   const others = steps.filter(({ urn }) => !(isOurs(urn) && owners.has(ownerOf(urn))));
+  return [
+    ...[...owners].map((owner) => {
+      const { losses = [] } = removed.find(({ subject }) => subject === (owner ?? subject)) ?? {};
+      const own = lost.filter(({ urn }) => ownerOf(urn) === owner);
+      return loss(owner ?? "a cluster", what, own, { losses, kept: [] });
+    }),
+    ...otherResources(others.map(({ urn, operation }) => ({ ...operation, name: resourceName(urn) }))),
+  ];
+}
+
+/** Describes the changes of a program's resources that belong to no cluster. */
+export function otherResources(
+  others: readonly Pick<PulumiOperation, "name" | "type" | "operation">[],
+): Change[] {
   const other: Change = {
     subject: "other resources",
-    reasons: others.map(({ urn, operation }) => ({
-      what: `${operation.operation} ${resourceName(urn)}`,
-      key: operation.type,
+    reasons: others.map(({ name, type, operation }) => ({
+      what: `${operation} ${name}`,
+      key: type,
       edit: {
         action: "Change the program's other resources",
-        settings: [{ key: resourceName(urn), how: howOf[operation.operation] }],
+        settings: [{ key: name, how: howOf[operation] }],
       },
     })),
     touched: [],
@@ -134,19 +148,12 @@ function otherChanges(steps: readonly PulumiStep[], mayStay: boolean, removed: r
       { about: "data", text: `not judged; \`${advise("pulumi", "preview", "--diff")}\` has the details` },
     ],
     dangers: [],
-    losses: others.every(({ operation }) => operation.operation === "create")
+    losses: others.every(({ operation }) => operation === "create")
       ? []
       : [{ what: "anything", certainty: "possible", why: "it is not known what these resources hold" }],
     kept: [],
   };
-  return [
-    ...[...owners].map((owner) => {
-      const { losses = [] } = removed.find(({ subject }) => subject === (owner ?? subject)) ?? {};
-      const own = lost.filter(({ urn }) => ownerOf(urn) === owner);
-      return loss(owner ?? "a cluster", what, own, { losses, kept: [] });
-    }),
-    ...(others.length === 0 ? [] : [other]),
-  ];
+  return others.length === 0 ? [] : [other];
 }
 
 /** Without losses from a plan, Pulumi's steps show only that something goes. */

@@ -9,8 +9,8 @@ export const previewSchema = 1;
 /** The data from which every preview format is rendered. The same input always produces the same report. */
 export interface PreviewReport {
   readonly schema: typeof previewSchema;
-  /** Set if only configs were compared, although these files of the stack's Pulumi program differ. */
-  readonly changedProgram?: readonly string[];
+  /** Why only the configs were compared, although the stack has a Pulumi program. */
+  readonly notEvaluated?: string;
   /** The previewed file or stack, as the user named it. */
   readonly subject: string;
   /** The base: `what is deployed`, `main (1a2b3c4)`, or a file. */

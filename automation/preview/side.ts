@@ -22,6 +22,9 @@ import {
   stackOfFile,
   withNamedFiles,
 } from "../../core/config/files/load";
+import { isClusterSpec, parseSettings } from "../../core/config/cluster/settings";
+import { type EvaluatedCluster, type Evaluation, EvaluationError } from "../../core/config/stack/evaluation";
+import { list } from "../../core/base/text";
 import { isMapping, valueAt } from "../../core/base/json";
 import { ConfigError, fileError } from "../../core/validation/problem";
 import type { ClusterSpec } from "../../core/model/spec/spec";
@@ -40,6 +43,10 @@ export interface ConfigSide {
   readonly top: string;
   /** Whether git ignores a path. Absent if the sides are not read through git. */
   readonly ignores?: (file: string) => Promise<boolean>;
+  /** Evaluates the program of a stack's config, if it has one. Absent if only the configs are compared. */
+  readonly evaluate?: (stackFile: string) => Promise<Evaluation | undefined>;
+  /** The cluster to read instead of the config, and the working directory of the program that declares it. */
+  readonly declared?: EvaluatedCluster & Pick<Evaluation, "folder">;
 }
 
 export interface LoadedSide {
@@ -58,12 +65,14 @@ export interface LoadedSide {
  * missing does not hide the other changes.
  * @param shown the config's name in messages
  * @param unbuiltElsewhere the files that the other side left out, and that this side must therefore leave out too
+ * @param checksFiles whether to check the files on disk first, as `checkFiles` does
  * @throws ConfigError if the config is invalid, and UnreadableError if it inlines a file that cannot be read
  */
 export async function loadSide(
   side: ConfigSide,
   shown: string,
   unbuiltElsewhere: ReadonlySet<string> = new Set(),
+  checksFiles = false,
 ): Promise<LoadedSide> {
   const inlined: FoundPath[] = [];
   const read = async (file: string): Promise<string> => {
@@ -73,11 +82,12 @@ export async function loadSide(
     // Line endings depend on the checkout, and mean nothing in YAML or JSON.
     return (await side.tree.read(found)).replaceAll("\r\n", "\n");
   };
-  const text = await read(side.file);
+  const text = side.declared === undefined ? await read(side.file) : "{}";
   let lacksEnvFile = false;
   const mayLack = async (file: string): Promise<boolean> =>
     (lacksEnvFile = (await side.ignores?.(file)) === true);
   const written = await parsedAmong(side, text, shown, mayLack);
+  if (checksFiles) await checkFiles(side, written, shown);
 
   const places = new Map<string, string>();
   withPaths(written, (file) => (places.set(file, file), file));
@@ -103,7 +113,7 @@ export async function loadSide(
  * Parses a config with the cluster and the Compose file that its own side has.
  * @param mayLack whether a missing env file counts as empty
  */
-export async function parsedAmong(
+async function parsedAmong(
   side: ConfigSide,
   text: string,
   shown: string,
@@ -111,9 +121,10 @@ export async function parsedAmong(
 ): Promise<AnyFile> {
   const found = new Map<string, FoundPath | undefined>();
   const texts = new Map<string, string>();
+  const programs = new Map<string, Evaluation | undefined>();
   // Parsing cannot wait for git, so it is repeated until it asks for nothing new.
   for (;;) {
-    const wanted = new Map<string, "path" | "text">();
+    const wanted = new Map<string, "path" | "text" | "program">();
     const exists = (name: string): boolean => {
       if (!found.has(name)) wanted.set(name, "path");
       return found.get(name) !== undefined;
@@ -128,11 +139,16 @@ export async function parsedAmong(
         "correct cluster",
       );
     };
+    const evaluate = (name: string): Evaluation | undefined => {
+      if (!programs.has(name)) wanted.set(name, "program");
+      return programs.get(name);
+    };
     try {
       // A secret cannot change without its ciphertext, so a preview needs no passphrase.
       const config = await parsedWith(side, text, shown, mayLack, {
         exists,
         read,
+        evaluate,
         reveal: (ciphertext) => ciphertext,
       });
       if (wanted.size === 0) return config;
@@ -143,6 +159,7 @@ export async function parsedAmong(
       const place = await side.tree.find(path.resolve(side.cwd, name));
       found.set(name, place);
       if (place !== undefined && need === "text") texts.set(name, await side.tree.read(place));
+      if (need === "program") programs.set(name, await side.evaluate?.(path.resolve(side.cwd, name)));
     }
   }
 }
@@ -154,12 +171,23 @@ async function parsedWith(
   mayLack: (file: string) => Promise<boolean>,
   access: FileAccess,
 ): Promise<AnyFile> {
+  const { declared } = side;
   const project = await projectAmong(text, side.file, async (file) => {
     const found = await side.tree.find(file);
     return found && side.tree.read(found);
   });
   const parse = (compose: RunCompose): AnyFile =>
-    parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file), compose, () => project, access);
+    declared === undefined
+      ? parseWithoutFiles(
+          text,
+          side.file,
+          shown,
+          ciphertexts(text, side.file),
+          compose,
+          () => project,
+          access,
+        )
+      : { kind: "Cluster", cluster: declaredSpec(declared, compose) };
   // Parsing cannot wait for git, so a first attempt only finds out which files Compose needs.
   const needed: string[] = [];
   try {
@@ -177,19 +205,36 @@ async function parsedWith(
   );
 }
 
+function declaredSpec(declared: EvaluatedCluster, compose: RunCompose): ClusterSpec {
+  try {
+    return isClusterSpec(declared.value) ? declared.value : parseSettings(declared, compose);
+  } catch (error) {
+    // The placeholder of an unknown value is not valid for every key.
+    const isUnknown =
+      error instanceof ConfigError && error.problems.some(({ path: key }) => declared.unknown.includes(key));
+    if (!isUnknown) throw error;
+    throw new EvaluationError(declared.shown, `only an update knows ${list(declared.unknown, 4)}`);
+  }
+}
+
 /**
  * Checks the files on disk that a config names, as `up` would, but lets a mount or a build's output be missing. The
  * job that previews a pull request has neither.
  * @throws ConfigError listing every problem
  */
-export async function checkFiles(side: ConfigSide, written: AnyFile, shown: string): Promise<void> {
+async function checkFiles(side: ConfigSide, written: AnyFile, shown: string): Promise<void> {
   const unbuilt = new Set<string>();
   for (const name of new Set(clustersOf(written).flatMap(inlinedFiles)))
     if (await isUnbuilt(side, written, await placeOf(side, name))) unbuilt.add(name);
   const disk = diskFiles(shown);
+  const { declared } = side;
+  const locate: Locate =
+    declared === undefined
+      ? disk.locate
+      : (file) => path.resolve(declared.folder, diskFiles(homeOf(side)).locate(file));
   const inspect: Files["inspect"] = (file) =>
     disk.inspect(file) ?? { real: path.resolve(file), kind: "file" };
-  withNamedFiles(withoutFiles(written, unbuilt), { ...disk, inspect }, shown);
+  withNamedFiles(withoutFiles(written, unbuilt), { ...disk, locate, inspect }, shown);
 }
 
 export function hasBuild(config: AnyFile): boolean {
@@ -213,16 +258,22 @@ export function absolutePath({ top, cwd }: ConfigSide, shown: string): string {
 }
 
 /** Applies the rule of `locatorFor` to a side's own files. */
-async function placeOf({ tree, file: config, cwd }: ConfigSide, file: string): Promise<string> {
+async function placeOf(side: ConfigSide, file: string): Promise<string> {
+  const { tree, declared, cwd } = side;
   if (isUrl(file)) return file;
   if (path.isAbsolute(file)) return path.resolve(file);
-  const near = path.resolve(path.dirname(config), file);
+  const near = path.resolve(path.dirname(homeOf(side)), file);
   const exists = await tree.find(near).then(Boolean, (error: unknown) => {
     // Assume that a path in an unavailable submodule exists. Comparing it reports the reason.
     if (error instanceof UnreadableError) return true;
     throw error;
   });
-  return exists ? near : path.resolve(cwd, withHome(file, homedir()));
+  return exists ? near : path.resolve(declared?.folder ?? cwd, withHome(file, homedir()));
+}
+
+/** Returns the file next to which a relative path is looked up first. */
+function homeOf({ file, declared }: ConfigSide): string {
+  return declared === undefined ? file : path.resolve(declared.folder, declared.file ?? "settings");
 }
 
 /** Whether a value that may name a file, such as Clusterd's key, is a URL instead. */

@@ -1,14 +1,22 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { clusterOfStackFile, readConfigText, stackKey } from "../../core/config/files/load";
+import { hasOwnProgram } from "../../core/config/stack/evaluation";
 import { projectNames } from "../../core/config/stack/project-config";
+import { orUndefined } from "../../core/base/errors";
 import { valueAt } from "../../core/base/json";
 import { readSource } from "../../core/config/yaml/source";
 import { shortName } from "../../core/pulumi/stack-name";
 
 /** Returns the path of a stack's config, which need not exist. Pulumi gives it the extension of the project's file. */
 export function stackFile(stack: string, folder = "."): string {
-  return path.join(folder, `Pulumi.${shortName(stack)}${path.extname(projectFile(folder) ?? "Pulumi.yaml")}`);
+  const project = projectFile(folder);
+  const configs = project && orUndefined(() => path.relative(folder, configFolder(project)));
+  return path.join(
+    folder,
+    configs ?? "",
+    `Pulumi.${shortName(stack)}${path.extname(project ?? "Pulumi.yaml")}`,
+  );
 }
 
 /**
@@ -21,11 +29,13 @@ export function ownProject(stackConfig: string, isNamed: boolean): string | unde
   const folder = path.dirname(path.resolve(stackConfig));
   const file = foldersAbove(folder).map(projectFile).find(Boolean);
   if (file === undefined) return undefined;
-  const { value } = readSource(readConfigText(file), file);
-  const [name, main, configs] = ["name", "main", "stackConfigDir"].map((key) => valueAt(value, [key]));
-  if (name === "mesos-matrix" && String(main).endsWith("bin/program.js")) return undefined;
-  const usual = path.resolve(path.dirname(file), typeof configs === "string" ? configs : ".");
-  return isNamed || usual === folder ? file : undefined;
+  if (!hasOwnProgram({ file, text: readConfigText(file) })) return undefined;
+  return isNamed || configFolder(file) === folder ? file : undefined;
+}
+
+function configFolder(project: string): string {
+  const configs = valueAt(readSource(readConfigText(project), project).value, ["stackConfigDir"]);
+  return path.resolve(path.dirname(project), typeof configs === "string" ? configs : ".");
 }
 
 /** Whether a stack has `mesos-matrix:cluster`, in its config or in its project's. @throws ConfigError */

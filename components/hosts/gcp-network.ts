@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { nameOn, type GcpPlan } from "../../core/placement/gcp";
 import { stampOf, stampText } from "../../core/gcp/stamp";
 import type { ChildNames } from "../child-names";
+import { evaluator } from "../program/evaluation";
 import { type GcpValue, projectOf } from "./gcp-value";
 import { Firewall, Network, Subnetwork } from "../../core/gcp/google-sdk";
 
@@ -38,8 +39,8 @@ export function gcpNetwork(
   const project = projectOf(value);
   // Add a random suffix, because names must be unique in a project and two people may both call their stack `dev`. An
   // existing network keeps its name, even if an earlier release created it without a suffix. All other resource names
-  // are derived from the network's name.
-  const unique = `${plan.network}-${randomBytes(3).toString("hex")}`;
+  // are derived from the network's name. Two evaluations must agree on it, or they would seem to differ.
+  const unique = `${plan.network}-${evaluator() ? "000000" : randomBytes(3).toString("hex")}`;
   const { ownership } = plan;
   const stampFor = (name: string): string | undefined => ownership && stampText(stampOf(name, ownership));
   const network = new Network(

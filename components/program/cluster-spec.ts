@@ -53,5 +53,5 @@ export function clusterSpec(cluster: Widened<ClusterSettings>, name?: string): C
 export function readClusterFile(path: string, overrides: FileOverrides = {}): ClusterSpec {
   checkArgument("readClusterFile", "path", path, text);
   checkArgument("readClusterFile", "overrides", overrides, overrideKinds);
-  return loadClusterOrStack(path, overrides);
+  return loadClusterOrStack(path, overrides, false);
 }

@@ -13,10 +13,11 @@ import type { StackSettings } from "./stack-config";
 import { type Component, configRefusal, isGcpHosts } from "./constructor-checks";
 import { noteComponent, declareName } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
+import { evaluator } from "./evaluation";
 import { idsOf } from "./resolve-inputs";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 import { refuseMove } from "./moved-cluster";
-import { checkClusterArguments, inputsOf, specOf } from "./settings-spec";
+import { checkClusterArguments, evaluatedCluster, inputsOf, specOf } from "./settings-spec";
 
 /**
  * The source of a cluster that is planned once its settings are resolved and its hosts are reachable.
@@ -37,6 +38,15 @@ export function fromSettings(
     opts,
     pool && { dependsOn: pool.hosts.map(({ prepared }) => prepared) },
   );
+  const evaluation = evaluator();
+  if (evaluation !== undefined) {
+    const declared = evaluatedCluster(component, settings, evaluation);
+    const hasTransforms = [options.transforms ?? [], options.transformations ?? []].flat().length > 0;
+    evaluation.declare(
+      declared.then((one) => ({ ...one, hasTransforms, hasOwnMachines: pool !== undefined })),
+    );
+    return { inputs: {}, options, isInProgram: false, whenPlanned: () => Promise.resolve(undefined) };
+  }
   let self: pulumi.Resource;
   const whenPlanned: PlannedLater["whenPlanned"] = async (cluster) => {
     self = cluster;

@@ -6,6 +6,7 @@ import { contentsOf } from "../../core/plan/contents";
 import { recipesOf, withPasswords } from "../../core/plan/generated";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
 import { readContents } from "../../core/system/secrets";
+import { evaluator } from "./evaluation";
 
 /** Whether the program runs in a unit test, after `pulumi.runtime.setMocks`. */
 export function isMocked(): boolean {
@@ -20,7 +21,10 @@ export function isMocked(): boolean {
  */
 export function mockedArgs(spec: ClusterSpec): ClusterInfrastructureArgs & { acceptsProvider: true } {
   const plan = planCluster(spec, unresolvedInputs(spec));
-  const { secrets, files } = readContents(contentsOf(spec));
+  const contents = contentsOf(spec);
+  // An evaluation has no secrets.
+  const unread = Object.fromEntries(contents.map(({ name }) => [name, "unread"]));
+  const { secrets, files } = evaluator() ? { secrets: unread, files: unread } : readContents(contents);
   for (const [name, recipe] of recipesOf(plan))
     secrets[name] =
       recipe.kind === "text" ? withPasswords(recipe.template, () => "mock-password") : `mock ${recipe.kind}`;

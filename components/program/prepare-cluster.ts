@@ -1,5 +1,6 @@
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import type { MesosClusterArgs } from "../cluster-args";
+import { evaluator } from "./evaluation";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
 /**
@@ -21,6 +22,8 @@ export async function prepareCluster(
   spec: ClusterSpec,
   ownership: ProgramOwnership = {},
 ): Promise<MesosClusterArgs> {
+  const declared = { value: spec, secrets: [], unknown: [], shown: "prepareCluster", defaultName: spec.name };
+  evaluator()?.declare(Promise.resolve(declared));
   if (isMocked()) return mockedArgs(spec);
   const { run, expires } = ownership;
   const { planInProgram } = await import("./plan-in-program.js");

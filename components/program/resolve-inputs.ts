@@ -13,15 +13,21 @@ export interface Resolved {
 
 /**
  * Resolves every Pulumi input in a value, and records which parts were secret (`pulumi.output` would mark the
- * whole value as secret). All inputs must be known.
+ * whole value as secret).
+ * @param standIn gives the value of an input that has not resolved before it. Without it, all inputs must be known.
  */
-export async function resolveInputs(input: unknown): Promise<Resolved> {
+export async function resolveInputs(
+  input: unknown,
+  standIn: (path: Path) => Promise<unknown> = () => new Promise(() => undefined),
+): Promise<Resolved> {
   const secrets: Path[] = [];
   const resolve = async (part: unknown, path: Path, secret: boolean): Promise<unknown> => {
-    if (part instanceof Promise) return resolve(await part, path, secret);
-    if (pulumi.Output.isInstance<unknown>(part)) {
-      const value = await new Promise((done) => void part.apply(done));
-      return resolve(value, path, secret || (await pulumi.isSecret(part)));
+    if (part instanceof Promise || pulumi.Output.isInstance<unknown>(part)) {
+      const { value, isSecret } = await Promise.race([
+        opened(part),
+        standIn(path).then((other) => ({ value: other, isSecret: false })),
+      ]);
+      return resolve(value, path, secret || isSecret);
     }
     if (Array.isArray(part)) return Promise.all(part.map((item, i) => resolve(item, [...path, i], secret)));
     if (typeof part !== "object" || part === null) {
@@ -34,6 +40,16 @@ export async function resolveInputs(input: unknown): Promise<Resolved> {
     return Object.fromEntries((await Promise.all(entries)).filter(([, item]) => item !== undefined));
   };
   return { value: await resolve(input, [], false), secrets };
+}
+
+async function opened(
+  input: Promise<unknown> | pulumi.Output<unknown>,
+): Promise<{ readonly value: unknown; readonly isSecret: boolean }> {
+  if (input instanceof Promise) return { value: await input, isSecret: false };
+  return {
+    value: await new Promise((done) => void input.apply(done)),
+    isSecret: await pulumi.isSecret(input),
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { loadSettings } from "../../core/config/files/load";
-import { startsWith } from "../../core/validation/fault";
-import { isMapping, valueAt } from "../../core/base/json";
+import { formatPath, startsWith } from "../../core/validation/fault";
+import { isMapping, stringsOf, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/validation/problem";
 import { isClusterSpec, parseSettings, type Settings } from "../../core/config/cluster/settings";
 import type { ClusterSpec } from "../../core/model/spec/spec";
@@ -9,6 +9,8 @@ import { writeKeyFile } from "../../core/hosts/hosts-of-stack";
 import { withoutLines } from "../../core/system/argument-checks";
 import { checkShape, type Component, configRefusal, physicalName, shownName } from "./constructor-checks";
 import { type Resolved, resolveInputs } from "./resolve-inputs";
+import type { EvaluatedCluster } from "../../core/config/stack/evaluation";
+import { type Evaluator, evaluator } from "./evaluation";
 import { isMocked } from "./mocked-cluster";
 import type { StackSettings } from "./stack-config";
 
@@ -36,12 +38,31 @@ export async function inputsOf(component: Component, settings: object): Promise<
   }
 }
 
+/** Resolves a cluster's settings as far as an evaluation of its program can. They are not validated. */
+export async function evaluatedCluster(
+  component: Component,
+  settings: object,
+  { idle, savesKeys }: Evaluator,
+): Promise<EvaluatedCluster> {
+  const placeholders = new Map<string, string>();
+  const resolved = await resolveInputs(settings, async (path) => {
+    await idle;
+    const placeholder = `unknown-${path.join("-")}`;
+    placeholders.set(placeholder, formatPath(path));
+    return placeholder;
+  });
+  const unknown = stringsOf(resolved.value).flatMap((text) => placeholders.get(text) ?? []);
+  return { ...settingsOf(component, resolved, savesKeys ? writeKeyFile : noFile), unknown };
+}
+
 /** Validates as much of a `Cluster`'s arguments as is known already. @throws ConfigError */
 export function checkClusterArguments(component: Component, args: object): void {
   const { hasInputs } = checkShape(component, args);
   // Another resource may still have to write a Compose file.
   const containers = valueAt(args, ["containers"]);
   const hasFile = typeof containers === "string" || valueAt(containers, ["file"]) !== undefined;
+  // An evaluation reports the problems itself.
+  if (evaluator() !== undefined) return;
   if (hasInputs || hasFile || isClusterSpec(args)) return;
   try {
     checkPlainSettings(component, args);

@@ -1,12 +1,6 @@
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import {
-  diskFiles,
-  loadStackConfig,
-  readConfigText,
-  stackKey,
-  withFiles,
-} from "../../core/config/files/load";
+import { diskFiles, parseStackFile, readConfigText, stackKey, withFiles } from "../../core/config/files/load";
 import { forThisShell } from "../../core/system/invocation";
 import { parseJson, valueAt } from "../../core/base/json";
 import { ConfigError } from "../../core/validation/problem";
@@ -18,6 +12,7 @@ import {
   type GivenConfig,
 } from "../../core/config/stack/program-config";
 import { readSource } from "../../core/config/yaml/source";
+import { evaluator } from "./evaluation";
 import { expectedFailure } from "../../core/connection/failure";
 import type { ClusterSettings, SecretSource } from "../settings/cluster.generated";
 
@@ -111,12 +106,13 @@ function clusterOfStack(): { readonly name: string; readonly value: unknown; rea
   const usual = path.resolve(`Pulumi.${name}.yaml`);
   const file = [process.env[configFileVariable] ?? "", usual].find((one) => one !== "" && holds(one, given));
   const decrypted = parseJson(values[stackKey] ?? "");
-  if (file === undefined)
-    return {
-      name: withFiles(parseGivenConfig(given, name), diskFiles(usual), stackKey).name,
-      value: decrypted,
-    };
-  const spec = loadStackConfig({ file, projectKey: stackKey, decrypted, name });
+  const spec =
+    file === undefined
+      ? parseGivenConfig(given, name)
+      : parseStackFile({ file, projectKey: stackKey, decrypted, name });
+  // An evaluation checks the files itself, because a build may not have written them yet.
+  if (evaluator() === undefined) withFiles(spec, diskFiles(file ?? usual), file ?? stackKey);
+  if (file === undefined) return { name: spec.name, value: decrypted };
   const written = valueAt(readSource(readConfigText(file), file).value, ["config", stackKey]);
   // Prefer the file's values, because Pulumi reads some as YAML 1.1 does. The copy separates an alias from its anchor.
   const value = parseJson(typeof written === "string" ? written : JSON.stringify(written));

@@ -18,7 +18,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
+      # A stack's preview runs its Pulumi program. For a stack, enable this step, which installs the program's packages.
+      # - run: npm ci
       - uses: <owner>/mesos-matrix@<commit>
         with:
           command: preview
-          file: cluster.yaml # or matrix.yaml
+          file: cluster.yaml # or matrix.yaml, or Pulumi.dev.yaml

@@ -1,28 +1,50 @@
 # Previews how a merge request would change a cluster, and posts the result as a single note that is kept up to date.
-# Include this file in .gitlab-ci.yml. For several stacks, add `parallel: { matrix: [{ CONFIG: [a.yaml, b.yaml] }] }`.
-# If a job never reaches its after_script, as when the image cannot be pulled, the note keeps naming the earlier commit.
-# PREVIEW_TOKEN is a masked variable with a project access token (scope api). GitLab withholds it from forks'
-# pipelines, so their preview is only in the job's log and artifact. Running a fork's pipeline in the parent
-# project exposes the token to the fork's code.
-mesos-matrix-preview:
+# Include this file in .gitlab-ci.yml, and fill in the <repository> and <commit> of mesos-matrix. For several stacks, add
+# `parallel: { matrix: [{ CONFIG: [a.yaml, b.yaml] }] }` to the template.
+# PREVIEW_TOKEN is a masked variable with a project access token (scope api). Limit it, like every other secret, to an
+# environment: the first job runs the merge request's code, and only the second has the environment mesos-matrix-note.
+# GitLab withholds the token from forks' pipelines, so their preview is only in the job's log and artifact. Running a
+# fork's pipeline in the parent project lets the fork edit these jobs, and so read the token.
+.mesos-matrix-preview:
   image: node:26
+  variables:
+    CONFIG: cluster.yaml # or matrix.yaml, or Pulumi.dev.yaml
+    GIT_DEPTH: 0
+
+mesos-matrix-preview:
+  extends: .mesos-matrix-preview
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  script:
+    - npm ci
+    - mkdir -p "previews/$CONFIG"
+    # A merged results pipeline checks out a merge with the target branch, and only then has that branch's commit.
+    - npx --no -- mesos-matrix preview "$CONFIG" --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --format markdown | tee "previews/$CONFIG/preview.md"
+  artifacts:
+    when: always
+    paths: [previews/]
+
+# If this job never reaches its after_script, as when the image cannot be pulled, the note keeps naming the earlier commit.
+mesos-matrix-note:
+  extends: .mesos-matrix-preview
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+      when: always
+  needs: [mesos-matrix-preview]
+  environment: { name: mesos-matrix-note, action: access }
   # One job at a time edits the note.
   resource_group: mesos-matrix-preview-$CI_MERGE_REQUEST_IID
   variables:
-    CONFIG: cluster.yaml # or matrix.yaml
-    GIT_DEPTH: 0
+    GIT_STRATEGY: empty
   script:
-    - npm ci
-    # A merged results pipeline checks out a merge with the target branch, and only then has that branch's commit.
-    - npx --no -- mesos-matrix preview "$CONFIG" --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --format markdown | tee preview.md
+    - git clone --quiet "<repository>" mesos-matrix
+    - git -C mesos-matrix checkout --quiet "<commit>"
   after_script:
     - |
       test -n "${PREVIEW_TOKEN:-}" || exit 0
-      script=node_modules/mesos-matrix/examples/ci/gitlab-note.js
-      if [ -f "$script" ]; then exec node "$script" preview.md; fi
-      # The installation failed, so the script is missing. The answer for an earlier commit must not stay.
+      script=mesos-matrix/examples/ci/gitlab-note.js
+      if [ -f "$script" ]; then exec node "$script" "previews/$CONFIG/preview.md"; fi
+      # The clone failed, so the script is missing. The answer for an earlier commit must not stay.
       node --input-type=module <<'END'
       const { env } = process;
       const notes = `${env.CI_API_V4_URL}/projects/${env.CI_PROJECT_ID}/merge_requests/${env.CI_MERGE_REQUEST_IID}/notes`;
@@ -40,6 +62,3 @@ mesos-matrix-preview:
         page = response.headers.get("x-next-page");
       }
       END
-  artifacts:
-    when: always
-    paths: [preview.md]

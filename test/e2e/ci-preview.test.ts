@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFile, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
@@ -181,15 +181,23 @@ describe("the example CI configuration for previews", function () {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     try {
       using place = new UserRepository("cluster.yaml", config(1), config(3));
-      const job = (
+      const [template, job, note] = Object.values(
         parse(readFileSync(example("gitlab-preview.yml"), "utf8")) as Record<
           string,
-          { variables: Record<string, string | number>; script: string[]; after_script: string[] }
-        >
-      )["mesos-matrix-preview"];
-      assert.ok(job);
+          {
+            variables: Record<string, string | number>;
+            script: string[];
+            after_script: string[];
+            environment?: object;
+          }
+        >,
+      );
+      assert.ok(template && job && note);
+      // Only the job that runs none of the merge request's code gets the token.
+      assert.equal(job.environment, undefined);
+      assert.equal(note.variables.GIT_STRATEGY, "empty");
       for (const run of job.script) {
-        const variables = Object.entries(job.variables).map(([name, value]) => [name, String(value)]);
+        const variables = Object.entries(template.variables).map(([name, value]) => [name, String(value)]);
         const env: Record<string, string> = {
           ...(Object.fromEntries(variables) as Record<string, string>),
           CI_MERGE_REQUEST_DIFF_BASE_SHA: place.base,
@@ -197,18 +205,18 @@ describe("the example CI configuration for previews", function () {
         const { code, stderr } = place.step({ run, env });
         assert.equal(code, 0, `${run}\n${stderr}`);
       }
-      assert.match(place.read("preview.md"), /registry-loss/);
+      assert.match(place.read("previews/cluster.yaml/preview.md"), /registry-loss/);
       const env = {
+        CONFIG: "cluster.yaml",
         PATH: process.env.PATH ?? "",
         CI_API_V4_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}/api/v4`,
         CI_PROJECT_ID: "12",
         CI_MERGE_REQUEST_IID: "7",
         PREVIEW_TOKEN: "the-token",
       };
-      mkdirSync(path.join(place.folder, "node_modules"));
-      symlinkSync(root, path.join(place.folder, "node_modules", "mesos-matrix"));
+      symlinkSync(root, path.join(place.folder, "mesos-matrix"));
       for (const times of [1, 2]) {
-        for (const line of job.after_script) {
+        for (const line of note.after_script) {
           // Run this command asynchronously, because the fake GitLab server runs in this process.
           const options = { cwd: place.folder, env, timeout: 60_000 };
           await promisify(execFile)("bash", ["-eo", "pipefail", "-c", line], options);

@@ -16,7 +16,7 @@ interface Note {
 /** The id of the token's user. */
 const bot = 1;
 
-/** A merge request on an imitation of GitLab, which runs the `after_script` of a preview job. */
+/** A merge request on an imitation of GitLab, which runs the `after_script` of the job that posts the note. */
 export class MergeRequest implements Disposable {
   notes: Note[] = [];
   readonly #scratch = new Scratch();
@@ -38,23 +38,30 @@ export class MergeRequest implements Disposable {
 
   /** @param folder the folder of gitlab-preview.yml, relative to our repository */
   constructor(folder: string) {
-    const jobs = parse(readFileSync(path.join(root, folder, "gitlab-preview.yml"), "utf8")) as {
-      "mesos-matrix-preview": { after_script: string[] };
-    };
-    this.#script = jobs["mesos-matrix-preview"].after_script.join("\n");
+    const jobs = parse(readFileSync(path.join(root, folder, "gitlab-preview.yml"), "utf8")) as Record<
+      string,
+      { after_script?: string[] }
+    >;
+    this.#script = Object.values(jobs)
+      .flatMap((job) => job.after_script ?? [])
+      .join("\n");
   }
 
   /**
    * Ends a job, and returns the visible text of the token's notes.
-   * @param preview the text of preview.md, or undefined if `npm ci` failed
+   * @param preview the text of preview.md, or undefined if the job could not install mesos-matrix
    */
   async job(pipeline: number, config: string, preview: string | undefined, total = 1): Promise<string> {
     await this.#listening;
     const cwd = mkdtempSync(this.#scratch.at("job-"));
     if (preview !== undefined) {
-      mkdirSync(path.join(cwd, "node_modules"));
-      symlinkSync(root, path.join(cwd, "node_modules", "mesos-matrix"));
-      writeFileSync(path.join(cwd, "preview.md"), preview);
+      // The workflows of earlier releases have the script and the preview in other places.
+      for (const folder of ["node_modules", `previews/${config}`])
+        mkdirSync(path.join(cwd, folder), { recursive: true });
+      for (const link of ["mesos-matrix", "node_modules/mesos-matrix"])
+        symlinkSync(root, path.join(cwd, link));
+      for (const file of ["preview.md", `previews/${config}/preview.md`])
+        writeFileSync(path.join(cwd, file), preview);
     }
     const env = {
       PATH: `${path.dirname(process.execPath)}:/usr/bin:/bin`,

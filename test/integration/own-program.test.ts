@@ -109,10 +109,6 @@ describe("a user's own program @long", function () {
     assert.doesNotMatch(stdout + stderr, /^ +at |unhandled/m);
   });
 
-  it("gets a message that it cannot be compared with a revision", async () => {
-    assert.match((await preview(cluster(), 2, "--against", "HEAD")).stdout, /leave out --against/);
-  });
-
   it("has a cluster whose leader `kill` restarts, but which only Pulumi upgrades", async () => {
     assert.match(await command(0, "kill", "leader"), /^master-1 was killed/);
     assert.match(await command(0, "wait"), /^to remove: +\S*bin\/pulumi destroy --stack dev$/m);

@@ -17,7 +17,7 @@ export class GitError extends PreconditionError {
   }
 }
 
-/** Runs git in one folder. Callers use only commands that write neither the index nor the work tree. */
+/** Runs git in one folder. Callers use only commands that write neither its index nor its work tree. */
 export class Git {
   /** @param isNested whether the folder is a submodule, or another repository inside the user's */
   constructor(
@@ -31,10 +31,14 @@ export class Git {
   }
 
   /** @throws GitError if the command fails */
-  async bytes(args: readonly string[], input = ""): Promise<Buffer> {
+  async bytes(
+    args: readonly string[],
+    input = "",
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<Buffer> {
     const { folder, signal } = this;
     const { child, ended } = startProgram("git", ["-C", folder, ...args], {
-      env: this.#environment(),
+      env: { ...this.#environment(), ...env },
       timeout: gitTimeout,
       signal,
       stdio: "pipe",

@@ -1,6 +1,11 @@
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { type AnyFile, parseWithoutFiles, stackOfFile } from "../../../core/config/files/load";
+import {
+  type AnyFile,
+  parseWithoutFiles,
+  stackOfFile,
+  withoutSecrets,
+} from "../../../core/config/files/load";
 import { ConfigError } from "../../../core/validation/problem";
 import { diskTree, type FileTree } from "./file-tree";
 import type { Git } from "./git";
@@ -20,17 +25,17 @@ export async function movedFrom(
   commit: string,
   tree: FileTree,
   file: string,
-  config: AnyFile,
 ): Promise<string | undefined> {
+  const config = await configAt(diskTree(git.signal), path.resolve(file));
   // T is a file that was replaced by a link, which may point to its new place.
   const gone = likeliest(await git.records([...diff, "--name-only", "--diff-filter=DT", commit, "--"]), file);
   const sameKind: string[] = [];
   const sameName: string[] = [];
   for (const name of gone) {
     const old = await configAt(tree, path.join(git.folder, name));
-    if (old !== undefined && old.kind !== config.kind) continue;
+    if (old !== undefined && old.kind !== (config?.kind ?? old.kind)) continue;
     sameKind.push(name);
-    if (old !== undefined && nameOf(old) === nameOf(config)) sameName.push(name);
+    if (old !== undefined && config !== undefined && nameOf(old) === nameOf(config)) sameName.push(name);
   }
   const candidates = sameName.length > 0 ? sameName : sameKind;
   if (candidates.length === 0) return undefined;
@@ -55,7 +60,7 @@ export async function movedTo(
   for (const name of likeliest(added, file)) {
     const now = path.join(git.folder, name);
     const config = await configAt(diskTree(git.signal), now);
-    if (config !== undefined && (await movedFrom(git, commit, tree, now, config)) === file) return now;
+    if (config !== undefined && (await movedFrom(git, commit, tree, now)) === file) return now;
   }
   return undefined;
 }
@@ -83,7 +88,9 @@ export async function configAt(tree: FileTree, file: string): Promise<AnyFile | 
   const found = await tree.find(file);
   if (found === undefined || found.isFolder) return undefined;
   try {
-    return parseWithoutFiles(await tree.read(found), file);
+    // A matrix's name does not depend on the program of its stack.
+    const access = { ...withoutSecrets, evaluate: () => undefined };
+    return parseWithoutFiles(await tree.read(found), file, file, undefined, undefined, undefined, access);
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;

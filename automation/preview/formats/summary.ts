@@ -33,22 +33,22 @@ function hasNoChange(report: PreviewReport): boolean {
 }
 
 function verdictOn(report: PreviewReport): string {
-  const { cluster, matrix, problems, doubts, notCompared = [], changedProgram, missingBase } = report;
+  const { cluster, matrix, problems, doubts, notCompared = [], missingBase } = report;
   if (problems.length > 0) return count(problems.length, "problem");
   if (report.deleted !== undefined && matrix === undefined)
     return "file deleted; removing its cluster loses all tasks and data";
+  const rows = previewRows(report);
+  if (report.notEvaluated !== undefined) {
+    const isHarmful = rows.some(({ harms }) => harms.length > 0);
+    return `program not evaluated; ${isHarmful ? harmSummary(rows, false) : "losses cannot be ruled out"}`;
+  }
   if (report.unreadable !== undefined)
     return `its earlier version is unreadable${cluster === undefined ? "" : ", so tasks or data may be lost"}`;
   if (missingBase === "stack") return "nothing to compare with, because there is no stack";
   if (missingBase === "config") return "nothing to compare with, because the file is new";
 
-  const rows = previewRows(report);
-  const isComplete =
-    doubts.length + notCompared.length === 0 &&
-    changedProgram === undefined &&
-    cluster?.unknown === undefined;
+  const isComplete = doubts.length + notCompared.length === 0 && cluster?.unknown === undefined;
   if (rows.some(({ harms }) => harms.length > 0)) return harmSummary(rows, isComplete);
-  if (changedProgram !== undefined) return "the program changed, and was not run; losses cannot be ruled out";
   if (cluster?.unknown !== undefined)
     return `${count(cluster.unknown.length, "cluster")} unknown until the update; losses cannot be ruled out`;
   if (rows.length > 0) return harmSummary(rows, isComplete);

@@ -26,16 +26,13 @@ export interface Settings {
 }
 
 /** Validates settings by the same rules as a cluster file. Throws a ConfigError that lists every problem. */
-export function parseSettings({
-  value,
-  secrets,
-  shown,
-  file = "settings",
-  defaultName,
-}: Settings): ClusterSpec {
+export function parseSettings(
+  { value, secrets, shown, file = "settings", defaultName }: Settings,
+  compose = composeOnDisk(file),
+): ClusterSpec {
   // Remove the secrets before parsing, so that no error message can quote a secret.
   const own = readSource(JSON.stringify(withoutEncrypted(value, secrets), null, 2), shown);
-  const { source, cluster } = withComposeFile(own, own, composeOnDisk(file));
+  const { source, cluster } = withComposeFile(own, own, compose);
   // Omit line numbers, because the JSON text was generated from the settings and the user never sees it.
   const refuse = (faults: readonly Fault[]): ConfigError =>
     new ConfigError(

@@ -28,9 +28,11 @@ import {
 } from "./files-beside";
 import { testMounts, withMountedPaths, type MountedPath, type PathInspector } from "./mounted-paths";
 import { parseMatrix } from "../matrix/matrix";
-import { fileSettings, type NamedCluster, stackSettings } from "./named-cluster";
+import { fileSettings, type NamedCluster, programSettings, stackSettings } from "./named-cluster";
 import type { Finding } from "../../validation/fault";
 import { STILL_ENCRYPTED } from "../stack/encrypted-values";
+import { type Evaluation, type EvaluationOptions, evaluateProgram, hasOwnProgram } from "../stack/evaluation";
+import { nearestName } from "../../validation/name";
 import { decrypt } from "../stack/passphrase";
 import { ConfigError, fileError } from "../../validation/problem";
 import { withoutFile } from "./without-file";
@@ -223,7 +225,7 @@ export function withNamedFiles(config: AnyFile, files: Files, shown: string): An
 }
 
 /** Whether a file describes a single cluster. If `kind` is missing or invalid, infers this from the top-level keys. */
-function isCluster(document: unknown): boolean {
+export function isCluster(document: unknown): boolean {
   const kind = documentKind(document);
   if (kind !== undefined) return kind === "Cluster";
   const has = (key: string): boolean => valueAt(document, [key]) !== undefined;
@@ -251,6 +253,8 @@ export interface FileAccess {
   readonly read: (path: string) => string;
   /** Returns the text that stands for a `secure:` value of `stack`, or why there is none. */
   readonly reveal: (ciphertext: string, stack: unknown) => string | Finding;
+  /** Evaluates the program of a stack's config. Returns undefined if the config alone describes the cluster. */
+  readonly evaluate: (stackFile: string) => Evaluation | undefined;
 }
 
 /** Needs no passphrase, but the result can only be validated and planned. */
@@ -258,12 +262,38 @@ export const withoutSecrets: FileAccess = {
   exists: existsSync,
   read: readText,
   reveal: () => STILL_ENCRYPTED,
+  evaluate: (file) => evaluateOnDisk(file, { reveal: () => STILL_ENCRYPTED }),
 };
 
-const withSecrets: FileAccess = {
+export const withPassphrase: FileAccess = {
   ...withoutSecrets,
   reveal: (ciphertext, stack) => decrypt(ciphertext, stack, passphrase()),
+  evaluate: (file) => {
+    const { value: stack } = readSource(readText(file), file);
+    let refused: Finding | undefined;
+    const reveal = (ciphertext: string): string => {
+      const text = decrypt(ciphertext, stack, passphrase());
+      if (typeof text !== "string") refused = text;
+      return typeof text === "string" ? text : STILL_ENCRYPTED;
+    };
+    const evaluation = evaluateOnDisk(file, { reveal, savesKeys: true });
+    // The stack's other secrets need no passphrase, but any of the cluster's may be derived from them.
+    const needsSecret = ({ value, secrets }: Settings): boolean =>
+      secrets.length > 0 || JSON.stringify(value).includes(STILL_ENCRYPTED);
+    if (refused !== undefined && evaluation?.clusters.some(needsSecret) === true)
+      throw fileError(file, refused.message.replace("this value", "a value"), refused.remedy);
+    return evaluation;
+  },
 };
+
+function evaluateOnDisk(file: string, options: EvaluationOptions): Evaluation | undefined {
+  const project = projectOnDisk(file);
+  if (project === undefined || !hasOwnProgram(project)) return undefined;
+  return evaluateProgram(
+    { stack: stackOfFile(file) ?? "", project, config: { file, text: readText(file) } },
+    options,
+  );
+}
 
 /** Looks where Pulumi does, and then in the file that `bin/pulumi` gives it. */
 function passphrase(): string | undefined {
@@ -275,17 +305,20 @@ function passphrase(): string | undefined {
 }
 
 /** Returns the function that reads the cluster which the file `matrix` names. */
-export function clusterReader(matrix: string, access = withSecrets): (name: string) => NamedCluster {
+export function clusterReader(matrix: string, access = withPassphrase): (name: string) => NamedCluster {
   return (name) => {
     const file = locatorFor(dirname(matrix), access.exists, process.env.HOME ?? "~")(name);
-    const named = readNamedCluster(file, access);
     // Paths next to the matrix are resolved later, when its build may have written them.
-    return resolve(dirname(file)) === resolve(dirname(matrix)) ? { ...named, locate: (path) => path } : named;
+    return readNamedCluster(file, access, resolve(dirname(matrix)));
   };
 }
 
-/** Reads the cluster of a cluster file or a stack's config. Its user validates the settings. @throws ConfigError */
-export function readNamedCluster(file: string, access = withSecrets): NamedCluster {
+/**
+ * Reads the cluster of a cluster file or of a stack. Its user validates the settings.
+ * @param unresolved a folder whose paths stay relative
+ * @throws ConfigError
+ */
+export function readNamedCluster(file: string, access = withPassphrase, unresolved?: string): NamedCluster {
   const own = readSource(access.read(file), file);
   const isStack = stackOfFile(file) !== undefined && documentKind(own.value) === undefined;
   if (!isStack && !isCluster(own.value))
@@ -298,13 +331,17 @@ export function readNamedCluster(file: string, access = withSecrets): NamedClust
     const found = projectCandidates(file).find((one) => access.exists(one));
     return found === undefined ? undefined : { file: found, text: access.read(found) };
   };
+  const program = isStack ? access.evaluate(file) : undefined;
+  const name = valueAt(own.value, ["config", stackKey, "name"]) ?? nearestName(stackOfFile(file) ?? "");
+  const { folders = [resolve(dirname(file))], ...settings } = program
+    ? programSettings(program, file, name)
+    : isStack
+      ? stackSettings(own, file, { key: stackKey, project }, access.reveal)
+      : fileSettings(own, file);
   const locate: Locate = (path) => {
-    const near = resolve(dirname(file), path);
-    return path !== "" && !isAbsolute(path) && access.exists(near) ? near : path;
+    const places = folders.filter((one) => one !== unresolved).map((folder) => resolve(folder, path));
+    return path === "" || isAbsolute(path) ? path : (places.find((one) => access.exists(one)) ?? path);
   };
-  const settings = isStack
-    ? stackSettings(own, file, { key: stackKey, project }, access.reveal)
-    : fileSettings(own, file);
   return { ...settings, locate };
 }
 
@@ -359,13 +396,17 @@ export function defaultCluster(
 }
 
 /** Reads and validates the cluster in a stack's config. Throws a ConfigError that lists every problem. */
-export function loadStackConfig({ file, projectKey, ...options }: StackFile): ClusterSpec {
-  const spec = parseStackConfig(readText(file), file, {
+export function loadStackConfig(stack: StackFile): ClusterSpec {
+  return withFiles(parseStackFile(stack), diskFiles(stack.file), stack.file);
+}
+
+/** Like `loadStackConfig`, but reads none of the files that the cluster names. */
+export function parseStackFile({ file, projectKey, ...options }: StackFile): ClusterSpec {
+  return parseStackConfig(readText(file), file, {
     ...options,
     key: projectKey,
     project: () => projectOnDisk(file),
   });
-  return withFiles(spec, diskFiles(file), file);
 }
 
 /**

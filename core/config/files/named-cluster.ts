@@ -1,10 +1,19 @@
 // Puts the cluster of another file in the place of its name, so that a matrix's rules and axes apply to it. Impure.
+import { dirname, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { isMapping, valueAt } from "../../base/json";
 import type { Locate } from "./files-beside";
 import { clusterFileSchema, clusterFrame, clusterPath } from "./file-schema";
 import { withCoercedValues } from "../../validation/coercion";
-import { type Fault, type Finding, formatPath, type Path, type View, viewAt } from "../../validation/fault";
+import {
+  type Fault,
+  type Finding,
+  formatPath,
+  type Path,
+  show,
+  type View,
+  viewAt,
+} from "../../validation/fault";
 import { ConfigError } from "../../validation/problem";
 import { checkSchema } from "../../validation/schema-check";
 import {
@@ -14,10 +23,13 @@ import {
   secretPlaceholder,
   withoutEncrypted,
 } from "../stack/encrypted-values";
+import { type Evaluation, EvaluationError } from "../stack/evaluation";
+import { isClusterSpec, parseSettings } from "../cluster/settings";
+import { list } from "../../base/text";
 import type { WrittenValue } from "../stack/project-config";
 import { inheritedCluster, type StackOptions, withJsonParsed } from "../stack/stack";
 import { noCluster } from "../stack/stack-keys";
-import type { YamlSource } from "../yaml/source";
+import { readSource, type YamlSource } from "../yaml/source";
 
 /** The cluster of a cluster file or of a stack's config, for use outside that file. */
 export interface NamedCluster {
@@ -30,7 +42,10 @@ export interface NamedCluster {
   readonly locate: Locate;
 }
 
-type Settings = Omit<NamedCluster, "locate">;
+type Settings = Omit<NamedCluster, "locate"> & {
+  /** Where relative paths are looked up, if not next to the file. */
+  readonly folders?: readonly string[];
+};
 
 /** Finds the settings in a cluster file. @throws ConfigError if there is a mistake around them */
 export function fileSettings(source: YamlSource, file: string): Settings {
@@ -72,6 +87,41 @@ export function stackSettings(
   }
   if (faults.length > 0) throw new ConfigError(written.source.problems(faults, 1));
   return { written, view: viewAt(cluster, [], withoutEncrypted(cluster.value, sealed)), secrets };
+}
+
+/**
+ * Takes the settings from a stack's evaluated program. Of several clusters, that is the one with the config's name.
+ * @throws ConfigError if they are invalid, or do not describe a cluster that can be started outside the stack
+ */
+export function programSettings({ clusters, folder }: Evaluation, file: string, name: unknown): Settings {
+  const refusal = (reason: string): EvaluationError =>
+    new EvaluationError(file, reason, "put the settings in a cluster file, and name that file instead");
+  const [cluster, ...others] =
+    clusters.length === 1 ? clusters : clusters.filter(({ value }) => valueAt(value, ["name"]) === name);
+  if (cluster === undefined || others.length > 0)
+    throw refusal(
+      clusters.length === 0
+        ? "it declares no cluster"
+        : `it declares several clusters, and none is named ${show(name)}`,
+    );
+  const { value, secrets, shown, unknown } = cluster;
+  if (isClusterSpec(value)) throw refusal("it gives its cluster a validated spec, and not settings");
+  if (cluster.hasOwnMachines === true) throw refusal("its cluster runs on the machines of a GcpHosts");
+  if (unknown.length > 0) throw refusal(`only an update knows ${list(unknown, 4)}`);
+  const home = resolve(folder, cluster.file ?? "settings");
+  parseSettings({ ...cluster, file: home });
+  const json = readSource(JSON.stringify(withoutEncrypted(value, secrets)), shown);
+  const place = { file: shown, line: 0, column: 0 };
+  const source: YamlSource = {
+    ...json,
+    problems: (faults) => json.problems(faults).map((one) => ({ ...one, place })),
+  };
+  return {
+    written: { file, source, path: [] },
+    view: source,
+    secrets: new Map(secrets.map((path) => [formatPath(path), String(valueAt(value, path))])),
+    folders: [dirname(home), folder],
+  };
 }
 
 /** Returns the path that a matrix has as its `cluster`, if any. */

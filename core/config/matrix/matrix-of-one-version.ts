@@ -5,7 +5,7 @@ import { readCells } from "../axes/cells";
 import { unlistedNodes } from "../fields/unlisted-versions";
 import { clusterReader } from "../files/load";
 import { parseMatrix } from "./matrix";
-import { clusterFileOf, withNamedCluster } from "../files/named-cluster";
+import { clusterFileOf, type NamedCluster, withNamedCluster } from "../files/named-cluster";
 import { viewAt } from "../../validation/fault";
 import type { CellSpec, MatrixSpec } from "../../model/spec/spec";
 import { readSource } from "../yaml/source";
@@ -22,7 +22,7 @@ export function matrixAt(
   file: string,
   axis: string,
   value: string,
-  { values, besideUnlisted }: WrittenAxis = writtenAxis(text, file, axis),
+  { values, besideUnlisted, named }: WrittenAxis = writtenAxis(text, file, axis),
 ): MatrixSpec | undefined {
   const document = parseDocument(text);
   const axes = document.get("axes");
@@ -30,7 +30,10 @@ export function matrixAt(
   axes.set(axis, [values.find((one) => one.text === value)?.value ?? value]);
   document.delete("include");
   document.delete("exclude");
-  return parseMatrix(document.toString(), file, { besideUnlisted, readCluster: clusterReader(file) });
+  return parseMatrix(document.toString(), file, {
+    besideUnlisted,
+    ...(named && { readCluster: () => named }),
+  });
 }
 
 /** The parts of an axis that are still needed once it is pinned to one value. */
@@ -39,18 +42,22 @@ export interface WrittenAxis {
   readonly values: readonly AxisValue[];
   /** The nodes that run a build that the tables do not describe, in any cell. */
   readonly besideUnlisted: readonly string[];
+  /** The cluster of another file. Reading it again would run a stack's program for each value. */
+  readonly named: NamedCluster | undefined;
 }
 
 /** Reads one axis of a valid matrix file. */
 export function writtenAxis(text: string, file: string, name: string): WrittenAxis {
   const own = readSource(text, file);
   const clusterFile = clusterFileOf(own);
-  const source = clusterFile === undefined ? own : withNamedCluster(own, clusterReader(file)(clusterFile));
+  const named = clusterFile === undefined ? undefined : clusterReader(file)(clusterFile);
+  const source = named === undefined ? own : withNamedCluster(own, named);
   const cluster = viewAt(source, ["cluster"]);
   const { axes } = readAxes(viewAt(source, ["axes"]), cluster.value);
   const { cells } = readCells(axes, true, source);
   const index = axes.findIndex((axis) => axis.name === name);
   return {
+    named,
     values: [...(axes[index]?.values ?? []), ...cells.flatMap((cell) => cell[index] ?? [])],
     besideUnlisted: unlistedNodes(cells.map((cell) => cellView(cluster, axes, cell))),
   };

@@ -4,13 +4,13 @@ import type { DangerId } from "../../mesos/dangers";
 import { whyOfApp } from "../losses/apps";
 import type { Holding, Loss } from "../../model/losses";
 
-/** What one edit does, and what several do, from the worst to the mildest. */
+/** What one edit does, and what several do, from the worst to the mildest. Among the grave harms, the certain ones come first. */
 export const harms = {
   deletesData: ["deletes data", "delete data"],
-  mayDeleteData: ["may delete data", "may delete data"],
-  unknown: ["may lose tasks or data", "may lose tasks or data"],
   endsTasks: ["ends tasks", "end tasks"],
   outage: ["interrupts the masters", "interrupt the masters"],
+  mayDeleteData: ["may delete data", "may delete data"],
+  unknown: ["may lose tasks or data", "may lose tasks or data"],
   dangerous: ["is dangerous", "are dangerous"],
   mayEndTasks: ["may end tasks", "may end tasks"],
   discardsFiles: ["discards a container's files", "discard containers' files"],
@@ -76,13 +76,15 @@ export function harmSummary(rows: readonly { readonly harms: readonly Harm[] }[]
     return `${total}; ${isComplete ? "nothing is lost" : "losses cannot be ruled out"}`;
   const verb = (harm: Harm): string => plural(having(harm).length, harms[harm][0], harms[harm][1]);
   const clause = (harm: Harm): string => `${rows.length === 1 ? "it" : having(harm).length} ${verb(harm)}`;
-  if (!isComplete) return `${total}; ${clause(worst)}; more may be lost`;
-  const endsTasks = found.includes("endsTasks");
-  if (!endsTasks || (worst !== "deletesData" && worst !== "mayDeleteData"))
-    return `${total}; ${clause(worst)}`;
-  const areSameRows = rows.every((row) => row.harms.includes(worst) === row.harms.includes("endsTasks"));
-  if (!areSameRows) return `${total}; ${clause(worst)}, ${clause("endsTasks")}`;
-  return worst === "deletesData"
-    ? `${total}; ${clause(worst)} and ${verb("endsTasks")}`
-    : `${total}; ${clause("endsTasks")} and ${verb(worst)}`;
+  // A possible loss of data ranks below certain harm, but the summary must not hide it.
+  const candidates: Harm[] = worst === "deletesData" ? ["endsTasks"] : ["mayDeleteData", "unknown"];
+  const isCertain = rankOf(found) < order.indexOf("mayDeleteData");
+  const second = candidates.find((harm) => isCertain && found.includes(harm));
+  const ending = isComplete ? "" : "; more may be lost";
+  if (second === undefined) return `${total}; ${clause(worst)}${ending}`;
+  const areSameRows = rows.every((row) => row.harms.includes(worst) === row.harms.includes(second));
+  const both = `${total}; ${clause(worst)}${areSameRows ? ` and ${verb(second)}` : `, ${clause(second)}`}`;
+  return (
+    [both + ending, both].find(({ length }) => length <= 60) ?? `${total}; ${clause(worst)}; more may be lost`
+  );
 }

@@ -15,7 +15,7 @@ const folders = {
   "core/mesos": open,
   "core/validation": open,
   "core/model": open,
-  "core/redaction": "filter free-text in-cluster in-file in-json redact values",
+  "core/redaction": "filter free-text in-cluster in-file in-json in-text redact values",
   "core/drills": `connections drill-schema earlier facts faults linger message-moment needs-baseline
     obstacles packet-rules performed scheduler-apps wording`,
   "core/config": `axes/untested-values
@@ -28,7 +28,7 @@ const folders = {
     files/files-beside files/json-schema files/load files/mounted-paths files/wrong-kind
     flags/closed-acls flags/flag-names flags/known-flags images/image-source matrix/matrix
     matrix/matrix-of-one-version matrix/test-service matrix/test-upgrade matrix/upgrade-target
-    services/app-env services/mesos-dns-config services/service-specs stack/encrypted-values
+    services/app-env services/mesos-dns-config services/service-specs stack/encrypted-values stack/evaluation
     stack/program-config stack/project-config stack/stack-keys targets/gcp-rules targets/gcp-schema
     targets/run-on targets/target targets/target-rules targets/target-schema yaml/flow-text yaml/source`,
   "core/placement": `addresses-and-ports crowding firewall fixed-ports gcp host-choice host-networks

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { loadClusterOrStack } from "../../../components/program/cluster-in-file";
+import { readClusterFile } from "../../../components/program/cluster-spec";
 import { loadAnyFile, loadStackConfig } from "../../../core/config/files/load";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { assertRefused, KEY, refusals, stackFile } from "./problems";
@@ -26,7 +26,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
     }
     const file = scratch.at("Pulumi.dev.yaml");
     assert.equal(loadStackConfig({ file, projectKey: KEY, name: "dev" }).masters.count, 3);
-    assert.equal(loadClusterOrStack(file).masters.count, 3);
+    assert.equal(readClusterFile(file).masters.count, 3);
   });
 
   it("is read in every form that Pulumi accepts", () => {

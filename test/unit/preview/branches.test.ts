@@ -58,7 +58,7 @@ describe("a preview of a file that only the base has", () => {
   const staging = "infra/Pulumi.staging.yaml";
   const stacks = (keys: object = {}): Repository =>
     new Repository({
-      "infra/Pulumi.yaml": "name: shop\nruntime: nodejs\n",
+      "infra/Pulumi.yaml": "name: mesos-matrix\nruntime: nodejs\nmain: bin/program.js\n",
       [prod]: configText("stack", keys),
       [staging]: configText("stack", { agents: [{ count: 2 }] }),
     }).commit();

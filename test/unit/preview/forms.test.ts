@@ -168,7 +168,7 @@ describe("the losses in a preview", () => {
     for (const incomplete of [
       { ...plain, doubts: ["x"] },
       { ...plain, notCompared: ["x"] },
-      { ...plain, changedProgram: ["x"] },
+      { ...plain, notEvaluated: "x" },
       { ...plain, unreadable: { confirmed: true } },
       report([quiet], { unknown: ["x"] }),
     ])

@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { preview } from "../../../automation/preview/preview";
+import { root } from "../../helpers/harness";
 import type { PreviewReport } from "../../../automation/preview/report";
 
 /** A real git repository, in a temporary folder that also has room for clones and outside files. */
@@ -106,6 +107,27 @@ export function configText(kind: ConfigKind, keys: object, top: object = {}): st
     stack: { config: { "mesos-matrix:cluster": cluster } },
   };
   return `${JSON.stringify({ ...documents[kind], ...top }, null, 2)}\n`;
+}
+
+/** Commits a Pulumi project with the stack `dev`, whose program has `code` after its imports. Its packages are ours. */
+export function programRepository(code: string, files: Readonly<Record<string, string>> = {}): Repository {
+  const repository = new Repository({
+    ".gitignore": "node_modules\n",
+    "package.json": "{}",
+    "Pulumi.yaml": "name: shop\nruntime: { name: nodejs, options: { typescript: false } }\n",
+    [configNames.stack]: configText("stack", {}),
+    "index.js": programText(code),
+    ...files,
+  }).commit();
+  repository.link("node_modules/mesos-matrix", root);
+  repository.link("node_modules/@pulumi", path.join(root, "node_modules/@pulumi"));
+  return repository;
+}
+
+export function programText(code: string): string {
+  return `const pulumi = require("@pulumi/pulumi");
+const { Cluster, GcpHosts, clusterSpec, prepareCluster, readClusterFile, readStackSettings } = require("mesos-matrix");
+${code}\n`;
 }
 
 export function appText(mem: number): string {
