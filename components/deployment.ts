@@ -3,6 +3,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClientAccess } from "./client-access";
 import { dependingOnlyOn, unknownOutput } from "./known-value";
+import { guardStack } from "./program/data-guard";
 import type { Readiness } from "./readiness";
 import { storePlan } from "./stored-plan";
 import { type ResourceArgs } from "./cluster-args";
@@ -81,6 +82,7 @@ export function deploy(
   // containers and is never replaced. That still orders creation and deletion. The outputs must not wait for that
   // command, because a callback may create something that an app waits for.
   const last = accepted.then((found) => found?.apps ?? stored.command);
+  if (isInProgram) guardStack(accepted.then(async (found) => found && [await last]));
   return {
     output: <T>(pick: Picker<T>) =>
       warningOfText(

@@ -1,4 +1,5 @@
 import { LABEL } from "../core/model/labels";
+import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { clientScheme } from "../core/model/scheme";
@@ -10,6 +11,8 @@ import type { HostConnection } from "./hosts/connection";
 import { GeneratedValues } from "./generated-values";
 import { knownValue } from "./known-value";
 import { SshHost } from "./hosts/ssh-host";
+import { noteVolume } from "./program/data-guard";
+import { disposable } from "./protection";
 import { orphanRemoval, retirement, taskRemoval } from "./removal-commands";
 import type { HostSteps } from "./update-start";
 import { COMMAND, hostId } from "../core/model/logical-names";
@@ -86,6 +89,13 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     this.#files = args.files;
     if (args.generated !== undefined)
       new GeneratedValues(names.name("generated"), args.generated, { parent: this });
+    // It is no child of this component, which waits for steps that may fail.
+    if (plan.lifetime !== undefined)
+      new command.local.Command(
+        names.name(COMMAND.lifetime),
+        { stdin: JSON.stringify({ ttl: plan.lifetime.ttl, expires: plan.lifetime.expires }) },
+        { parent: opts?.parent ?? this, ...disposable },
+      );
     // Each host needs its own provider, because a provider process talks to only one engine.
     this.#hosts = new Map(
       plan.hosts.map((host) => [
@@ -190,6 +200,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
         }),
       );
     this.#volumes.set(key, made);
+    noteVolume(this.#plan, volume.name, made);
     return made;
   }
 

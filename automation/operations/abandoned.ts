@@ -18,13 +18,14 @@ import type { Caller } from "./caller";
  * @throws PreconditionError if a temporary cluster is in the way, and cannot be removed
  */
 export async function deployedUnlessAbandoned(
-  { name, target }: ClusterSpec,
+  spec: ClusterSpec,
   isToStay: boolean,
   caller: Caller,
 ): Promise<Deployed | undefined> {
+  const { name, target } = spec;
   // Reading what is deployed logs in to the machines.
   if (target.kind === "gcp")
-    await (await import("../clusters/update/ssh-access.js")).applySshFrom(name, target, caller);
+    await (await import("../clusters/update/ssh-access.js")).applySshFrom(spec, target, caller);
   const deployed = await readDeployed(name, "cli", { needsEveryBackend: target.kind === "gcp" });
   const owner = (deployed?.ownership ?? readRecord(name)?.ownership)?.owner;
   if (owner === undefined || process.env.MESOS_MATRIX_CLUSTER === name) return deployed;

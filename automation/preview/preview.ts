@@ -9,7 +9,6 @@ import {
   readConfigText,
   stackOfFile,
   withFiles,
-  withNameSource,
 } from "../../core/config/files/load";
 import { stemOf } from "../../core/config/cluster/cluster-file";
 import { ConfigError, fileError, formatProblem } from "../../core/validation/problem";
@@ -131,7 +130,7 @@ function writtenCluster(file: string): ClusterSpec {
   const written = parseWithoutFiles(text, file);
   if (written.kind !== "Cluster")
     throw fileError(file, "a matrix is never deployed", "compare it with a git revision: --against HEAD");
-  return withFiles(withNameSource(written.cluster, text, file), diskFiles(file), file);
+  return withFiles(written.cluster, diskFiles(file), file);
 }
 
 function emptyReport(subject: string, against: string): PreviewReport {

@@ -3,6 +3,7 @@ import type { Operation } from "../../core/model/changes";
 import {
   clusterType,
   COMMAND,
+  guardOwner,
   kindOf,
   ownerOf,
   type ResourceKind,
@@ -35,6 +36,7 @@ const operations: Readonly<Record<string, Operation>> = {
 /** The commands that run nothing when they are created or updated, or only what the apps' own resources show. */
 const bookkeeping: readonly string[] = [
   COMMAND.update,
+  COMMAND.lifetime,
   COMMAND.appliedPlan,
   COMMAND.allApps,
   COMMAND.orphans,
@@ -113,7 +115,7 @@ export async function pulumiSteps(stack: Stack, { refresh, signal }: Options): P
 }
 
 function operationOf(metadata: StepEventMetadata): PulumiOperation | undefined {
-  if (isComponent(metadata.type)) return undefined;
+  if (isComponent(metadata.type) || ownerOf(metadata.urn) === guardOwner) return undefined;
   const operation = operations[metadata.op];
   if (operation === undefined) return undefined;
   const [type, name] = typeAndName(metadata.urn);

@@ -1,12 +1,14 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../core/placement/gcp";
+import { gcpUser, type GcpMachinePlan, type GcpPlan, namePrefix } from "../../core/placement/gcp";
 import { ChildNames } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine } from "./connection";
 import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
+import { guardStack, notePool } from "../program/data-guard";
 import { plannedHosts } from "../program/gcp-settings";
+import { isMocked } from "../program/mocked-cluster";
 import type { GcpMachinesArgs } from "../settings/inputs";
 import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "../../core/hosts/script";
@@ -97,6 +99,9 @@ export class GcpHosts extends pulumi.ComponentResource {
         pulumi.output({ name, address, port, user, hostKey, privateAddress, privateKey: this.privateKey }),
       ),
     );
+    if (planned.check !== undefined && !isMocked())
+      guardStack(Promise.resolve(this.hosts.map(({ prepared }) => prepared)));
+    notePool(plan.network.slice(namePrefix.length));
     this.registerOutputs({ privateKey: this.privateKey, pool: this.pool });
   }
 

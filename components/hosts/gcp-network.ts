@@ -86,7 +86,11 @@ export function gcpNetwork(
             ...(ports === undefined ? {} : { ports: [...ports] }),
           })),
         },
-        names.options(`firewall-${key}`, { parent, ignoreChanges: ["description"] }),
+        names.options(`firewall-${key}`, {
+          parent,
+          // A rule's description can change in place, so `gc` reads a lasting cluster's expiry from this one.
+          ignoreChanges: key === "ssh" && ownership?.lifetime !== undefined ? [] : ["description"],
+        }),
       ),
   );
   return { subnetwork, firewalls, named, stamp };

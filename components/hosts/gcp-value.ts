@@ -1,20 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { GcpMachinePlan, GcpPlan } from "../../core/placement/gcp";
 
-type Setting =
-  | "project"
-  | "region"
-  | "zones"
-  | "machineType"
-  | "machineImage"
-  | "disk"
-  | "spot"
-  | "labels"
-  | "ttl";
+export const settingKeys = [
+  ...(["project", "region", "zones", "machineType", "machineImage"] as const),
+  ...(["disk", "spot", "labels", "ttl"] as const),
+];
 
 /** Reads a value from the machines' plan, as soon as the settings that it depends on are known. */
 export type GcpValue<Plan = GcpPlan> = <Value>(
-  settings: readonly Setting[],
+  settings: readonly (typeof settingKeys)[number][],
   pick: (plan: Plan) => Value,
 ) => pulumi.Input<Value>;
 

@@ -11,7 +11,7 @@ import { rememberState } from "../../core/inventory/deployed";
 import { refusal } from "../../core/pulumi/program-refusal";
 import type { StackSettings } from "./stack-config";
 import { type Component, configRefusal, isGcpHosts } from "./constructor-checks";
-import { noteComponent, declareName } from "./declared-clusters";
+import { declareName } from "./declared-clusters";
 import { withDockerProvider } from "./docker-provider";
 import { evaluator } from "./evaluation";
 import { idsOf } from "./resolve-inputs";
@@ -30,7 +30,6 @@ export function fromSettings(
 ): PlannedLater {
   const component = { kind: "Cluster", name } as const;
   checkClusterArguments(component, given);
-  noteComponent(name);
   const hosts = valueAt(given, ["target", "hosts"]);
   const pool = isGcpHosts(hosts) ? (hosts as GcpHosts) : undefined;
   const settings = pool === undefined ? given : withPoolHosts(given, pool);

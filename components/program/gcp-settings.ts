@@ -1,16 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { GcpHostsArgs, GcpValue } from "../hosts/gcp-value";
+import { type GcpHostsArgs, type GcpValue, settingKeys } from "../hosts/gcp-value";
 import { knownValue } from "../known-value";
 import { isMapping } from "../../core/base/json";
 import { ConfigError, problemAt } from "../../core/validation/problem";
 import { parseSettings } from "../../core/config/cluster/settings";
 import type { GcpTargetSpec } from "../../core/model/spec/spec";
 import { readMachines } from "../../core/inventory/deployed";
-import { confirmOnce } from "../../core/change/danger-text";
-import { missingCode } from "../../core/update/losses/consent";
 import { list } from "../../core/base/text";
-import { forThisShell } from "../../core/system/invocation";
-import { oldMachines, oldMachineTtl, replacedMachines } from "../../core/inventory/stored-machines";
+import { lostMachines, oldMachines, withOldLimits } from "../../core/inventory/stored-machines";
 import { isPrecondition } from "../../core/connection/failure";
 import { newestRelease } from "../../core/mesos/versions";
 import { billingNote, type GcpPlan, planGcp } from "../../core/placement/gcp";
@@ -19,6 +16,7 @@ import { checkProject } from "../../core/gcp/project-check";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { checkShape, configRefusal, physicalName, shownName } from "./constructor-checks";
 import { type Resolved, resolveInputs } from "./resolve-inputs";
+import { requireCode } from "./consent";
 import { isMocked } from "./mocked-cluster";
 import type { GcpMachinesArgs } from "../settings/inputs";
 
@@ -38,19 +36,14 @@ export function plannedHosts(name: string, given: object): GcpHostsArgs {
 function keepingOldLimit(name: string, planned: GcpHostsArgs): GcpHostsArgs {
   if (isMocked()) return planned;
   const { plan, value = (_, pick) => pick(plan) } = planned;
-  const isKept = pulumi.output(
-    readMachines(physicalName(name)).then(
-      (state) => "oldMachinesEnd" in oldMachines(physicalName(name), state),
-    ),
-  );
-  const limited = ({ machines, ...rest }: GcpPlan): GcpPlan => ({
-    ...rest,
-    machines: machines.map((one) => ({ ...one, ttl: one.ttl ?? oldMachineTtl })),
-  });
+  const pool = physicalName(name);
+  const state = readMachines(pool);
   const keeping: GcpValue = <Value>(keys: Parameters<GcpValue>[0], pick: (plan: GcpPlan) => Value) =>
     keys.includes("ttl")
-      ? (isKept.apply((kept) =>
-          value(keys, (known) => pick(kept ? limited(known) : known)),
+      ? (state.then((machines) =>
+          "oldMachines" in oldMachines(pool, machines)
+            ? value(settingKeys, (known) => pick(withOldLimits(pool, machines, known)))
+            : value(keys, pick),
         ) as pulumi.Input<Value>)
       : value(keys, pick);
   return { ...planned, value: keeping };
@@ -125,19 +118,13 @@ async function check(name: string, target: GcpTargetSpec, hosts: pulumi.Resource
 }
 
 /** Pulumi replaces the machines before a cluster on them is planned, so that cluster could not refuse in time. */
-async function requireConsent(name: string, { machines }: GcpPlan, hosts: pulumi.Resource): Promise<void> {
+async function requireConsent(name: string, plan: GcpPlan, hosts: pulumi.Resource): Promise<void> {
   const pool = physicalName(name);
-  const replaced = replacedMachines(pool, await readMachines(pool), machines);
-  const consent =
-    replaced.length === 0
-      ? undefined
-      : missingCode(pool, replaced, new pulumi.Config("mesos-matrix").get("confirm"));
-  if (consent === undefined) return;
-  const loss = `this change replaces ${list(replaced.map(({ key }) => key))} of ${name}, and deletes all data there`;
-  const text = forThisShell(`${loss}\n${confirmOnce(consent)}`);
-  if (pulumi.runtime.isDryRun()) return pulumi.log.warn(text, hosts);
-  await pulumi.log.error(text, hosts);
-  throw refusal("the update was refused", hosts);
+  const state = await readMachines(pool);
+  const lost = lostMachines(pool, state, withOldLimits(pool, state, plan));
+  if (lost.length === 0) return;
+  const loss = `this change deletes or replaces ${list(lost.map(({ key }) => key))} of ${name}, with all data there`;
+  await requireCode(pool, lost, loss, hosts);
 }
 
 /** Validates the settings as the target of a minimal cluster, because they have the keys of `target: gcp`. */

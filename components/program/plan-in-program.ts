@@ -12,9 +12,15 @@ import type { ClusterSpec } from "../../core/model/spec/spec";
 import { openPortsOf } from "../../core/hosts/open-ports";
 import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { readDeclarations } from "../../core/inventory/declarations";
-import { readApps, readDeployed, readIdentity, readSnapshot } from "../../core/inventory/deployed";
+import {
+  readApps,
+  readDeployed,
+  readIdentity,
+  readLifetime,
+  readSnapshot,
+} from "../../core/inventory/deployed";
 import { newIdentity } from "../../core/lifetime/ownership";
-import { ownershipInStack, wasCollected } from "../../core/lifetime/planned-expiry";
+import { ownershipInStack, updatedOwnership, wasCollected } from "../../core/lifetime/planned-expiry";
 import { recordProgramPlan, recordProgramRegistry } from "../../core/records/program-record";
 import { recordOwnPlace } from "../../core/inventory/program-stack";
 import type { ClusterChange, Deployed, Snapshot } from "../../core/model/cluster-change";
@@ -27,8 +33,7 @@ import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
 import type { ProgramUpdate } from "../update-start";
-import { requireConsent, requireConsentToRemovals } from "./consent";
-import { noteCluster } from "./declared-clusters";
+import { requireConsent, requireConsentToRenaming } from "./consent";
 import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
 import { noteLine } from "../../core/model/spec/rule";
@@ -39,10 +44,7 @@ import { noteLine } from "../../core/model/spec/rule";
  */
 export const refreshVariable = "MESOS_MATRIX_REFRESH_IMAGES";
 
-/**
- * The ownership labels of a cluster in a Pulumi program. Changing them between updates replaces every
- * container.
- */
+/** The ownership labels of a new cluster in a Pulumi program. An existing one keeps its own. */
 interface ProgramOwner {
   /** Defaults to `stack-<name of the cluster>`. */
   readonly run?: string | undefined;
@@ -63,7 +65,6 @@ export async function planInProgram(
   configured: ProgramOwner,
   component?: { readonly name: string; readonly cluster: pulumi.Resource },
 ): Promise<ResourceArgs> {
-  noteCluster(spec.name);
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = configured;
   const labels = { ...newIdentity(ownStack()), run, cell, expires };
   const { change, update } = await inTurn(async () => {
@@ -74,7 +75,7 @@ export async function planInProgram(
       ).applySshFromInProgram(spec.name, spec.target, component?.cluster, info);
     }
     const deployed = await readDeployed(spec.name, "program");
-    const ownership = component === undefined ? labels : await ownerInStack(spec, labels, deployed);
+    const ownership = await ownerInStack(spec, labels, deployed, component !== undefined);
     const change = await planFromStack(spec, ownership, deployed);
     await reportChange(change, component?.name);
     const update = await programUpdate(change, info);
@@ -100,13 +101,18 @@ async function ownerInStack(
   spec: ClusterSpec,
   configured: Ownership,
   deployed: Deployed | undefined,
+  hasComponent: boolean,
 ): Promise<Ownership> {
   const labels = (await readSnapshot(spec.name))?.labels;
   if (labels === undefined) return ownershipInStack(spec, undefined, configured);
   const { run, cell, expires } = ownershipIn({ cluster: spec.name, labels });
   const kept = { ...configured, run: run || configured.run, cell };
-  const existing = { ...kept, expires, lifetime: deployed?.plan?.lifetime };
-  return ownershipInStack(spec, (await wasCollected(spec)) ? undefined : existing, kept);
+  const lifetime = (await readLifetime(spec.name)) ?? deployed?.plan?.lifetime;
+  const existing = (await wasCollected(spec)) ? undefined : { ...kept, expires, lifetime };
+  // The `expires` of `prepareCluster` applies even to a cluster that was created without one.
+  return existing === undefined || hasComponent
+    ? ownershipInStack(spec, existing, kept)
+    : updatedOwnership(spec, existing, kept.expires);
 }
 
 async function planFromStack(
@@ -163,7 +169,7 @@ async function reportChange(change: ClusterChange, component: string | undefined
   const summary = changeSummary(change);
   if (summary !== undefined) await pulumi.log.info(summary);
   await requireConsent(change, change.before?.plan ?? plan);
-  if (component !== undefined) await requireConsentToRemovals(change, component);
+  if (component !== undefined) await requireConsentToRenaming(change, component);
   ttlNotes(change).forEach(info);
   for (const note of crowdingNotes(plan)) await warn(note);
 }

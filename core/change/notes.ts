@@ -106,18 +106,20 @@ function warning(note: RuleNote): string {
 }
 
 /** Says when a cluster will expire, if the change gives it another lifetime, and warns of a limit that it cannot lift. */
-export function ttlNotes({ before, after: { plan } }: Pick<ClusterChange, "before" | "after">): string[] {
+export function ttlNotes({
+  before,
+  after: { plan, spec },
+}: Pick<ClusterChange, "before" | "after">): string[] {
   if (before?.applied === undefined) return [];
   const { expires } = plan.lifetime ?? {};
   const end = `${plan.cluster} ${expires === undefined ? "no longer expires" : `lives until at least ${expires}`}`;
-  const { oldMachinesEnd } = before;
+  const { limitedMachines: old = [] } = spec.target.kind === "gcp" ? spec.target : {};
   return [
     ...(same(before.applied.lifetime, plan.lifetime) ? [] : [end]),
-    ...(oldMachinesEnd === undefined
-      ? []
-      : [
-          `Google deletes the machines of ${plan.cluster} with their data at ${oldMachinesEnd}, because they were created with that limit`,
-        ]),
+    ...old.map(
+      (key) =>
+        `Google deletes ${key} of ${plan.cluster} with its data at ${before.oldMachines?.[key] ?? ""}, because it was created with that limit`,
+    ),
   ];
 }
 

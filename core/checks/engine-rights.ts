@@ -1,4 +1,5 @@
-import type { ClusterSpec } from "../model/spec/spec";
+import { wantsDockerProxy } from "../model/spec/nodes";
+import type { AgentGroupSpec, ClusterSpec } from "../model/spec/spec";
 import { bindMountArgs, docker, DockerError, type WorkOptions } from "../engine/docker";
 import { type Right, rights } from "../mesos/rights";
 import { neededRights } from "../plan/containers/agent-rights";
@@ -16,6 +17,8 @@ interface Trial {
   /** Matches the error with which the engine refuses the privilege. Other failures are inconclusive. */
   readonly refusal: RegExp;
   readonly warning: string;
+  /** Whether a group of agents works as usual without the privilege. */
+  readonly isMadeUpFor?: (spec: ClusterSpec, group: AgentGroupSpec) => boolean;
 }
 
 const noCapability = /unable to apply caps|not supported by your kernel or not available/i;
@@ -28,8 +31,9 @@ const trials: readonly Trial[] = [
       bindMountArgs({ source: `${root}/volumes`, target: "/mnt", readOnly: true, shared: true }),
     refusal: /not a shared mount|propagation|mounts denied|bind source path does not exist/i,
     warning:
-      "this engine cannot share mounts, so what Docker tasks write to a persistent volume is lost\n" +
-      "to test persistent volumes, use the Mesos containerizer, or Docker Engine on Linux running as root",
+      "this engine cannot share mounts, so without our Docker proxy, what tasks write to a persistent volume is lost\n" +
+      "remove the flag docker_socket, or use Docker Engine on Linux running as root",
+    isMadeUpFor: wantsDockerProxy,
   },
   {
     right: "limits",
@@ -68,7 +72,7 @@ export async function unavailableRights(
   if (spec.target.kind !== "local") return [];
   const { dataFolder = "" } = await engineFacts();
   const refused = await Promise.all(
-    trials.map(async ({ right, isHeldBy, options, refusal, warning }): Promise<Right[]> => {
+    trials.map(async ({ right, isHeldBy, options, refusal, warning, isMadeUpFor }): Promise<Right[]> => {
       const group = spec.agents.findIndex((one) => neededRights(spec, one).has(right));
       if (group < 0 || running.some(isHeldBy)) return [];
       const run = ["run", "--rm", "--network", "none", ...options(dataFolder)];
@@ -83,7 +87,8 @@ export async function unavailableRights(
         if (refusal.test(error.message)) granted().set(right, false);
       }
       if (granted().get(right) !== false) return [];
-      onProgress(`warning: ${warning}`);
+      if (spec.agents.some((one) => neededRights(spec, one).has(right) && isMadeUpFor?.(spec, one) !== true))
+        onProgress(`warning: ${warning}`);
       return [right];
     }),
   );

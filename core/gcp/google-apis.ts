@@ -1,6 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { parseJson } from "../base/json";
+import { failureMessage } from "../connection/failure";
 import { type Download, download } from "../images/proxy/download";
+import { googleRefusalsIn } from "./refusals";
 
 /**
  * Calls a Google API method under the project's path. By default it uses POST if there is a body, and GET otherwise.
@@ -72,4 +74,9 @@ async function patiently(send: () => Promise<Download>): Promise<Download> {
     await pause(1000 * (asked >= 0 ? Math.min(asked, longestPause) : usual * (1 + Math.random() / 2)));
   }
   return send();
+}
+
+/** Describes a failed request to Google, with the remedy if we know one. */
+export function googleFailure(error: unknown, project: string): string {
+  return googleRefusalsIn(failureMessage(error), project).join("\n") || failureMessage(error);
 }

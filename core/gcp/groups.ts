@@ -49,9 +49,11 @@ export function cloudGroups(all: readonly CloudResource[]): CloudGroup[] {
     const machines = attached.filter(
       (one) => one.name.replace(/-h\d+$/, "") === network && one.labels?.["mesos-matrix-cluster"] === name,
     );
+    // Only this rule's stamp follows a change of `ttl` (components/hosts/gcp-network.ts).
+    const newest = members.find(({ resource }) => resource.name === `${network}-ssh`) ?? members[0];
     return {
       name,
-      stamp: { ...members[0].stamp, kept: members.some(({ stamp }) => stamp.kept === true) },
+      stamp: { ...newest.stamp, kept: members.some(({ stamp }) => stamp.kept === true) },
       resources: [...machines, ...own],
       strangers: attached.filter((one) => !machines.includes(one)).map((one) => one.name),
     };

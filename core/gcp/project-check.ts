@@ -2,9 +2,10 @@ import type { Resource } from "@pulumi/pulumi";
 import type { GcpTargetSpec } from "../model/spec/spec";
 import { failureMessage } from "../connection/failure";
 import { PreconditionError } from "../base/errors";
-import type { GcpPlan } from "../placement/gcp";
+import { type GcpPlan, namePrefix } from "../placement/gcp";
 import { violates, type Policy } from "./policies";
 import { exceededQuotas, type Quota } from "./quotas";
+import { readMachines } from "../inventory/deployed";
 import { existingCount } from "../inventory/resource-history";
 import { providerCredentials } from "./client-config";
 import { googleApis, type GoogleApis } from "./google-apis";
@@ -39,6 +40,7 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
   const { accessToken } = client;
   const project = target.project ?? client.project;
   if (accessToken === "" || project === "") return;
+  if (target.project === undefined) await requireSameProject(plan.network, project);
 
   const machines = target.count - (await existingCount(plan.network, "gcp:compute/instance:Instance"));
   if (machines <= 0) return;
@@ -57,6 +59,16 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
     answers.flatMap((answer) =>
       answer.status === "fulfilled" ? answer.value : googleRefusalsIn(failureMessage(answer.reason), project),
     ),
+  );
+}
+
+/** No setting shows that the provider has another project, as it may in another shell, so no plan would list the loss. */
+async function requireSameProject(network: string, project: string): Promise<void> {
+  const name = network.slice(namePrefix.length);
+  const present = (await readMachines(name))[0]?.outputs?.project;
+  if (typeof present !== "string" || present === project) return;
+  throw new PreconditionError(
+    `the machines of ${name} are in the project ${present}, but gcp:project or GOOGLE_PROJECT selects ${project}, which would replace them\nselect ${present} again, or move them by writing project: ${project} in their settings`,
   );
 }
 

@@ -1,4 +1,5 @@
 // Networks, firewall rules and service accounts take no labels, so their descriptions say who owns them. Pure.
+import { expiryIn } from "../model/identity";
 import type { Ownership } from "../model/inputs";
 
 /** The ownership that a description records. */
@@ -17,7 +18,7 @@ const maxBytes = 256;
 export function stampOf(network: string, ownership: Ownership): Stamp {
   // A `GcpHosts` has no creator.
   const isOfProgram = ownership.creator?.includes(" with the stack ") ?? ownership.owner === undefined;
-  return { ...ownership, network, isOfProgram };
+  return { ...ownership, expires: expiryIn(ownership), network, isOfProgram };
 }
 
 /** Formats a stamp. Later releases must be able to read this text. */

@@ -11,6 +11,7 @@ import { generatedType } from "../plan/generated";
 import { unseenText } from "./unseen-stack";
 import { onlyOn, sshHostsOf } from "../model/host-moves";
 import { ownershipIn, unlabelled, withIdentity } from "../model/identity";
+import type { Lifetime } from "../model/inputs";
 import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../model/logical-names";
 import type { ClusterPlan } from "../model/plan";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
@@ -31,12 +32,14 @@ import { storedIdentity, type StoredIdentity } from "./stored-identity";
 import {
   deployedApps,
   inheritedApps,
+  lifetimeIn,
   plansIn,
   storedFor,
   type StoredForComponent,
   type Updates,
   updatesIn,
 } from "./stored-plans";
+import { type DeclaredData, undeclaredData } from "./undeclared-data";
 import { readWarm } from "../records/warm-record";
 import { localHost } from "../placement/host-choice";
 import { requireFreeName } from "./name-reservation";
@@ -120,18 +123,19 @@ export async function storedPlans(stack: Stack): Promise<ClusterPlan[]> {
   return plans;
 }
 
-/** Reads the clusters in the running program's stack, each with the resource name of its component. */
-export async function readComponents(): Promise<{ readonly name: string; readonly plan: ClusterPlan }[]> {
+/** Reads the plan that the running program's stack has for the cluster component with this resource name. */
+export async function readPlanOf(component: string): Promise<ClusterPlan | undefined> {
   const resources = await ownState();
-  return resources
-    .filter(({ type }) => type === clusterType)
-    .flatMap(({ urn }) => {
-      const name = resourceName(urn);
-      const plan = storedFor(resources, urn, name).applied?.plan;
-      if (plan === undefined || !isReadable(plan)) return [];
-      noteStoredHosts(plan.cluster, resources);
-      return [{ name, plan }];
-    });
+  const found = resources.find(({ type, urn }) => type === clusterType && resourceName(urn) === component);
+  const plan = found && storedFor(resources, found.urn, component).applied?.plan;
+  if (plan === undefined || !isReadable(plan)) return undefined;
+  noteStoredHosts(plan.cluster, resources);
+  return plan;
+}
+
+/** Reads the volumes and machines that the running program has left out, by cluster or pool. */
+export async function readUndeclared(declared: DeclaredData): Promise<Map<string, OwnResource[]>> {
+  return undeclaredData(await ownState(), declared);
 }
 
 /** Reads how the running program's stack knows a cluster, even one that has no plan yet. */
@@ -181,6 +185,11 @@ export async function isInState(urn: string): Promise<boolean> {
 /** Returns the plan that a component of the running program has stored, whichever release wrote it. */
 export async function readStoredFor(urn: string, name: string): Promise<StoredForComponent> {
   return storedFor(await ownState(), urn, name);
+}
+
+/** Reads the lifetime that the running program's last update has given to a cluster. */
+export async function readLifetime(name: string): Promise<Lifetime | undefined> {
+  return lifetimeIn(await ownState(), name);
 }
 
 /** Reads how far the running program's earlier updates of a cluster got. */

@@ -8,7 +8,7 @@ import { holdersOf } from "../records/holds/hold";
 import type { FoundCluster } from "./find-cluster";
 import { expiryIn, identityIn, identityOf, ownershipIn } from "../model/identity";
 import type { Identity, Lifetime } from "../model/inputs";
-import type { ClusterPlan } from "../model/plan";
+import { lifetimeIn } from "./stored-plans";
 import { programPlan } from "../records/program-record";
 import { groupBy } from "../base/collections";
 import type { Holder } from "../records/holds/purpose";
@@ -98,12 +98,25 @@ function unlessOnlyRemote(error: unknown): [] {
 }
 
 /** Describes a cluster by its stack and all of its engines, which know more than this machine's record. */
-export function knownOf({ name, own, record, stored: { plan } }: FoundCluster): KnownCluster {
-  const cluster = known(name, own, record, record !== undefined, plan);
+export function knownOf(found: FoundCluster): KnownCluster {
+  const {
+    name,
+    own,
+    record,
+    state,
+    stored: { plan, attempted },
+  } = found;
+  // An update may have stopped before or after Pulumi stored its lifetime. The longer one loses no data.
+  const lifetime =
+    [lifetimeIn(state?.resources ?? [], found.cluster), attempted?.lifetime]
+      .filter((one) => one !== undefined)
+      .toSorted((a, b) => (a.expires ?? "never").localeCompare(b.expires ?? "never"))
+      .at(-1) ?? plan?.lifetime;
+  const cluster = known(name, own, record, record !== undefined, lifetime);
   const hosts = plan?.hosts.filter((host) => host.kind === "ssh") ?? [];
   const mesos = plan?.readiness.nodes.find(({ role }) => role === "master")?.version ?? cluster.mesos;
   if (plan === undefined || hosts.length === 0) return { ...cluster, mesos };
-  const { lifetime, origin: _, ...inPlan } = ownershipIn(plan);
+  const { lifetime: _, origin: __, ...inPlan } = ownershipIn(plan);
   return {
     ...cluster,
     // No host may have answered.
@@ -123,11 +136,10 @@ function known(
   seen: LabelledCluster | undefined,
   record: ClusterRecord | undefined,
   stack: boolean,
-  inStack?: ClusterPlan,
+  inStack?: Lifetime,
 ): KnownCluster {
   const plan = record === undefined ? undefined : localPlan(name);
-  // Prefer the stack's plan, because the local copies may be out of date.
-  const newest = [inStack, plan, programPlan(name)].find(
+  const copy = [plan, programPlan(name)].find(
     (one) =>
       one?.lifetime !== undefined && (seen === undefined || identityIn(one.labels) === identityOf(seen)),
   );
@@ -149,7 +161,8 @@ function known(
     kept: (seen?.kept ?? false) || (record?.kept ?? false),
     extended: (seen?.extended ?? false) || record?.extended !== undefined,
     created: record?.made ?? seen?.created ?? "",
-    expires: expiryOf(seen, record, warm, newest?.lifetime),
+    // The local copies may be out of date.
+    expires: expiryOf(seen, record, warm, inStack ?? copy?.lifetime),
     // Use the planned container count for a remote cluster, because querying its hosts would be too slow.
     containers: elsewhere ? containers : (seen?.containers ?? 0),
     running: seen?.running ?? 0,

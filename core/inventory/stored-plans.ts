@@ -4,6 +4,7 @@ import { hasDigest } from "../pulumi/short-diff";
 import { noteVariable } from "../engine/orphans";
 import { type AppliedPlan, storedPlanType } from "./applied-plan";
 import type { Deployed } from "../model/cluster-change";
+import type { Lifetime } from "../model/inputs";
 import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../model/logical-names";
 import type { AppPlan, ClusterPlan } from "../model/plan";
 import type { StateResource } from "../pulumi/state";
@@ -67,6 +68,14 @@ export function updatesIn(resources: readonly Resource[], cluster: string): Upda
       .map(({ outputs }) => (outputs?.environment as Record<string, string> | undefined)?.[noteVariable])
       .find((name) => name !== undefined),
   };
+}
+
+/** Returns the lifetime that a cluster's last update has set, even if that update did not finish. */
+export function lifetimeIn(resources: readonly Resource[], cluster: string): Lifetime | undefined {
+  const found = resources.find(({ urn }) =>
+    urn.endsWith(`:Command::${scopedName(cluster, COMMAND.lifetime)}`),
+  );
+  return found && inputOf<Lifetime>(found);
 }
 
 /** Returns a cluster's apps as Pulumi last deployed them. The plan is stored before its apps are deployed or removed. */

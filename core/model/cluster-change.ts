@@ -36,8 +36,8 @@ export interface Deployed {
   readonly hosts?: readonly string[] | undefined;
   /** The id of the host of each container in the stack, by the container's id. */
   readonly containerHosts?: Readonly<Record<string, string>>;
-  /** When Google deletes the cluster's machines, if they still have the default time limit of an earlier release. */
-  readonly oldMachinesEnd?: string;
+  /** When Google deletes each machine that still has the default time limit of an earlier release, by its key. */
+  readonly oldMachines?: Readonly<Record<string, string>>;
   /** Reasons why this information may be incomplete, one sentence each. */
   readonly doubts: readonly string[];
   /** Whether Pulumi was killed in the middle of an operation. */

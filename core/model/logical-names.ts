@@ -52,6 +52,8 @@ export const COMMAND = {
   orphans: "orphans",
   /** Counts a Pulumi program's updates. */
   update: "update",
+  /** Holds a lasting cluster's `Lifetime` from the start of an update, because the plan is stored only at its end. */
+  lifetime: "lifetime",
   /** Holds the plan that the last update has applied. */
   appliedPlan: "applied-plan",
   /** Sends the apps to Marathon, and waits until all are healthy. */
@@ -65,6 +67,12 @@ export const COMMAND = {
   /** Waits until a new machine has Docker. */
   machine: (machine: string): string => `${machine}-prepared`,
 } as const;
+
+/** The prefix of the commands that guard a program's stack (components/program/data-guard.ts). No cluster has this name. */
+export const guardOwner = "mesos-matrix.guard";
+
+/** If this variable has the stack's name, an update may delete those guards. */
+export const removalVariable = "MESOS_MATRIX_REMOVE_ALL";
 
 /**
  * Extracts the app, agent or machine from a command resource's name: `app-shop` for `app-shop-applied`. Undefined if

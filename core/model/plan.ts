@@ -393,6 +393,8 @@ export interface FirewallPlan {
   readonly ports: readonly Range[];
   /** The TCP ports on which the load balancer may serve apps. Set only on its host, and with `firewall: strict`. */
   readonly servicePorts?: readonly Range[];
+  /** Set with `firewall: strict` if Docker tasks run on this host. Only peers are then routed into its default bridge. */
+  readonly closesBridge?: true;
   /** The hosts that were forgotten, whose nodes may still run. Absent if there are none. */
   readonly barred?: readonly BarredHost[];
 }

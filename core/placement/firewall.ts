@@ -19,7 +19,7 @@ export function chainOf(cluster: string): string {
 
 /**
  * Builds the input for `iptables-restore --noflush` or its IPv6 equivalent. No peers are allowed in over IPv6.
- * `@SSH_PORT@` is a placeholder for sshd's port.
+ * `@SSH_PORT@` is a placeholder for sshd's port, and `@BRIDGE@` for the subnet of Docker's default bridge.
  *
  * The rules apply before NAT, so they cover both the ports that Docker publishes and ports on the host's network. They
  * only drop packets or pass them on, so the host's own firewall still applies. Every cluster's allow chain (`-let`)
@@ -27,7 +27,7 @@ export function chainOf(cluster: string): string {
  * same host has opened to its peers.
  */
 export function firewallRules(
-  { chain, peers, ports, servicePorts = [], barred = [] }: FirewallPlan,
+  { chain, peers, ports, servicePorts = [], barred = [], closesBridge }: FirewallPlan,
   family: 4 | 6,
 ): string {
   const allowChain = `${chain}-let`;
@@ -59,6 +59,8 @@ export function firewallRules(
     ...["lo", "docker0", "br-+"].map((device) => `-A ${bar} -i ${device} -j RETURN`),
     ...sources.map((ip) => `-A ${bar} -s ${ip} -j RETURN`),
     `-A ${bar} -p tcp --dport @SSH_PORT@ -j RETURN`,
+    // Before version 28, Docker forwards packets that are addressed to a container itself.
+    ...(closesBridge && family === 4 ? [`-A ${bar} -d @BRIDGE@ -j DROP`] : []),
     ...portLists(merged([...ports, ...servicePorts, anyPorts])).map((list) => drop("tcp", list)),
     // Leave ephemeral UDP ports open: Mesos does not use them, but the host's own tunnels do.
     ...portLists(merged(ports)).map((list) => drop("udp", list)),

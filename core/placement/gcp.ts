@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { GcpTargetSpec, SshHostSpec } from "../model/spec/spec";
 import { placements } from "../model/spec/agent-placement";
 import { ipNumber, ipText } from "../model/subnet";
+import type { Deployed } from "../model/cluster-change";
 import type { Ownership } from "../model/inputs";
 import { prepareVariables } from "./preparation";
 import { plural } from "../base/text";
@@ -100,7 +101,6 @@ export function planGcp(
   cgroupV1 = true,
 ): GcpPlan {
   const { project, region, count, machineType, image, disk, spot } = target;
-  const ttl = ownership.owner === undefined ? lastingLimit(target) : target.ttl;
   const prefix = `${namePrefix}${name}`;
   return {
     project,
@@ -136,7 +136,7 @@ export function planGcp(
       image,
       disk,
       spot,
-      ttl,
+      ttl: ownership.owner === undefined ? lastingLimit(target, n) : target.ttl,
     })),
     cgroupV1,
   };
@@ -170,7 +170,7 @@ export function nameOn(network: string, plan: GcpPlan, planned: string): string 
 /** Summarises what Google will charge for, in one line for previews. */
 export function billingNote(target: GcpTargetSpec, isLasting = false): string {
   const { count, machineType, spot, disk } = target;
-  const ttl = isLasting ? lastingLimit(target) : target.ttl;
+  const ttl = isLasting && target.isDefaultTtl === true ? undefined : target.ttl;
   const hours = (seconds: number): number => Math.round(seconds / 360) / 10;
   const machines = `${count} ${machineType}${spot ? " spot" : ""} ${plural(count, "machine")}`;
   const parts = `a ${disk.size} GB ${disk.type} disk and an external address`;
@@ -181,20 +181,34 @@ export function billingNote(target: GcpTargetSpec, isLasting = false): string {
 /** Describes the immutable settings of the nth machine, counting from 1. */
 export function machineDescription(target: GcpTargetSpec, n: number): string {
   const { project, region, machineType, image, disk, spot } = target;
-  const ttl = lastingLimit(target);
+  const ttl = lastingLimit(target, n);
   const place = [zoneOf(target, n), region, ...(project === undefined ? [] : [project])];
   const kind = [machineType, image, `${disk.size} GB ${disk.type}`, ...(spot ? ["spot"] : [])];
   return [ttl === undefined ? "no time limit" : `${ttl} s`, ...kind, ...place].join(", ");
 }
 
-function lastingLimit({ ttl, isDefaultTtl }: GcpTargetSpec): number | undefined {
-  return isDefaultTtl === true ? undefined : ttl;
+function lastingLimit(
+  { ttl, isDefaultTtl, limitedMachines = [] }: GcpTargetSpec,
+  n: number,
+): number | undefined {
+  return isDefaultTtl === true && !limitedMachines.includes(`h${n}`) ? undefined : ttl;
 }
 
-/** Makes the default time limit apply to a target's machines, as if the user had given it. */
-export function withTimeLimit(target: GcpTargetSpec): GcpTargetSpec {
+/** Makes the default time limit apply to all machines of a temporary cluster, and to old ones that the update keeps. */
+export function withTimeLimits(
+  target: GcpTargetSpec,
+  { owner }: Ownership,
+  deployed?: Deployed,
+): GcpTargetSpec {
   const { isDefaultTtl: _, ...limited } = target;
-  return limited;
+  if (owner !== undefined) return limited;
+  const limitedMachines = Object.keys(deployed?.oldMachines ?? {}).filter((key) => {
+    const n = Number(key.slice(1));
+    const host = deployed?.plan?.hosts.find((one) => one.key === key);
+    // After a failed first update, no plan describes the machine.
+    return n <= target.count && (host?.kind !== "ssh" || host.machine === machineDescription(limited, n));
+  });
+  return limitedMachines.length === 0 ? target : { ...target, limitedMachines };
 }
 
 /** Returns the usual zone of the nth machine, counting from 1. */

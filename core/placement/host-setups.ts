@@ -1,6 +1,6 @@
 import { LABEL } from "../model/labels";
 import { portRanges, type Range } from "../model/spec/port-ranges";
-import { agentSetting } from "../model/spec/nodes";
+import { agentSetting, usesDocker } from "../model/spec/nodes";
 import type { ClusterSpec } from "../model/spec/spec";
 import { chainOf } from "./firewall";
 import { servicePortRanges } from "./service-ports";
@@ -31,6 +31,9 @@ export function hostSetups(
     return /\bports\b/.test(resources ?? "") ? portRanges(resources) : [];
   });
   const balancer = containers.find(({ role }) => role === "load-balancer");
+  const runsDockerTasks = (key: string): boolean =>
+    containers.some(({ host, role }) => host === key && role === "agent") &&
+    spec.agents.some((group) => usesDocker(spec, group));
   return remote.map(({ key }) => ({
     host: key,
     // Google Cloud machines are prepared by their startup script. However, if the cluster needs cgroup v1, a machine
@@ -44,6 +47,7 @@ export function hostSetups(
           peers: remote.map(({ ip }) => ip),
           ports: [...containers.filter(({ host }) => host === key).flatMap(portsOf), ...offered],
           ...(target.strictFirewall && key === balancer?.host && { servicePorts: servicePortRanges(spec) }),
+          ...(target.strictFirewall && runsDockerTasks(key) && { closesBridge: true as const }),
           ...(barred.length > 0 && { barred }),
         }
       : undefined,

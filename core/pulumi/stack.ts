@@ -12,7 +12,7 @@ import {
   StackAlreadyExistsError,
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../model/inputs";
-import { typeAndName } from "../model/logical-names";
+import { removalVariable, typeAndName } from "../model/logical-names";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { requireFinishedPrograms, withCheckedAnswer } from "./finished-program";
@@ -89,7 +89,14 @@ async function workspaceOf(
   return LocalWorkspace.create({
     pulumiCommand: await pulumiCommand(),
     workDir: prepareStackFolder(name, state),
-    envVars: { ...addedVariables(), ...helperVariables(), ...variablesFor(backendOf(name)), ...env },
+    envVars: {
+      // A program may have created this stack. Our commands ask for consent themselves.
+      [removalVariable]: name,
+      ...addedVariables(),
+      ...helperVariables(),
+      ...variablesFor(backendOf(name)),
+      ...env,
+    },
     program,
   });
 }

@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../model/spec/spec";
 import type { HeldBack } from "./changes/stages";
 import type { Deployed, Snapshot } from "../model/cluster-change";
 import { existingCluster } from "./existing/existing";
-import { withTimeLimit } from "../placement/gcp";
+import { withTimeLimits } from "../placement/gcp";
 import { withDeployedHosts } from "../placement/placed-nodes";
 import { type OwnIds, ownIdsWith, withIdentity } from "../model/identity";
 import type { Ownership } from "../model/inputs";
@@ -54,8 +54,10 @@ export function requestFor(wanted: ClusterSpec, options: RequestOptions): Change
   const { deployed, stored } = options;
   const before = deployed?.plan;
   const { target } = wanted;
-  const isLimited = options.ownership.owner !== undefined || deployed?.oldMachinesEnd !== undefined;
-  const limited = target.kind === "gcp" && isLimited ? { ...wanted, target: withTimeLimit(target) } : wanted;
+  const limited =
+    target.kind === "gcp"
+      ? { ...wanted, target: withTimeLimits(target, options.ownership, deployed) }
+      : wanted;
   const withHosts = withDeployedHosts(limited, before);
   const { identity = options.ownership, ownIds = { identities: [] } } = stored ?? deployed ?? {};
   const ownership = withIdentity(options.ownership, identity);

@@ -116,19 +116,29 @@ needsLab.describe("a program's cluster on an ssh host without systemd @long", fu
   this.timeout(900_000);
   inOrder(this);
   const name = uniqueName("closed");
+  const serve = [
+    "perl",
+    "-MIO::Socket::INET",
+    "-e",
+    "@s = IO::Socket::INET->new(LocalPort => 80, Listen => 99); sleep",
+  ];
   let lab: Lab;
   let user: Workstation;
   before(async () => {
     lab = await Lab.start([{ images: await clusterImages() }, { docker: false }]);
     user = new Workstation(dockerVariables);
-    const serve = "@s = IO::Socket::INET->new(LocalPort => 80, Listen => 99); sleep";
     const db = {
       image: debian,
-      command: ["perl", "-MIO::Socket::INET", "-e", serve],
+      command: serve,
       ports: [80],
       restart: "always",
     };
-    writeProgram(user, { name, target: targetIn(lab, [lab.host(1)]), containers: { db } });
+    writeProgram(user, {
+      name,
+      target: targetIn(lab, [lab.host(1)]),
+      containers: { db },
+      agents: [{ containerizers: ["docker"] }],
+    });
     await succeeds(user.pulumi(["stack", "init"]));
     await succeeds(user.pulumi(["up", ...now]));
   });
@@ -151,14 +161,20 @@ needsLab.describe("a program's cluster on an ssh host without systemd @long", fu
     assert.deepEqual(codes.trim().split("\n"), [`${address}:5051 0`, ...others.map((one) => `${one} 97`)]);
   });
 
-  it("keeps a neighbour from its master and from the user's container, also after a reboot", async () => {
+  it("keeps a neighbour from its master, the user's container and the default bridge, also after a reboot", async () => {
+    const image = await lab.host(1).must("docker", "inspect", "--format={{.Image}}", `${name}-db`);
+    await lab
+      .host(1)
+      .must("docker", "run", "--detach", "--name=task", "--restart=always", image.trim(), ...serve);
     const reached = async (): Promise<boolean[]> => [
       await neighbourReaches(lab, lab.host(1).address, 5050),
       await neighbourReaches(lab, await routeTo(lab, `${name}-db`), 80),
+      await neighbourReaches(lab, await routeTo(lab, "task"), 80),
     ];
-    assert.deepEqual(await reached(), [false, false]);
+    assert.deepEqual(await reached(), [false, false, false]);
     await reboot(lab.host(1), `${name}-db`);
-    assert.deepEqual(await reached(), [false, false]);
+    assert.deepEqual(await reached(), [false, false, false]);
+    await lab.host(1).must("docker", "rm", "--force", "task");
   });
 
   it("is destroyed on that host, whatever Docker's variables say, and leaves nothing", async () => {

@@ -5,6 +5,11 @@ export function consentIn(output: string): string | undefined {
   return /mesos-matrix:confirm=([\w.,-]+)/.exec(output)?.[1];
 }
 
+/** Returns the options that confirm the update which printed this output. */
+export function confirming(output: string): string[] {
+  return ["--config", `mesos-matrix:confirm=${consentIn(output) ?? ""}`];
+}
+
 /** Runs `pulumi up`, and again with the consent that its refusal asks for. */
 export async function withConsent(up: (...args: string[]) => Promise<Ended>): Promise<Ended> {
   const first = await up();

@@ -4,7 +4,7 @@ import { readRecord } from "../../../core/records/cluster-record";
 import type { CloudGroup } from "../../../core/gcp/groups";
 import { installPlugins, isInstalled } from "../../../core/pulumi/plugins";
 import { stackNames } from "../../../core/pulumi/stack-folder";
-import { googleFailure } from "../../clusters/machines/project";
+import { googleFailure } from "../../../core/gcp/google-apis";
 import { type CloudOutcome, collectProject } from "../../runs/machines/cloud-garbage";
 import type { Interruption } from "../../terminal/interruption";
 import { rest, info, warn, working } from "../messages";

@@ -1,8 +1,6 @@
 import { PreconditionError } from "../../../core/base/errors";
 import type { GcpTargetSpec } from "../../../core/model/spec/spec";
-import { failureMessage } from "../../../core/connection/failure";
-import { type GoogleApis, googleApis } from "../../../core/gcp/google-apis";
-import { googleRefusalsIn } from "../../../core/gcp/refusals";
+import { type GoogleApis, googleApis, googleFailure } from "../../../core/gcp/google-apis";
 import { listGroups, stampAsKept } from "../../../core/gcp/stamped-resources";
 import { readRecord } from "../../../core/records/cluster-record";
 import { gcpHosts } from "../../../core/placement/gcp";
@@ -21,11 +19,6 @@ export async function openProject(project: string): Promise<GoogleApis> {
       "Pulumi's Google provider gave no access token\n  gcloud auth application-default login",
     );
   return googleApis(project, accessToken);
-}
-
-/** Describes a failed request to Google, with the remedy if we know one. */
-export function googleFailure(error: unknown, project: string): string {
-  return googleRefusalsIn(failureMessage(error), project).join("\n") || failureMessage(error);
 }
 
 /**

@@ -1,34 +1,30 @@
 import { advisedCluster } from "../../../core/inventory/advised-cluster";
 import { advise } from "../../../core/base/advice";
-import { PreconditionError } from "../../../core/base/errors";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { sshRanges } from "../../../core/gcp/ports";
 import { admitSsh, sshRuleIn } from "../../../core/gcp/ssh-rule";
 import { useStackOf } from "../../../core/inventory/find-stack";
-import type { GcpTargetSpec } from "../../../core/model/spec/spec";
+import { requireOwnProject } from "../../../core/inventory/origin";
+import type { ClusterSpec, GcpTargetSpec } from "../../../core/model/spec/spec";
 import { installPlugins } from "../../../core/pulumi/plugins";
 import { requireKnown } from "../../../core/pulumi/stack-state";
-import { googleFailure, openProject } from "../machines/project";
+import { openProject } from "../machines/project";
 
 /**
  * Lets this machine reach an existing cluster on Google Cloud, although its address or `sshFrom` may have changed.
- * @throws PreconditionError if Google refuses that
+ * @throws PreconditionError if Google refuses that, or the cluster is another project's
  */
-export async function applySshFrom(cluster: string, target: GcpTargetSpec, work: WorkOptions): Promise<void> {
-  const { state } = requireKnown(await useStackOf(cluster, { toCreate: true }));
-  const rule = sshRuleIn(state?.resources ?? [], cluster);
+export async function applySshFrom(
+  spec: ClusterSpec,
+  target: GcpTargetSpec,
+  work: WorkOptions,
+): Promise<void> {
+  const { state, stored } = requireKnown(await useStackOf(spec.name, { toCreate: true }));
+  const rule = sshRuleIn(state?.resources ?? [], spec.name);
   if (rule === undefined) return;
-  const wanted = await sshRanges(target);
+  await requireOwnProject(spec, stored.plan?.origin);
   await installPlugins(["gcp"], work);
-  try {
-    await admitSsh(await openProject(rule.project), rule, wanted, work.onProgress);
-  } catch (error) {
-    const why = googleFailure(error, rule.project);
-    throw new PreconditionError(
-      `the firewall rule ${rule.name} could not be checked against sshFrom: ${why}`,
-      { cause: error },
-    );
-  }
+  await admitSsh(openProject, rule, await sshRanges(target), work.onProgress);
 }
 
 /** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */

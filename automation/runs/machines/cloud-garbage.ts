@@ -6,7 +6,8 @@ import { newIdentity } from "../../../core/lifetime/ownership";
 import type { GoogleApis } from "../../../core/gcp/google-apis";
 import { deleteGroup, listGroups } from "../../../core/gcp/stamped-resources";
 import { type CloudGroup, contentsOfGroup } from "../../../core/gcp/groups";
-import { googleFailure, openProject } from "../../clusters/machines/project";
+import { googleFailure } from "../../../core/gcp/google-apis";
+import { openProject } from "../../clusters/machines/project";
 import { delegateRemoval } from "../../worker/delegate-removal";
 
 export interface CloudOutcome {

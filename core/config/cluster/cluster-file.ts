@@ -26,6 +26,8 @@ import { wrongKind } from "../files/wrong-kind";
 export interface ClusterFileOptions extends WithCompose {
   /** The default cluster name. Any text is converted to a valid name. */
   readonly defaultName: string;
+  /** The absolute path of the file that `defaultName` is derived from. */
+  readonly nameFrom?: string;
   /** Values from the command line, which override those in the file. */
   readonly overrides?: ClusterOverrides | undefined;
   /** The stack's config that the text was made from, which has its secrets. */
@@ -36,7 +38,7 @@ export interface ClusterFileOptions extends WithCompose {
 export function parseCluster(
   text: string,
   file: string,
-  { defaultName, overrides = {}, named, compose = composeOnDisk(file) }: ClusterFileOptions,
+  { defaultName, nameFrom, overrides = {}, named, compose = composeOnDisk(file) }: ClusterFileOptions,
 ): ClusterSpec {
   const typed = readSource(text, file);
   const own = withCoercedValues(typed, clusterFileSchema);
@@ -59,11 +61,12 @@ export function parseCluster(
     ...ineffectiveOverrides(view.value, overrides),
   ];
   if (all.length > 0 || input === undefined) throw new ConfigError(source.problems(all));
-  const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
+  const given = overrides.name ?? frame.output?.name ?? input.name;
+  const name = given ?? nearestName(defaultName);
   const spec = written.complete(buildCluster(input, name, secretsIn(view.value, named)));
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw new ConfigError(source.problems(refused));
-  return spec;
+  return given === undefined && nameFrom !== undefined ? { ...spec, nameFrom } : spec;
 }
 
 /** Returns a file's name without its folder and extension: `examples/small.yaml` -> `small`. */

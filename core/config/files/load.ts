@@ -15,7 +15,7 @@ import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
 import { composeOnDisk } from "../compose/run";
 import { withResourceFiles } from "../fields/resource-files";
 import { withAppFiles } from "../services/app-files";
-import { parseCluster, stemOf } from "../cluster/cluster-file";
+import { type ClusterFileOptions, parseCluster, stemOf } from "../cluster/cluster-file";
 import type { ClusterOverrides } from "../cluster/cluster-overrides";
 import {
   type Locate,
@@ -89,16 +89,11 @@ export function loadClusterFile(path: string, overrides?: ClusterOverrides): Clu
 
 /** Like `loadClusterFile`, but reads none of the files that the cluster names. */
 export function parseClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
-  const text = readText(path);
-  const spec = parseCluster(text, path, { defaultName: stemOf(path), overrides });
-  return overrides?.name === undefined ? withNameSource(spec, text, path) : spec;
+  return parseCluster(readText(path), path, { ...namedAfter(path), overrides });
 }
 
-/** Notes in the spec of a cluster file whether its name was derived from the file's. */
-export function withNameSource(spec: ClusterSpec, text: string, path: string): ClusterSpec {
-  const { value } = readSource(text, path);
-  const written = valueAt(value, ["name"]) ?? valueAt(value, ["cluster", "name"]);
-  return written === undefined ? { ...spec, nameFrom: resolve(path) } : spec;
+function namedAfter(path: string): Pick<ClusterFileOptions, "defaultName" | "nameFrom"> {
+  return { defaultName: stemOf(path), nameFrom: resolve(path) };
 }
 
 /** A parsed config file, which describes either a cluster or a matrix. */
@@ -194,7 +189,7 @@ export function parseWithoutFiles(
   }
   const { value } = readSource(text, shown);
   return isCluster(value)
-    ? { kind: "Cluster", cluster: parseCluster(text, shown, { defaultName: stemOf(path), compose }) }
+    ? { kind: "Cluster", cluster: parseCluster(text, shown, { ...namedAfter(path), compose }) }
     : {
         kind: "Matrix",
         matrix: parseMatrix(text, shown, { compose, readCluster: clusterReader(path, access) }),

@@ -46,6 +46,12 @@ with_port() {
   printf '%s\n' "$1" | sed "s/@SSH_PORT@/$2/"
 }
 
+# An engine without a default bridge needs no rule for it, nor does a rootless one, which root does not reach.
+with_bridge() {
+  subnet=$(docker network inspect --format '{{range .IPAM.Config}}{{println .Subnet}}{{end}}' bridge 2>/dev/null | grep -m 1 '^[0-9.]*/') || true
+  if [ -n "$subnet" ]; then sed "s|@BRIDGE@|$subnet|"; else sed /@BRIDGE@/d; fi
+}
+
 # Docker starts containers again when the machine boots: the rules must be there before it.
 outlive_reboot() {
   mkdir -p "$folder"
@@ -126,6 +132,7 @@ case $1 in
     had_rules=no
     if has_jump iptables "$MM_CHAIN-bar"; then had_rules=yes; fi
     rules4=$(with_port "$MM_RULES4" "$2")
+    case $rules4 in *@BRIDGE@*) rules4=$(printf '%s\n' "$rules4" | with_bridge) ;; esac
     rules6=$(with_port "$MM_RULES6" "$2")
     # First what a machine may lack: after a failure nobody calls `remove`.
     if has_ipv6 && ! load ip6tables "$rules6"; then

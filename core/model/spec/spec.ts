@@ -554,4 +554,6 @@ export interface GcpTargetSpec {
   readonly ttl: number;
   /** Set if `ttl` is only the default, which does not apply to the machines of a lasting cluster. */
   readonly isDefaultTtl?: true;
+  /** The keys of the machines to which that default applies all the same, because they were created with it. */
+  readonly limitedMachines?: readonly string[];
 }

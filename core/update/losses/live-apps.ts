@@ -231,7 +231,7 @@ function withNewSecrets(update: AppUpdate, { apps, outdated }: InMarathon, named
   });
 }
 
-/** `mesos-matrix up` deletes no app that it has not named, whereas `pulumi up` may. */
+/** `mesos-matrix up` deletes no app that it has not named, whereas `pulumi up` needs consent for each group that it may send. */
 function unseen(update: AppUpdate): Change[] {
   const edit = {
     action: "Send the apps again",
@@ -241,7 +241,8 @@ function unseen(update: AppUpdate): Change[] {
   const restorable = update.restores
     ? entriesToCompare(update)
     : update.wanted.filter(({ secretEnv }) => secretEnv !== undefined);
-  const groups = [...removedGroups(update), ...sentEntries(update).filter(({ kind }) => kind === "group")];
+  const sent = [...sentEntries(update), ...(update.resends ? entriesToCheck(update) : [])];
+  const groups = [...removedGroups(update), ...sent.filter(({ kind }) => kind === "group")];
   const verdict: Pick<Loss, "why" | "danger"> = update.restores
     ? { why: "apps may have been added to this group in Marathon; the update stops if it finds any" }
     : { why: "apps that were added to this group in Marathon are deleted", danger: "data-deleted" };

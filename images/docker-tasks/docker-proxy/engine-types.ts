@@ -49,7 +49,11 @@ export interface Container {
   };
   readonly Config: { readonly Labels: Labels | null; readonly Env?: readonly string[] | null };
   readonly HostConfig: HostConfig;
-  readonly Mounts: readonly { readonly Source?: string; readonly Destination?: string }[];
+  readonly Mounts: readonly {
+    readonly Source?: string;
+    readonly Destination?: string;
+    readonly Propagation?: string;
+  }[];
   readonly NetworkSettings: {
     readonly Ports?: PortBindings | null;
     readonly Networks?: Readonly<Record<string, Endpoint>> | null;

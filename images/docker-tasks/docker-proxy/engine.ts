@@ -30,12 +30,18 @@ export class Engine {
    * @throws EngineError
    */
   async request(method: "GET" | "POST" | "DELETE", path: string): Promise<unknown> {
-    const response = await this.#call(method, path);
-    const body = await readBody(response);
-    const { statusCode = 0 } = response;
-    if (statusCode >= 400)
-      throw new EngineError(`${method} ${path}: ${statusCode} ${body.trim()}`, statusCode);
+    const body = await this.#text(method, path);
     return body === "" ? undefined : (JSON.parse(body) as unknown);
+  }
+
+  /** Runs a command in a container, and returns its output. @throws EngineError */
+  async exec(container: string, command: readonly string[]): Promise<string> {
+    // With a terminal, the output has no frames.
+    const order = { Cmd: command, AttachStdout: true, Tty: true };
+    const { Id } = JSON.parse(await this.#text("POST", `/containers/${container}/exec`, order)) as {
+      Id: string;
+    };
+    return this.#text("POST", `/exec/${Id}/start`, { Tty: true });
   }
 
   /**
@@ -55,11 +61,21 @@ export class Engine {
     }
   }
 
-  #call(method: string, path: string): Promise<IncomingMessage> {
+  async #text(method: string, path: string, json?: object): Promise<string> {
+    const response = await this.#call(method, path, json);
+    const body = await readBody(response);
+    const { statusCode = 0 } = response;
+    if (statusCode >= 400)
+      throw new EngineError(`${method} ${path}: ${statusCode} ${body.trim()}`, statusCode);
+    return body;
+  }
+
+  #call(method: string, path: string, json?: object): Promise<IncomingMessage> {
+    const headers = json && { "content-type": "application/json" };
     return new Promise((resolve, reject) => {
-      const call = request({ socketPath: this.socketPath, method, path, agent: false }, resolve);
+      const call = request({ socketPath: this.socketPath, method, path, headers, agent: false }, resolve);
       call.once("error", reject);
-      call.end();
+      call.end(json && JSON.stringify(json));
     });
   }
 }

@@ -10,6 +10,7 @@ import type { ProxySettings } from "./settings";
 import { TaskAddresses } from "./task-addresses";
 import { imageLabel, pinnedImage } from "./task-images";
 import { TaskPorts } from "./task-ports";
+import { withAgentMounts } from "./task-volumes";
 import {
   agentLabel,
   asRequested,
@@ -62,7 +63,7 @@ export class DockerProxy implements ProxyHooks {
   }
 
   async create(body: string): Promise<string> {
-    const original = await this.#withPinnedImage(JSON.parse(body) as CreateRequest);
+    const original = await this.#withVolumes(await this.#withPinnedImage(JSON.parse(body) as CreateRequest));
     const exposed = original.HostConfig?.PublishAllPorts === true ? await this.#exposedPorts(original) : [];
     const { request, files } = taskRequest(original, this.settings, exposed);
     if (wantsBridge(request)) return JSON.stringify(await this.#attached(request));
@@ -106,6 +107,14 @@ export class DockerProxy implements ProxyHooks {
     const { Image: name = "", Labels } = request;
     const Image = await this.imageOf(name);
     return Image === name ? request : { ...request, Image, Labels: { ...Labels, [imageLabel]: name } };
+  }
+
+  async #withVolumes(request: CreateRequest): Promise<CreateRequest> {
+    const binds = request.HostConfig?.Binds ?? [];
+    const agent = binds.length === 0 ? undefined : await this.#inspect(this.agent);
+    if (agent?.State.Running !== true) return request;
+    const Binds = await withAgentMounts(binds, agent, this.#engine);
+    return { ...request, HostConfig: { ...request.HostConfig, Binds } };
   }
 
   async #attached(request: CreateRequest): Promise<CreateRequest> {

@@ -64,7 +64,7 @@ const folders = {
   "core/inventory": `advised-cluster all-engines applied-plan damaged-state declarations deployed
     engine-labels find-cluster find-stack known-clusters labelled-clusters list-clusters name-reservation
     namesakes origin own-engine program-stack project-stack reconcile resource-history resource-ids sighting
-    stack-remains stored-machines stored-plans unseen-stack`,
+    stack-remains stored-machines stored-plans undeclared-data unseen-stack`,
   "core/images": `build/build-once build/package-functions content-hash copies/cluster-copy
     copies/differences copies/mounts copies/send copies/snapshot copies/volumes copies/watch debian-base
     deliver emulation from-this-machine libmesos/load-check tags task-images

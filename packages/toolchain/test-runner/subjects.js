@@ -110,7 +110,7 @@ const subjects = {
   "bin/": [...mainUses, named("package"), "install"],
   "components/": [...basics, ...stored, named("library shrink"), "api"],
   "components/hosts/": hosts,
-  "components/program/": [named("own-program stack-config program-expiry program-evaluation")],
+  "components/program/": [named("own-program stack-config program-expiry program-evaluation stored-data")],
   "components/user-container": [containers],
   "core/": basics,
   "core/apps/": [services],

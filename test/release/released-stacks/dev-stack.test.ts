@@ -10,7 +10,8 @@ const releases = [
   { release: "459712c7", tag: " @soak" },
   { release: "ce47dd5c", tag: " @soak" },
   { release: "2c877740", tag: " @soak" },
-  { release: "817ba83a", tag: "" },
+  { release: "817ba83a", tag: " @soak" },
+  { release: "6c02ebd3", tag: "" },
 ];
 
 for (const { release, tag } of releases)
@@ -36,9 +37,9 @@ for (const { release, tag } of releases)
       try {
         await pulumi(old, ...up);
         const before = await outputs();
-        // Only the Docker provider changes, in place, so that it ignores Docker's variables.
+        // Only the Docker provider changes, in place, so that it ignores Docker's variables. The stack's guards are new.
         const events = await pulumi(root, ...up, "--json");
-        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 1 });
+        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 1, create: 2 });
         assert.match(events, /"op":"update","urn":"[^"]*pulumi:providers:docker::/);
         await pulumi(root, ...up, "--expect-no-changes");
         const connect = `mesos-matrix connect ${name} --open`;

@@ -310,6 +310,9 @@ describe("planChange", () => {
       assert.deepEqual([...new Set(withView.map(({ host }) => host))], expected);
     });
 
+  const withoutProxy = {
+    agents: [{ containerizers: "docker,mesos", flags: { docker_socket: "/var/run/docker.sock" } }],
+  };
   for (const [title, state, refresh, tries] of [
     ["takes running agents as proof of the engine's rights", "running", false, false],
     ["takes no stopped agent as such proof", "exited", false, true],
@@ -318,9 +321,16 @@ describe("planChange", () => {
     it(title, async () => {
       machine.add("test-agent-1", { state });
       machine.fail(/^docker run .*--entrypoint true/, "not a shared mount");
-      await plan(dockerTasks, { deployed: deployedWith(planOf(dockerTasks)), refresh });
+      await plan(withoutProxy, { deployed: deployedWith(planOf(withoutProxy)), refresh });
       assert.equal(said.join().includes("this engine cannot share mounts"), tries);
     });
+
+  it("does not warn of unshared mounts if the Docker proxy binds the persistent volumes", async () => {
+    machine.fail(/^docker run .*--entrypoint true/, "not a shared mount");
+    const { containers } = await planned(dockerTasks);
+    assert.ok(containers.every(({ sharesMounts }) => sharesMounts !== true));
+    assert.doesNotMatch(said.join(), /cannot share mounts/);
+  });
 
   it("gives a cluster that logs its TLS keys its own libraries, and any other the caller's", async () => {
     const logging = (library: string) => ({

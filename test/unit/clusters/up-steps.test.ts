@@ -135,6 +135,20 @@ describe("mesos-matrix up", () => {
     };
   }
 
+  it("refuses another project's cluster on Google Cloud before it changes the rule that admits ssh", async () => {
+    const plan = { ...planOf({}), origin: "acme/other:test.yaml" };
+    const outputs = { project: "p", name: "mesos-test-ssh", sourceRanges: [] };
+    const rule = resource("gcp:compute/firewall:Firewall", "mesos-test/firewall-ssh", { outputs });
+    machine.addStack("test", { resources: [...stateOf(plan).resources, rule] }, team);
+    const target = { kind: "gcp", region: "europe-west1", sshFrom: ["192.0.2.1/32"] };
+    const spec = { ...specOf({ target }), nameFrom: machine.at("test.yaml") };
+    const caller = { onProgress: () => undefined, working: () => undefined } as unknown as Caller;
+    await assert.rejects(
+      planUp(spec, { given: undefined }, caller),
+      /the cluster test belongs to acme\/other/,
+    );
+  });
+
   const lives = [
     ["a new cluster", {}, {}, { keep: false, isTemporary: false, isToStay: true }],
     ["a new cluster for a test", { hasTest: true }, {}, { keep: false, isTemporary: true, isToStay: false }],

@@ -57,6 +57,15 @@ describe("our resources in a Google Cloud project", () => {
     assert.deepEqual(contents(resources().slice(-1)), ["1 service account"]);
   });
 
+  it("expire as their ssh rule says, whose stamp follows a change of ttl", () => {
+    const description = stampText(stampOf(network, { ...ownership, lifetime: {} }));
+    const all = resources().map((one) => (one.kind === "firewall rule" ? { ...one, description } : one));
+    assert.deepEqual(
+      cloudGroups(all).map(({ stamp }) => stamp.expires),
+      [undefined],
+    );
+  });
+
   it("exclude a copy of our description, and a name like ours without one", () => {
     assert.deepEqual(contents(resources().map((one) => ({ ...one, name: `${one.name}-copy` }))), []);
     assert.deepEqual(contents(resources().map((one) => ({ ...one, description: "mesos-matrix" }))), []);

@@ -56,7 +56,12 @@ describe("Google's API", () => {
         [actual ? 200 : 404, { sourceRanges: actual }],
         [200, { selfLink: "/operation", status: "DONE" }],
       ];
-      await admitSsh(google, { project: "p", name: "ssh", sourceRanges: ["old"] }, wanted, () => undefined);
+      await admitSsh(
+        () => Promise.resolve(google),
+        { project: "p", name: "ssh", sourceRanges: ["old"] },
+        wanted,
+        () => undefined,
+      );
       assert.deepEqual(
         requests.filter((one) => !one.startsWith("GET")),
         sourceRanges ? [`PATCH /projects/p/global/firewalls/ssh ${JSON.stringify({ sourceRanges })}`] : [],

@@ -176,6 +176,12 @@ describe("the losses of the apps that Marathon has", () => {
       ["data-deleted"],
     ],
     [
+      "are unknown for an unchanged group too, which that update sends if Marathon lacks one of its apps",
+      { from: withApps(shop(cart)), has: undefined, restores: false },
+      ["anything /shop"],
+      ["data-deleted"],
+    ],
+    [
       "are unknown, but no danger, for `mesos-matrix up`, which would stop rather than delete one",
       { from: withApps(shop(cart)), has: undefined },
       ["anything /shop"],

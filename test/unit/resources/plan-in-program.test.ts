@@ -31,8 +31,6 @@ interface Program extends MockStack {
   /** The resource name of the component. */
   readonly component?: string;
   readonly first?: () => void;
-  /** The rest of the program. */
-  readonly next?: () => Promise<unknown>;
 }
 
 interface Created {
@@ -49,7 +47,7 @@ const logs: string[] = [];
 /** Plans in a program, and returns the result and the log. */
 async function inProgram(
   settings: object,
-  { configured = {}, hasComponent, component: name = "mesos", first, next, ...stack }: Program = {},
+  { configured = {}, hasComponent, component: name = "mesos", first, ...stack }: Program = {},
 ) {
   logs.length = 0;
   let args!: clusterArgs.ResourceArgs;
@@ -60,7 +58,6 @@ async function inProgram(
     const component = hasComponent === false ? undefined : { name, cluster };
     args = await planInProgram(specOf(settings), configured, component);
     await args.warnOfDrift?.({}, pulumi.output("master-1"));
-    await next?.();
   };
   await graphOf(program, {}, undefined, stack);
   return { args, cluster, log: logs.join("\n") };
@@ -130,13 +127,19 @@ describe("planning in a Pulumi program", () => {
       assert.deepEqual([ownership.run, ownership.cell, expiryIn(ownership)], expected);
     });
 
-  it("gives a cluster without a component the labels that the program names", async () => {
-    const { args } = await inProgram(
-      {},
-      { ...(await create({}, old)), configured: config, hasComponent: false, isPreview: true },
-    );
-    const { run, expires } = ownershipIn(args.plan);
-    assert.deepEqual({ run, expires }, config);
+  it("keeps the labels of a cluster without a component, and gives it the program's expiry or ttl", async () => {
+    mock.timers.enable({ apis: ["Date"], now: Date.parse("2030-01-01T00:00:00Z") });
+    const stack = { ...(await create({}, old)), hasComponent: false, isPreview: true };
+    for (const [settings, configured, expected] of [
+      [{}, config, config.expires],
+      [{ ttl: "1h" }, {}, inAnHour],
+    ] as const) {
+      const ownership = ownershipIn((await inProgram(settings, { ...stack, configured })).args.plan);
+      assert.deepEqual(
+        [ownership.run, ownership.expires, expiryIn(ownership)],
+        ["old-run", undefined, expected],
+      );
+    }
   });
 
   it("warns about a danger and about drift, with the harmless edits below the dangerous ones", async () => {
@@ -174,19 +177,6 @@ describe("planning in a Pulumi program", () => {
       /deletes stored data[^]*to keep it, set name: old/,
     );
   });
-
-  for (const isDeleted of [true, false])
-    it(`${isDeleted ? "warns if" : "does not warn unless"} the program leaves out another cluster`, async () => {
-      const { resources } = await create({}, {}, "old");
-      const next = async () => isDeleted || planInProgram({ ...specOf({}), name: "old" }, {});
-      const { log } = await inProgram({}, { resources, next, isPreview: true });
-      assert.equal(/to keep it, set name: old[^]*will refuse/.test(log), isDeleted);
-      const both = [...resources, ...(await create({})).resources];
-      // One cluster's `confirm` does not apply to the other.
-      const confirm = ["data-deleted", "registry-loss", "zookeeper-data-loss"];
-      const later = await inProgram({ confirm }, { resources: both, next, isPreview: true });
-      assert.equal(/Remove the cluster old[^]*will refuse/.test(later.log), isDeleted);
-    });
 
   /** Gives the host something to repair, and returns a function that lists the records and repairs so far, in order. */
   function watchSteps(): () => string[] {

@@ -450,8 +450,11 @@ describe("what a program reads of its own stack", () => {
       outputs: { plan },
     });
     inStack(component("b"), component("a::z", ours), component("refused"), component("newer", { schema: 2 }));
-    const found = (await deployed.readComponents()).map(({ name, plan }) => `${name} ${plan.cluster}`);
-    assert.deepEqual(found, ["b b", "a::z c"]);
+    const found = await Promise.all(["b", "a::z", "a", "refused", "newer"].map(deployed.readPlanOf));
+    assert.deepEqual(
+      found.map((plan) => plan?.cluster),
+      ["b", "c", undefined, undefined, undefined],
+    );
     assert.equal((await deployed.readStoredFor(component("b").urn, "b")).inherited, undefined);
     assert.equal(
       (await deployed.readStoredFor(component("a").urn.replace(/a$/, "a::z"), "a::z")).inherited,

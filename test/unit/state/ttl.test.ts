@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { expiryOf } from "../../../core/inventory/known-clusters";
-import { oldMachines, replacedMachines } from "../../../core/inventory/stored-machines";
+import { lostMachines, oldMachines, withOldLimits } from "../../../core/inventory/stored-machines";
 import type { Lifetime, Ownership } from "../../../core/model/inputs";
-import { billingNote, machineDescription, planGcp } from "../../../core/placement/gcp";
+import { billingNote, machineDescription, planGcp, withTimeLimits } from "../../../core/placement/gcp";
 import { cameFrom, withLifetime } from "../../../core/records/expiry";
 import { requestFor } from "../../../core/update/request";
 import type { Deployed } from "../../../core/model/cluster-change";
@@ -51,8 +52,8 @@ describe("the lifetime of an existing cluster", () => {
 
 describe("the time limit of Google's machines", () => {
   const specWith = (ttl?: string) => specOf({ target: { kind: "gcp", region: "europe-west1", ttl } });
-  const limitOf = (ttl: string | undefined, ownership: Ownership, deployed?: Partial<Deployed>) => {
-    const { spec } = requestFor(specWith(ttl), { ownership, deployed: deployed as Deployed | undefined });
+  const limitOf = (ttl: string | undefined, ownership: Ownership) => {
+    const { spec } = requestFor(specWith(ttl), { ownership, deployed: undefined });
     const target = spec.target as GcpTargetSpec;
     return [
       planGcp("c", target, [], ownership).machines[0]?.ttl,
@@ -72,58 +73,73 @@ describe("the time limit of Google's machines", () => {
     assert.match(billingNote(target), /, for at most 8 h/);
   });
 
-  it("is among the settings whose change replaces a pool's machine", () => {
-    const [machine] = planGcp("c", specWith().target as GcpTargetSpec, [], lasting).machines;
-    const { machineType, zone, disk } = machine!;
-    const labels = { "mesos-matrix-cluster": "c" };
-    const image =
-      "https://www.googleapis.com/compute/v1/projects/debian-cloud/global/images/debian-12-bookworm-v20260101";
-    const outputs = {
-      labels,
-      machineType,
-      zone,
-      bootDisk: { initializeParams: { ...disk, image } },
-      instanceId: "7",
-    };
+  const target = specOf({ target: { kind: "gcp", region: "europe-west1", count: 2 } })
+    .target as GcpTargetSpec;
+  const planWith = (change: Partial<GcpTargetSpec> = {}) =>
+    planGcp("c", { ...target, ...change }, [], lasting);
+  const { machineType, zone, disk } = planWith().machines[0]!;
+  /** A stack with the machine h1. */
+  const stack = (outputs: object = {}, image = "debian-cloud/global/images/debian-12-bookworm-v20260101") => {
     const type = "gcp:compute/instance:Instance";
-    const replaced = (change: object) =>
-      replacedMachines(
-        "c",
-        [{ type, urn: `urn:pulumi:dev::p::${type}::mesos-c/h1`, outputs }],
-        [{ ...machine!, ...change }],
-      );
-    assert.deepEqual(replaced({}), []);
+    const usual = {
+      ...{ labels: { "mesos-matrix-cluster": "c" }, project: "p", machineType, zone, instanceId: "7" },
+      bootDisk: {
+        initializeParams: { ...disk, image: `https://www.googleapis.com/compute/v1/projects/${image}` },
+      },
+    };
+    return [{ type, urn: `urn:pulumi:dev::p::${type}::mesos-c/h1`, outputs: { ...usual, ...outputs } }];
+  };
+
+  it("is among the settings whose change deletes a pool's machine", () => {
+    for (const change of [{}, { project: "p" }, { count: 3 }])
+      assert.deepEqual(lostMachines("c", stack(), planWith(change)), []);
     for (const change of [
-      { ttl: 600 },
+      { ttl: 600, limitedMachines: ["h1"] },
       { spot: true },
-      { zone: "z" },
+      { count: 0 },
+      { project: "q" },
+      { zones: ["z"] },
       { machineType: "big" },
       { disk: { ...disk, size: 99 } },
       { disk: { ...disk, type: "pd-ssd" } },
       { image: "debian-cloud/debian-13" },
       { image: "mine/debian-12" },
     ])
-      assert.deepEqual(replaced(change), [{ key: "h1", id: "7" }]);
+      assert.deepEqual(lostMachines("c", stack(), planWith(change)), [{ key: "h1", id: "7" }]);
+    const own = stack({}, "mine/global/images/base-v3");
+    assert.deepEqual(
+      ["mine/base", "mine/hardened"].map((image) => lostMachines("c", own, planWith({ image })).length),
+      [0, 1],
+    );
   });
 
-  it("stays on the machines of 0.10 for as long as they live, so that they are not replaced", () => {
-    const outputs = {
-      labels: { "mesos-matrix-cluster": "c" },
-      creationTimestamp: at(4),
-      scheduling: { maxRunDuration: { seconds: 28800 } },
-    };
-    const found = (change: object, time = now) =>
-      oldMachines(
-        "c",
-        [{ type: "gcp:compute/instance:Instance", urn: "", outputs: { ...outputs, ...change } }],
-        time,
-      );
-    assert.deepEqual(found({}), { oldMachinesEnd: at(12) });
-    assert.deepEqual(limitOf(undefined, lasting, found({})), [28800, "28800 s"]);
-    assert.deepEqual(
-      [found({}, new Date(at(13))), found({ description: "machine h1" }), found({ labels: {} })],
-      [{}, {}, {}],
-    );
+  describe("that 0.10 gave them by default", () => {
+    const old = { creationTimestamp: at(4), scheduling: { maxRunDuration: { seconds: 28800 } } };
+    beforeEach(() => mock.timers.enable({ apis: ["Date"], now }));
+    afterEach(() => mock.timers.reset());
+
+    it("is recognised for as long as they live", () => {
+      assert.deepEqual(oldMachines("c", stack(old)), { oldMachines: { h1: at(12) } });
+      for (const change of [{ creationTimestamp: at(1) }, { description: "machine h1" }, { labels: {} }])
+        assert.deepEqual(oldMachines("c", stack({ ...old, ...change })), {});
+    });
+
+    it("stays on them, but passes neither to an added machine nor to a successor", () => {
+      const machine = machineDescription({ ...target, limitedMachines: ["h1"] }, 1);
+      const plan = { hosts: [{ kind: "ssh", key: "h1", machine }] };
+      const deployed = { plan, ...oldMachines("c", stack(old)) } as unknown as Deployed;
+      for (const [change, expected] of [
+        [{}, [28800, undefined]],
+        [{ machineType: "big" }, [undefined, undefined]],
+      ] as const) {
+        const ofCluster = planWith(withTimeLimits({ ...target, ...change }, lasting, deployed));
+        for (const { machines } of [ofCluster, withOldLimits("c", stack(old), planWith(change))])
+          assert.deepEqual(
+            machines.map(({ ttl }) => ttl),
+            expected,
+          );
+      }
+    });
   });
 });
 

@@ -100,6 +100,8 @@ function fits(value: unknown, { type, format, pattern, enum: values }: Schema): 
   if (type === "integer") return Number.isInteger(value);
   if (typeof value !== type) return false;
   if (typeof value !== "string") return true;
+  // Google's provider sends an empty instanceTerminationAction for every machine that has none.
+  if (value === "" && values !== undefined) return true;
   return (
     values?.includes(value) !== false && (pattern === undefined || new RegExp(`^(?:${pattern})$`).test(value))
   );
