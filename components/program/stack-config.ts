@@ -44,14 +44,14 @@ type Decrypted<T> = T extends SecretSource
     : T;
 
 /** The arguments of a `Cluster` that a stack's config describes, as plain values. Only an encrypted value is an output. */
-export interface StackSettings extends Decrypted<LongForm> {
+export type StackSettings = Decrypted<LongForm> & {
   /** The config's `name`, or else the stack's name. */
   name: string;
   /** The file of `--config-file`, if that is in another folder. Relative paths start there. */
   readonly configFile?: string;
   /** The values of `mesos-matrix:run` and `mesos-matrix:expires`, if the config has any. */
   readonly ownership?: { readonly run?: string | undefined; readonly expires?: string | undefined };
-}
+};
 
 /**
  * Reads `mesos-matrix:cluster` from the stack's config, as the arguments of a `Cluster`. Unlike Pulumi's `requireObject`, it
