@@ -63,7 +63,7 @@ for (const [source, target, tag] of [
       return pack(scratch.path, `${file}.tar`, [name]);
     };
     const imageOf = async (...layers: string[]): Promise<Image> => {
-      const reference = `mesos-matrix/${uniqueName("upload")}:1`;
+      const reference = `mesos-matrix/${uniqueName("upload")}:0123456789ab`;
       await loadImage({ name: reference, architecture: "amd64", layers, config: { Cmd: [reference] } }, from);
       return { reference, id: (await findImage(reference, from))!.id };
     };
@@ -171,8 +171,8 @@ for (const [source, target, tag] of [
         await lab.host(1).must("sh", "-ec", script, reference);
         return { reference, id: (await findImage(reference, from))!.id };
       };
-      await send(await built("mesos-matrix/built:1"));
-      const second = await built("mesos-matrix/built:2");
+      await send(await built("mesos-matrix/built:000000000001"));
+      const second = await built("mesos-matrix/built:000000000002");
       const bytes = await bytesOf(() => send(second));
       assert.ok(bytes < 0.1 * layerBytes, `${bytes} bytes\n${lines.join("\n")}`);
       await assertUsable(second, ["base", "top"]);
