@@ -112,10 +112,5 @@ async function runInTerminal(matrix: MatrixSpec, work: RunnerOptions, verbose: b
 function inScriptTerms(problem: Problem): Problem {
   const key = { "--only": "only", "--rerun": "failedIn" }[problem.path];
   if (key === undefined) return problem;
-  return argumentProblem(
-    "runMatrix",
-    ["options", "select", key],
-    problem.message,
-    problem.cure.replace(problem.path, key),
-  );
+  return { ...problem, place: { ...problem.place, file: "runMatrix" }, path: `options.select.${key}` };
 }

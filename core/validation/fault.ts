@@ -5,7 +5,7 @@ import { valueAt } from "../base/json";
 export type Path = readonly (string | number)[];
 
 /**
- * What is wrong. `syntax` is text that is not YAML, and `compose` a file that Compose refuses. `incompatible` breaks a
+ * The kinds of problems. `syntax` is text that is not YAML, and `compose` a file that Compose refuses. `incompatible` breaks a
  * compatibility rule, and `invalid` any other rule.
  */
 export type ProblemKind =

@@ -18,9 +18,9 @@ export interface Problem {
   readonly place: Place;
   /** The key path: `cluster.agents[0].count`, `mesos-matrix:cluster.masters` or "". */
   readonly path: string;
-  /** What is wrong. Unlike the message, it keeps its wording between releases. */
+  /** The kind of mistake. Compare this, because a message may be reworded. */
   readonly kind: ProblemKind;
-  /** What the key or value must be, such as `a whole number`. Only some problems have it. */
+  /** A description of a valid key or value, such as `a whole number`. Only some problems have it. */
   readonly expected?: string;
   /** A valid value, written so that YAML and JavaScript both read it. Only some problems have it. */
   readonly example?: string;
@@ -84,9 +84,11 @@ export function fileError(
   return new ConfigError([problemIn(file, "", message, remedy)], options);
 }
 
+export const commandLine: Place = { file: "command line", line: 0, column: 0 };
+
 /** Builds the error for an invalid command-line argument or API option. */
 export function optionError(path: string, message: string, remedy: string): ConfigError {
-  return new ConfigError([problemIn("command line", path, message, remedy)]);
+  return new ConfigError([problemAt(commandLine, path, { message, remedy })]);
 }
 
 /**

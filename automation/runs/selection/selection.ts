@@ -1,5 +1,5 @@
 // Pure.
-import { ConfigError, optionError } from "../../../core/validation/problem";
+import { ConfigError, optionError, commandLine, problemAt } from "../../../core/validation/problem";
 import type { ClusterSpec, CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import { show } from "../../../core/validation/fault";
 import { oneOf } from "../../../core/base/text";
@@ -127,7 +127,7 @@ function failedCells(cells: readonly CellSpec[], report: RunReport): readonly Ce
   throw optionError(
     "--rerun",
     `${why}, so there is nothing to run again`,
-    "leave --rerun out to run the cells again",
+    "leave this option out to run the cells again",
   );
 }
 
@@ -155,13 +155,7 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
       `${show(text)} names no axis`,
       `write AXIS=VALUE, in which AXIS is ${oneOf(axes)}`,
     );
-  const { message, remedy } = render({
-    kind: "unknown-value",
-    given: name,
-    expected: "an axis of this matrix",
-    known: axes,
-  });
-  return optionError("--only", message, remedy);
+  return new ConfigError([problemAt(commandLine, "--only", render({ kind: "unknown-value", given: name, expected: "an axis of this matrix", known: axes }))]);
 }
 
 /** The clusters of the cells that no rule refuses. */

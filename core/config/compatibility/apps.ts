@@ -38,7 +38,7 @@ const COMMON_FIELDS = [
   "portDefinitions",
 ];
 
-/** What other tools call these fields. Marathon ignores such a name, so the app would silently get a default. */
+/** Other tools' names for these fields. Marathon ignores such a name, so the app would silently get a default. */
 const OTHER_NAMES = new Map([
   ...["replicas", "count", "scale"].map((name) => [name, "instances"] as const),
   ...["environment", "variables", "vars"].map((name) => [name, "env"] as const),

@@ -1,5 +1,5 @@
 import { advise } from "../../base/advice";
-import type { Problem } from "../../validation/problem";
+import { commandLine, type Problem } from "../../validation/problem";
 
 /** The options that set these keys of a cluster that has no file. */
 const options: readonly (readonly [key: RegExp, option: string])[] = [
@@ -21,7 +21,7 @@ export function withoutFile(problem: Problem, isUpgrade = false): Problem {
       : "";
   return {
     ...problem,
-    place: { file: "command line", line: 0, column: 0 },
+    place: commandLine,
     path,
     cure: problem.cure + forFile,
   };

@@ -6,6 +6,7 @@ import { type Fault, show } from "../../validation/fault";
 import { nearest } from "../../base/nearest";
 import { oneOf } from "../../base/text";
 import type { CellSpec, ContainerSpec, TestSpec } from "../../model/spec/spec";
+import { oneOfRule } from "../../validation/mistake";
 
 /** `MESOS_MATRIX_OUT` in the service. It is in a volume, so that it is writable with `read_only` too. */
 export const serviceOut = "/mesos-matrix/out";
@@ -35,15 +36,8 @@ export function testServiceFaults(
   ];
   const name = usableName(written);
   const names = containers.map((one) => one.name);
-  if (!names.includes(name)) {
-    const near = nearest(name, names);
-    const choice =
-      names.length === 0 ? "name its Compose file under cluster.containers" : `write ${oneOf(names)}`;
-    return fault(
-      `${show(written)} is not one of the containers`,
-      near === undefined ? choice : `did you mean ${near}?`,
-    );
-  }
+  const unknown = oneOfRule(names, "one of the services under cluster.containers")(name);
+  if (unknown !== undefined) return [{ ...unknown, path: ["test", "service"], at: "value" }];
   const dependant = containers.find(({ dependsOn }) => Object.hasOwn(dependsOn, name));
   if (dependant !== undefined)
     return fault(

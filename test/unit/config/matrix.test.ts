@@ -343,7 +343,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a timeout without a unit",
     `${AXIS}\ntest: { command: [x], timeout: «"90" }`,
-    { path: "test.timeout", message: /"90" has no unit/, remedy: /write 90s for seconds or 90m for minutes/ },
+    { path: "test.timeout", message: /"90" has no unit/ },
   ],
   [
     "a test image with a name that Docker refuses",

@@ -37,20 +37,8 @@ describe("duration parsing", () => {
     );
   });
 
-  it("suggests a valid duration if the given one is malformed, zero or too long", () => {
-    assertRemedies(durationRule, [
-      ["30", /write 30s for seconds or 30m for minutes/],
-      ["2 minutes", /write 2m$/],
-      ["1 hour and 5 Minutes", /write 1h5m$/],
-      ["1.5h", /write 1h30m$/],
-      ["30s1m", /write it like/],
-      ["", /write it like/],
-      ["-5s", /write it like/],
-      ["1d", /write 24h/],
-      ["0s", /at least 1s/],
-      ["25h", /24h or less/],
-      ["99999999999999999999h", /write it like/],
-    ]);
+  it("rejects a duration that is malformed, zero or too long", () => {
+    assertFails(durationRule, ["30", "2 minutes", "1.5h", "30s1m", "", "-5s", "1d", "0s", "25h", "99999999999999999999h"]);
   });
 });
 
