@@ -12,7 +12,6 @@ import { runWithProgress } from "../terminal/run-with-progress";
 import { leftoverLines, summaryFor } from "../terminal/summary";
 import { widthOf, wrapped } from "../terminal/wrap";
 import {
-  argumentProblem,
   checkArgument,
   inSeconds,
   mustAwait,

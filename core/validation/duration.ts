@@ -36,5 +36,8 @@ function read(text: string): { readonly fault: ReturnType<Rule<string>>; readonl
   const seconds = parseDuration(text);
   if (seconds !== undefined) return { fault: undefined, seconds };
   const why = /^\d+$/.test(text) ? "has no unit" : "is not a duration in whole hours, minutes and seconds";
-  return { fault: { message: `${show(text)} ${why}`, remedy: "write it like 90s, 2m, 1m30s or 1h" }, seconds: 0 };
+  return {
+    fault: { message: `${show(text)} ${why}`, remedy: "write it like 90s, 2m, 1m30s or 1h" },
+    seconds: 0,
+  };
 }

@@ -55,23 +55,26 @@ describe("the test command in a matrix", function () {
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  needsClusters(2).it("runs in the image of its cell's version if test.image has {version} @long", async () => {
-    using scratch = new Scratch();
-    const repository = uniqueName("tests");
-    const versions = ["1.8.1", "1.11.0"];
-    await using images = new AsyncDisposableStack();
-    for (const version of versions) {
-      const dockerfile = scratch.file(`${version}/Dockerfile`, `FROM ${base}\nENV BUILT_FOR=${version}\n`);
-      await docker(["build", "--tag", `${repository}:${version}`, path.dirname(dockerfile)]);
-      images.defer(async () => void (await docker(["image", "rm", `${repository}:${version}`])));
-    }
-    const command = ["sh", "-c", 'test "$BUILT_FOR" = "$MESOS_MATRIX_MESOS_VERSION"'];
-    const test = { image: `${repository}:{version}` };
-    const file = scratch.file("m.yaml", matrixFile({ command, test, versions }));
-    const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
-    assert.equal(code, 0, stderr + stdout);
-    assert.equal(reportOf(stdout).cells.length, 2);
-  });
+  needsClusters(2).it(
+    "runs in the image of its cell's version if test.image has {version} @long",
+    async () => {
+      using scratch = new Scratch();
+      const repository = uniqueName("tests");
+      const versions = ["1.8.1", "1.11.0"];
+      await using images = new AsyncDisposableStack();
+      for (const version of versions) {
+        const dockerfile = scratch.file(`${version}/Dockerfile`, `FROM ${base}\nENV BUILT_FOR=${version}\n`);
+        await docker(["build", "--tag", `${repository}:${version}`, path.dirname(dockerfile)]);
+        images.defer(async () => void (await docker(["image", "rm", `${repository}:${version}`])));
+      }
+      const command = ["sh", "-c", 'test "$BUILT_FOR" = "$MESOS_MATRIX_MESOS_VERSION"'];
+      const test = { image: `${repository}:{version}` };
+      const file = scratch.file("m.yaml", matrixFile({ command, test, versions }));
+      const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
+      assert.equal(code, 0, stderr + stdout);
+      assert.equal(reportOf(stdout).cells.length, 2);
+    },
+  );
 
   it("is killed along with its child processes if it times out in a test container @soak", async () => {
     using scratch = new Scratch();

@@ -155,7 +155,13 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
       `${show(text)} names no axis`,
       `write AXIS=VALUE, in which AXIS is ${oneOf(axes)}`,
     );
-  return new ConfigError([problemAt(commandLine, "--only", render({ kind: "unknown-value", given: name, expected: "an axis of this matrix", known: axes }))]);
+  return new ConfigError([
+    problemAt(
+      commandLine,
+      "--only",
+      render({ kind: "unknown-value", given: name, expected: "an axis of this matrix", known: axes }),
+    ),
+  ]);
 }
 
 /** The clusters of the cells that no rule refuses. */

@@ -1,9 +1,16 @@
 import { advise } from "../../base/advice";
 import { type Fault, type View } from "../../validation/fault";
-import { valueAt } from "../../base/json";
+import { valueAt, isMapping } from "../../base/json";
 
 /** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
 export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault | undefined {
+  if (isMapping(value) && "config" in value && !("kind" in value))
+    return {
+      path: ["config"],
+      at: "key",
+      message: `this is a stack's config, and a file with kind: ${wanted} is needed here`,
+      remedy: `to deploy the stack: ${advise("pulumi", "up")}`,
+    };
   if ((documentKind(value) ?? wanted) === wanted) return undefined;
   return {
     path: ["kind"],

@@ -2,9 +2,7 @@
 import { posix } from "node:path";
 import { usableName } from "../containers/names";
 import { schedulerContainer } from "../../model/spec/drill-spec";
-import { type Fault, show } from "../../validation/fault";
-import { nearest } from "../../base/nearest";
-import { oneOf } from "../../base/text";
+import { type Fault } from "../../validation/fault";
 import type { CellSpec, ContainerSpec, TestSpec } from "../../model/spec/spec";
 import { oneOfRule } from "../../validation/mistake";
 

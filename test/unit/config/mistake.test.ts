@@ -9,7 +9,17 @@ import { formatPath } from "../../../core/validation/fault";
 import { hintOf } from "../../../core/validation/hints";
 import { inlineValue, type Mistake, render } from "../../../core/validation/mistake";
 import { pathsIn, schemasAt } from "../../../core/validation/schema-walk";
-import { cluster, clusterFile, KEY, matrix, matrixFile, mistakes, refusals, stack } from "./problems";
+import {
+  cluster,
+  clusterFile,
+  KEY,
+  matrix,
+  matrixFile,
+  mistakes,
+  refusals,
+  stack,
+  stackFile,
+} from "./problems";
 
 const MESOS = 'mesos: "1.11.0"';
 
@@ -138,11 +148,16 @@ describe("a mistake in a file", () => {
         [`cluster.${keys.split(":")[0]!}: unknown-key`],
       ));
 
-  it("is a single problem if the file is of the other kind", () =>
+  it("is a single problem if the file is of another kind", () => {
     assert.deepEqual(
       mistakes(() => cluster(matrixFile(MESOS))),
       ["kind: invalid"],
-    ));
+    );
+    assert.deepEqual(
+      mistakes(() => cluster(stackFile(MESOS))),
+      ["config: invalid"],
+    );
+  });
 
   for (const name of ["shop:cluster", "mesos-matrix:mesos"])
     it(`is found in a stack's config key ${name}`, () => {

@@ -38,7 +38,18 @@ describe("duration parsing", () => {
   });
 
   it("rejects a duration that is malformed, zero or too long", () => {
-    assertFails(durationRule, ["30", "2 minutes", "1.5h", "30s1m", "", "-5s", "1d", "0s", "25h", "99999999999999999999h"]);
+    assertFails(durationRule, [
+      "30",
+      "2 minutes",
+      "1.5h",
+      "30s1m",
+      "",
+      "-5s",
+      "1d",
+      "0s",
+      "25h",
+      "99999999999999999999h",
+    ]);
   });
 });
 

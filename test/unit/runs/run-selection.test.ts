@@ -122,7 +122,10 @@ describe("the --rerun failed option", () => {
 
   it("is rejected if every cell passed in the previous run", () => {
     const good = runReport(cells.map((cell, i) => placedCell(cell.coordinates, i, "passed")));
-    assert.match(refusal({ failedIn: good }), /no cell of the run 0a1b2c3d failed.*\n.*leave this option out/);
+    assert.match(
+      refusal({ failedIn: good }),
+      /no cell of the run 0a1b2c3d failed.*\n.*leave this option out/,
+    );
     assert.match(
       refusal({ failedIn: earlier, only: ["mesos=1.7.1 marathon=1.6.549"] }),
       /none of the 3 cells/,
