@@ -65,7 +65,9 @@ describe("the test command in a matrix", function () {
       for (const version of versions) {
         const dockerfile = scratch.file(`${version}/Dockerfile`, `FROM ${base}\nENV BUILT_FOR=${version}\n`);
         await docker(["build", "--tag", `${repository}:${version}`, path.dirname(dockerfile)]);
-        images.defer(async () => void (await docker(["image", "rm", `${repository}:${version}`])));
+        images.defer(async () => {
+          await docker(["image", "rm", `${repository}:${version}`]);
+        });
       }
       const command = ["sh", "-c", 'test "$BUILT_FOR" = "$MESOS_MATRIX_MESOS_VERSION"'];
       const test = { image: `${repository}:{version}` };
