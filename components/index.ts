@@ -1,5 +1,7 @@
 /** The exports of `mesos-matrix`: components for your own Pulumi program (docs/library.md). */
-import "../core/system/node-check";
+// Our declarations use ErrorOptions, which the ES2020 target of `pulumi new typescript` lacks.
+/// <reference lib="es2022.error" preserve="true" />
+import "../core/launch/require-node";
 import "./program/link-installation";
 
 export { Cluster } from "./cluster";

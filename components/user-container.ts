@@ -1,5 +1,6 @@
 import type * as docker from "@pulumi/docker";
-import { bytes, entriesOf, milliseconds, hostEntries } from "../core/config/containers/compose-syntax";
+import { bytes, entriesOf, hostEntries } from "../core/config/containers/compose-syntax";
+import { milliseconds } from "../core/validation/duration";
 import { nonEmpty } from "../core/base/json";
 import type { ContainerPlan } from "../core/model/plan";
 

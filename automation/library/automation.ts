@@ -2,7 +2,9 @@
  * Matrices and clusters for scripts and tests. Start with {@link runMatrix}, {@link startCluster} or {@link upCluster}.
  * @packageDocumentation
  */
-import "../../core/system/node-check";
+// Our declarations use ErrorOptions, which the ES2020 target of `pulumi new typescript` lacks.
+/// <reference lib="es2022.error" preserve="true" />
+import "../../core/launch/require-node";
 
 export { matrixSpec, readMatrixFile, runMatrix } from "./matrix";
 export type * from "./matrix-settings.generated";

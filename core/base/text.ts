@@ -1,4 +1,7 @@
-/** Joins names for a message: `agent-1`, `agent-1 and agent-2`, `agent-1, agent-2 and 7 more`. */
+/**
+ * Joins names for a message: `agent-1`, `agent-1 and agent-2`, `agent-1, agent-2 and 7 more`. `Intl.ListFormat` would
+ * make every `check` wait for its locale data.
+ */
 export function list(names: readonly string[], limit = 6): string {
   if (names.length <= 1) return names[0] ?? "";
   if (names.length <= limit) return `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`;

@@ -1,5 +1,6 @@
 // Reads .dockerignore. Source: moby/patternmatcher patternmatcher.go. A pattern whose meaning is in doubt ignores
-// nothing, because a file that is wrongly left out of a hash gives a stale image.
+// nothing, because a file that is wrongly left out of a hash gives a stale image. @balena/dockerignore takes
+// no such care: for the pattern `a+` it leaves out `aa`, and for `c++` it throws.
 import { posix } from "node:path";
 
 /** The paths that a .dockerignore leaves out of a build context. All are relative to the context. */

@@ -6,6 +6,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { ClusterSpec } from "../model/spec/spec";
 import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
+import { versions } from "../launch/layout";
 import { hasSetUp, setUpCommand } from "../system/set-up-command";
 import { runProgram } from "../system/program";
 import { type Lock, LockedError, takeLock } from "../system/lock-file";
@@ -13,7 +14,12 @@ import { livenessOf } from "../system/process-name";
 import { environment } from "../system/own-environment";
 
 /** The versions that the providers' SDKs ask for. */
-export const pluginVersions = { docker: "5.2.0", command: "1.2.1", gcp: "10.1.0", tls: "5.6.1" } as const;
+export const pluginVersions = {
+  docker: versions.docker,
+  command: versions.command,
+  gcp: "10.1.0",
+  tls: "5.6.1",
+} as const;
 
 type Plugin = keyof typeof pluginVersions;
 

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtempDisposable, readFile } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import { printable } from "../base/text";
@@ -151,8 +151,8 @@ async function refused({ user, identity }: Reachable["login"]): Promise<string> 
  * itself, which can be pasted into `hostKey`.
  */
 async function offered({ login, settings }: FailedLogin): Promise<string> {
-  const folder = await mkdtemp(path.join(os.tmpdir(), "mm-"));
-  const file = path.join(folder, "known_hosts");
+  await using folder = await mkdtempDisposable(path.join(os.tmpdir(), "mm-"));
+  const file = path.join(folder.path, "known_hosts");
   // Let ssh record the key, because ssh-keyscan knows neither aliases nor jump hosts. No credentials are offered.
   await output("ssh", [
     ...["-oStrictHostKeyChecking=no", pathOption("UserKnownHostsFile", file), "-oGlobalKnownHostsFile=none"],
@@ -162,7 +162,6 @@ async function offered({ login, settings }: FailedLogin): Promise<string> {
     "true",
   ]);
   const [line = ""] = (await readFile(file, "utf8").catch(() => "")).split("\n");
-  await rm(folder, { recursive: true, force: true });
   if (line === "") return "none that ssh can read";
   const fingerprint = (await output("ssh-keygen", ["-lf", "-"], `${line}\n`)).trim().split(" ");
   const key = line.split(" ").slice(1, 3).join(" ");

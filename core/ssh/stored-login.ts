@@ -1,7 +1,7 @@
 // A login in a stack's state names no file (core/model/logins.ts). This module finds its key and known hosts: among this
 // machine's files if it has run the stack's program, and otherwise in a secret output of the host's `SshHost`.
 import { existsSync, readFileSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import { advise } from "../base/advice";
@@ -116,23 +116,19 @@ export async function withLoginFiles<T>(
   const login = { ...given, identity: identityHere(files) ?? given.identity };
   const pinned = login.hostKey === undefined ? files.knownHosts : pinnedLine(login, login.hostKey);
   if (privateKey === undefined && pinned === undefined) return work(login);
-  const folder = await mkdtemp(path.join(os.tmpdir(), "mm-"));
+  await using folder = await mkdtempDisposable(path.join(os.tmpdir(), "mm-"));
   const file = async (name: string, content: string | undefined): Promise<string | undefined> => {
     if (content === undefined) return undefined;
-    await writeFile(path.join(folder, name), `${content.trim()}\n`, { mode: 0o600 });
-    return path.join(folder, name);
+    await writeFile(path.join(folder.path, name), `${content.trim()}\n`, { mode: 0o600 });
+    return path.join(folder.path, name);
   };
-  try {
-    await file("key-of-the-stack-cert.pub", certificate);
-    const identity = (await file("key-of-the-stack", privateKey)) ?? login.identity;
-    return await work({
-      ...login,
-      identity,
-      knownHosts: (await file("known_hosts", pinned)) ?? login.knownHosts,
-    });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await file("key-of-the-stack-cert.pub", certificate);
+  const identity = (await file("key-of-the-stack", privateKey)) ?? login.identity;
+  return await work({
+    ...login,
+    identity,
+    knownHosts: (await file("known_hosts", pinned)) ?? login.knownHosts,
+  });
 }
 
 /**

@@ -1,16 +1,23 @@
+import { sum } from "../base/collections";
 import { type Rule, show } from "./fault";
 
-const SYNTAX = /^(?=\d)(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
+const SYNTAX = /^(?=\d)(?:\d{1,6}h)?(?:\d{1,6}m)?(?:\d{1,6}s)?$/;
 const DAY = 24 * 60 * 60;
 const MONTH = 30 * DAY;
-/** Converts `30s`, `2m`, `1m30s` or `1h` to seconds. Returns undefined for any other format. */
+
+const units: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+/** Converts a duration of Compose, such as `1m30s` or `0.5s`, to milliseconds. Returns undefined if it is invalid. */
+export function milliseconds(text: string): number | undefined {
+  const part = /(\d{1,6}(?:\.\d{1,6})?)(us|ms|s|m|h)/g;
+  if (text === "" || text.replaceAll(part, "") !== "") return undefined;
+  const parts = [...text.matchAll(part)].map(([, amount, unit = ""]) => Number(amount) * (units[unit] ?? 0));
+  return Math.ceil(sum(parts));
+}
+
+/** Converts one of our durations, which have only whole hours, minutes and seconds, to seconds. */
 export function parseDuration(text: string): number | undefined {
-  const match = SYNTAX.exec(text);
-  if (match === null) return undefined;
-  const [hours, minutes, seconds] = match
-    .slice(1)
-    .map((digits) => Number((digits as string | undefined) ?? 0));
-  return (hours ?? 0) * 3600 + (minutes ?? 0) * 60 + (seconds ?? 0);
+  return SYNTAX.test(text) ? (milliseconds(text) ?? 0) / 1000 : undefined;
 }
 
 /** Checks that a timeout has a unit and is between one second and one day. */

@@ -113,7 +113,7 @@ export class UserRepository implements Disposable {
       timeout: 120_000,
       env: {
         HOME: process.env.HOME,
-        PATH: `${this.#bin}:/usr/local/bin:/usr/bin:/bin`,
+        PATH: `${this.#bin}:${path.dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`,
         DOCKER_HOST: "tcp://127.0.0.1:9",
         GITHUB_STEP_SUMMARY: this.summary,
         ...env,

@@ -67,7 +67,7 @@ type Filter = (cell: CellSpec) => boolean;
 /** Parses a filter such as `mesos=1.8.* marathon=1.8.222`, which has a glob for each axis it names. */
 function readFilter(text: string, cells: readonly CellSpec[]): Filter {
   const axes = axesOf(cells);
-  const names = [...axes].sort((a, b) => b.length - a.length).map(literally);
+  const names = [...axes].sort((a, b) => b.length - a.length).map((axis) => RegExp.escape(axis));
   // A value may contain spaces and `=`, so a new pair starts only at an axis name.
   const begin = new RegExp(`(?:^|\\s+)(?=(?:${names.join("|")})=)`);
   const pairs = text
@@ -101,12 +101,8 @@ function axesOf(cells: readonly CellSpec[]): string[] {
 
 /** Converts a glob to a regular expression. `*` matches any text, and `?` matches one character. */
 function globPattern(glob: string): RegExp {
-  const pattern = literally(glob).replace(/\\([*?])/g, (_, sign) => (sign === "*" ? ".*" : "."));
+  const pattern = RegExp.escape(glob).replace(/\\([*?])/g, (_, sign) => (sign === "*" ? ".*" : "."));
   return new RegExp(`^${pattern}$`, "su");
-}
-
-function literally(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
 }
 
 function failedCells(cells: readonly CellSpec[], report: RunReport): readonly CellSpec[] {

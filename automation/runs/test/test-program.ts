@@ -1,6 +1,6 @@
 import { LABEL } from "../../../core/model/labels";
 import { randomBytes } from "node:crypto";
-import { accessSync, constants, mkdtempSync, rmSync, statSync } from "node:fs";
+import { accessSync, constants, mkdtempDisposableSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/model/spec/spec";
@@ -134,15 +134,13 @@ async function imageHas(
 }
 
 async function containerHas(container: string, file: string): Promise<boolean> {
-  const copy = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-look-"));
+  using copy = mkdtempDisposableSync(path.join(os.tmpdir(), "mesos-matrix-look-"));
   try {
-    await docker(["cp", `${container}:${file}`, path.join(copy, "program")]);
+    await docker(["cp", `${container}:${file}`, path.join(copy.path, "program")]);
     return true;
   } catch (error) {
     if (error instanceof DockerError && /could not find|no such/i.test(error.message)) return false;
     throw error;
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
   }
 }
 

@@ -1,6 +1,5 @@
 // Reads the short forms of a Compose service. Source: compose-spec/compose-spec, 05-services.md.
 import { type Finding, show } from "../../validation/fault";
-import { sum } from "../../base/collections";
 
 /** Splits a command into arguments as Compose does, without a shell. Returns undefined if a quote is left open. */
 export function splitCommand(line: string): string[] | undefined {
@@ -11,16 +10,6 @@ export function splitCommand(line: string): string[] | undefined {
   return (line.match(word) ?? []).map((one) =>
     one.replaceAll(/\\([^])|'([^']*)'|"((?:[^"\\]|\\[^])*)"/g, unquoted),
   );
-}
-
-const units: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** Converts a duration such as `1m30s` or `500ms` to milliseconds. Returns undefined if it is invalid. */
-export function milliseconds(text: string): number | undefined {
-  const part = /(\d{1,6}(?:\.\d{1,6})?)(us|ms|s|m|h)/g;
-  if (text === "" || text.replaceAll(part, "") !== "") return undefined;
-  const parts = [...text.matchAll(part)].map(([, amount, unit = ""]) => Number(amount) * (units[unit] ?? 0));
-  return Math.ceil(sum(parts));
 }
 
 /** Converts a size such as `512m` or `1.5G` to bytes. Returns undefined if it is invalid. */

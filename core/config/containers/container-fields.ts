@@ -3,7 +3,7 @@ import { z } from "zod";
 import { processTextRule } from "../../validation/field-rules";
 import { type Finding, type Rule, show } from "../../validation/fault";
 import { field, recordWithKeyRule, withRule } from "../../validation/hints";
-import { milliseconds } from "./compose-syntax";
+import { milliseconds } from "../../validation/duration";
 
 export const anyText = "text, in quotes where YAML would read something else";
 

@@ -52,6 +52,7 @@ import { valueAt } from "../../base/json";
 import { documentKind } from "./wrong-kind";
 import { printable } from "../../base/text";
 import { newestRelease } from "../../mesos/versions";
+import { exactText, saveAsUtf8 } from "../../base/decode";
 import { orUndefined } from "../../base/errors";
 
 /** The size limit for a config file. Even a matrix with thousands of cells needs less than a tenth of this. */
@@ -450,18 +451,9 @@ function readText(file: string): string {
 
 /** Decodes a user's file. Throws ConfigError if it is not UTF-8. */
 export function decodeText(bytes: Uint8Array, file: string): string {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    const utf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
-    throw fileError(
-      file,
-      utf16 ? "the file is UTF-16, and must be UTF-8" : "the file is not UTF-8 text",
-      utf16
-        ? "save it as UTF-8 (PowerShell: Out-File -Encoding utf8)"
-        : "save it as UTF-8, and check whether it is the right file",
-    );
-  }
+  const text = exactText(bytes);
+  if (text === undefined) throw fileError(file, "the file is not UTF-8 text", saveAsUtf8);
+  return text;
 }
 
 /** Reads a regular file up to the size limit, without trusting the size that `stat` reports. */

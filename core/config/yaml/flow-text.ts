@@ -1,3 +1,4 @@
+// This YAML is printed to terminals, and the library's `stringify` leaves characters such as U+202E unescaped.
 import { isMapping } from "../../base/json";
 import { yamlText } from "../../validation/fault";
 

@@ -7,7 +7,6 @@
 export function imagesIn(dockerfile: string, given: Readonly<Record<string, string>>): string[] | undefined {
   if (/^#\s*escape\s*=\s*`/im.test(dockerfile)) return undefined;
   const instructions = dockerfile
-    .replace(/^\uFEFF/, "")
     .replaceAll(/^[ \t]*#.*\n/gm, "")
     .replaceAll(/\\[ \t]*\r?\n/g, "")
     .split("\n")

@@ -2,6 +2,7 @@ import { lstatSync } from "node:fs";
 import { lstat, readFile, realpath, stat, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import type { OwnImage } from "../../model/spec/spec";
+import { looseText } from "../../base/decode";
 import { PreconditionError } from "../../base/errors";
 import { withContextFolder } from "../build/context";
 import { contentHash, filesIn, type HashedFile } from "../content-hash";
@@ -66,7 +67,7 @@ async function buildFrom(
   if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
     files.push({ name: dockerfile, file: await realpath(file) });
   const platform = await otherPlatform(options);
-  const recipe = await readFile(file, "utf8");
+  const recipe = looseText(await readFile(file));
   const asksForDebian = recipe.includes(baseArgument) && !(baseArgument in args);
   const base = asksForDebian ? await baseImage(options, platform) : undefined;
   const settings = [

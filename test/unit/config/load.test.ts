@@ -139,7 +139,7 @@ describe("config file loading", () => {
     );
     assert.match(
       refusal(scratch.file("u.yaml", Buffer.from("\uFEFFa: 1", "utf16le"))),
-      /UTF-16, and must be UTF-8/,
+      /not UTF-8 text\n.*not as UTF-16/,
     );
   });
 

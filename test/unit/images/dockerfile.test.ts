@@ -3,7 +3,7 @@ import { imagesIn } from "../../../core/images/sources/dockerfile";
 
 describe("the images that a Dockerfile reads", () => {
   const scenes: readonly (readonly [what: string, text: string, images: string[] | undefined])[] = [
-    ["its base", "\uFEFF# FROM no\r\nfrom --platform=$BUILDPLATFORM \\\r\n  base:1\r\n", ["base:1"]],
+    ["its base", "# FROM no\r\nfrom --platform=$BUILDPLATFORM \\\r\n  base:1\r\n", ["base:1"]],
     ["no stage of its own", "FROM a AS one\nFROM one\nFROM scratch\nCOPY --from=0 / /", ["a"]],
     [
       "a base that gives its stage its name",
