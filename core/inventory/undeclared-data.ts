@@ -8,7 +8,7 @@ import { poolOf } from "./stored-machines";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
 
-/** What a program has declared by its end. */
+/** The clusters, volumes and pools that a program has declared by its end. */
 export interface DeclaredData {
   readonly plans: ReadonlySet<Pick<ClusterPlan, "cluster" | "volumes">>;
   /** By their names in Docker. */

@@ -40,8 +40,8 @@ describe("the stored data of a program's stack", function () {
     project.file("index.js", `const m = require(${JSON.stringify(library)});\n${program}`);
     return project.start("up", ...now, ...options);
   };
-  /** What `gc` makes of the cluster's expiry. */
-  const gcSays = async (): Promise<string> => {
+  /** Returns the reason for which `gc` would keep or remove the cluster. */
+  const gcReason = async (): Promise<string> => {
     const env = { PULUMI_BACKEND_URL: `file://${project.path}` };
     const { stdout, stderr } = await succeeded(cli(["gc", "--dry-run", name], { cwd: project.path, env }));
     return stdout + stderr;
@@ -64,7 +64,7 @@ describe("the stored data of a program's stack", function () {
     assert.deepEqual(await objectsOf("container", name), containers);
 
     await fails(up(cluster({ name, containers: { broken } })), /no-such-program/);
-    assert.match(await gcSays(), /it has no expiry date/);
+    assert.match(await gcReason(), /it has no expiry date/);
     await project.must("destroy", ...now, "--target", "**:MesosCluster::c", "--target-dependents");
     assert.deepEqual(await objectsOf("volume", name), []);
   });
@@ -83,10 +83,10 @@ describe("the stored data of a program's stack", function () {
 
   it("stays if a cluster of prepareCluster changes its ttl, is renamed or is dropped, until that is confirmed", async () => {
     await succeeds(up(ownNodes({ name, ttl: "1h" })));
-    assert.match(await gcSays(), /it lives until/);
+    assert.match(await gcReason(), /it lives until/);
     const containers = await objectsOf("container", name);
     await succeeds(up(ownNodes({ name })));
-    assert.match(await gcSays(), /it has no expiry date/);
+    assert.match(await gcReason(), /it has no expiry date/);
     await fails(up(ownNodes({ name: `${name}-2` })), /no longer declares .* deletes stored data/);
     await fails(up(""), emptied);
     assert.deepEqual(await objectsOf("container", name), containers);
