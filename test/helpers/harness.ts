@@ -76,7 +76,7 @@ export function start(
   const [program = "", ...args] = argv;
   // Pulumi looks for its login below the account's home folder, so a HOME of its own would not hide the user's.
   const login = env.HOME === undefined ? {} : { PULUMI_CREDENTIALS_PATH: path.join(env.HOME, ".pulumi") };
-  const child = spawn(path.join(root, program), args, {
+  const child = spawn(path.resolve(root, program), args, {
     cwd,
     env: { ...shellEnvironment(), ...login, ...env },
     stdio: ["ignore", "pipe", "pipe"],
