@@ -26,7 +26,7 @@ export interface ConfigVersions {
   readonly notCompared: readonly string[];
 }
 
-/** What a file describes now, and what it described in the base. */
+/** The clusters or the matrix of a file, each paired with its version in the base. */
 export interface FileVersions extends Pick<ConfigVersions, "doubts" | "notCompared"> {
   readonly base: Base;
   /** One entry for a cluster file or a matrix, and one for each cluster of a stack's program. */

@@ -247,7 +247,7 @@ function clustersPreview(
     ),
     ...removed.map((spec) => {
       const changes = [removalFromStack(planCluster(spec, unresolvedInputs(spec)))];
-      // As in an update, the `confirm` of a removed cluster goes with it.
+      // An update no longer has the `confirm` of a removed cluster, so it must not count here.
       return { ...clusterPreview({ ...spec, confirm: [] }, { ...nothing, changes }, yes), remarks: [] };
     }),
   ];

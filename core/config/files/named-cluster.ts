@@ -43,7 +43,7 @@ export interface NamedCluster {
 }
 
 type Settings = Omit<NamedCluster, "locate"> & {
-  /** Where relative paths are looked up, if not next to the file. */
+  /** The folders in which relative paths are looked up. Default: the file's. */
   readonly folders?: readonly string[];
 };
 

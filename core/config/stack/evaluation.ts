@@ -30,11 +30,11 @@ export interface Evaluation {
   readonly clusters: readonly EvaluatedCluster[];
   /** The program's other resources, with their inputs as JSON. */
   readonly resources: readonly Readonly<Record<"type" | "name" | "inputs", string>>[];
-  /** What the program has asked of providers, other stacks or Pulumi ESC. Nothing answers it. */
+  /** The program's unanswered queries to providers, other stacks or Pulumi ESC. */
   readonly queries: readonly string[];
 }
 
-/** What components/program/evaluation-main.ts writes to its file descriptor 3. */
+/** The result that components/program/evaluation-main.ts writes to its file descriptor 3. */
 export type EvaluationReply = Omit<Evaluation, "folder"> | { readonly failure: string };
 
 export interface StackProgram {

@@ -6,6 +6,7 @@ import { loadClusterOrStack } from "../../components/program/cluster-in-file";
 import { loadMatrixFile } from "../../core/config/files/load";
 import { evaluateProgram } from "../../core/config/stack/evaluation";
 import type { ClusterSpec } from "../../core/model/spec/spec";
+import { read } from "../helpers/docs/pages";
 import { withEnv } from "../helpers/with-env";
 import { appText, configNames, configText, programRepository, programText } from "../unit/preview/repository";
 
@@ -195,6 +196,13 @@ describe("a matrix of a stack that has a program", () => {
       new Cluster("ci", { ...readStackSettings(), masters: { flags: { credentials: pulumi.secret("me in-the-code") } } });`);
     assert.equal(cluster?.agents[0]?.count, 1);
     assert.deepEqual(cluster.masters.flags.credentials, { secret: { value: "me in-the-code" } });
+  });
+
+  it("decrypts the secrets that the program reads from its config", () => {
+    using _env = withEnv({ PULUMI_CONFIG_PASSPHRASE: "test-passphrase" });
+    const files = { [stack]: read("test/fixtures/encrypted-stack.yaml") };
+    const cluster = clusterOf('new Cluster("ci", readStackSettings());', files);
+    assert.match(JSON.stringify(cluster?.masters.flags.credentials), /^\{"secret":.*planted-Zq81xK2v/);
   });
 
   it("needs the passphrase only if the cluster has a secret", () => {
