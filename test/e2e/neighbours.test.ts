@@ -137,7 +137,7 @@ needsLab.describe("a program's cluster on an ssh host without systemd @long", fu
       name,
       target: targetIn(lab, [lab.host(1)]),
       containers: { db },
-      agents: [{ containerizers: ["docker"] }],
+      agents: [{ containerizers: "docker,mesos" }],
     });
     await succeeds(user.pulumi(["stack", "init"]));
     await succeeds(user.pulumi(["up", ...now]));
