@@ -53,16 +53,18 @@ logging.basicConfig(level=logging.INFO)
 service = Service()
 info = Dict(user="root", name="pymesos", checkpoint=True, failover_timeout=3600)
 driver = MesosSchedulerDriver(service, info, os.environ["MESOS_MATRIX_ZK"], use_addict=True)
-driver.start()
 drilled = os.path.join(os.environ["MESOS_MATRIX_OUT"], "drilled")
-while not os.path.exists(drilled) or list(service.tasks.values()) != ["TASK_RUNNING"] * WANTED:
+while True:
     try:
-        time.sleep(0.2)
+        driver.start()
+        while not os.path.exists(drilled) or list(service.tasks.values()) != ["TASK_RUNNING"] * WANTED:
+            time.sleep(0.2)
+        break
     except RuntimeError:
         # A master that is still starting answers 404. pymesos then gives up, and raises the error in this thread.
         logging.exception("starting the driver again")
         driver.stop(failover=True)
-        driver.start()
+        time.sleep(1)
 driver.stop()
 driver.join()
 print("all tasks are running after the drill")
