@@ -5,6 +5,7 @@ import type { Change } from "../../core/model/changes";
 import { ownerOf } from "../../core/model/logical-names";
 import { ConfigError } from "../../core/validation/problem";
 import { refreshVariable } from "../../components/program/plan-in-program";
+import { engineScheme } from "../../core/hosts/provider-connections";
 import { storedPlans } from "../../core/inventory/deployed";
 import { projectStack } from "../../core/inventory/project-stack";
 import { guardedFolder } from "../../core/system/temp-folders";
@@ -55,7 +56,7 @@ async function stepsIn(stack: Stack, notes: string, signal: AbortSignal): Promis
   try {
     return await pulumiSteps(stack, { refresh: true, signal });
   } catch (error) {
-    if (!errorMessage(error).includes("ssh://")) throw error;
+    if (!errorMessage(error).includes(engineScheme)) throw error;
     const found = await pulumiSteps(stack, { refresh: false, signal });
     if (!readNotes(notes).planned.some(({ hasNewAddresses }) => hasNewAddresses === true)) throw error;
     return found;

@@ -5,6 +5,7 @@ import { withoutIds } from "../observation/exchange/mask";
 import { groupBy } from "../../core/base/collections";
 import type { CellDifference, CellResult } from "./run-report";
 import { abortedDriverCause, badCases, noOfferCause, unknownCause } from "./summary";
+import { anyAttempt, anyTestLabel, attemptLabel, taskLabel, testLabels } from "./reason-labels";
 
 type Finding = CellDifference["findings"][number];
 type Answer = NonNullable<CellResult["answers"]>[number];
@@ -63,21 +64,21 @@ function inOrderOfSupport<T>({ cause }: CellResult, compared: readonly T[], know
 /** Returns the reason of a cell's last attempt. A flaky cell keeps the earlier ones, because they explain its verdict. */
 export function lastReason({ reason, verdict, attempts }: CellResult): string {
   const [last = ""] =
-    verdict === "flaky" || attempts.length === 0 ? [reason] : reason.split("\nattempt 1: ", 1);
-  return last.replace(/^attempt \d+: /, "");
+    verdict === "flaky" || attempts.length === 0 ? [reason] : reason.split(`\n${attemptLabel(1)}`, 1);
+  return last.replace(new RegExp(`^${anyAttempt}`), "");
 }
 
 /** Formats the earlier attempts whose failure `lastReason` does not describe. */
 export function otherFailures(cell: CellResult): string[] {
   const last = withoutIds(lastReason(cell));
   return (cell.verdict === "flaky" ? [] : cell.attempts).flatMap(({ verdict, reason }, i) =>
-    withoutIds(reason) === last ? [] : `attempt ${i + 1}: ${verdict}: ${reason}`,
+    withoutIds(reason) === last ? [] : `${attemptLabel(i + 1)}${verdict}: ${reason}`,
   );
 }
 
 /** Removes the words before a test's own message, for a row that has room only for the start of a reason. */
 export function withoutPreamble(reason: string): string {
-  return reason.replace(/^(?:attempt \d+: )?(?:the test ended with exit code \d+: (?=.))?/, "");
+  return reason.replace(new RegExp(`^(?:${anyAttempt})?(?:${testLabels.exited} \\d+: (?=.))?`), "");
 }
 
 /** Formats the known cause that a cell's evidence matches. */
@@ -105,8 +106,8 @@ export function causeLabel({
 
 /** Returns what the test itself said in a cell's last attempt, without our words around it. */
 export function ownFailure(reason: string): string {
-  const [last = ""] = reason.split(/\nattempt \d+: /, 1);
-  return last.replace(/^(?:attempt \d+: )?(?:the test (?:ended|timed out|was ended)[^:\n]*:? ?)?/, "");
+  const [last = ""] = reason.split(new RegExp(`\n${anyAttempt}`), 1);
+  return last.replace(new RegExp(`^(?:${anyAttempt})?(?:${anyTestLabel}[^:\n]*:? ?)?`), "");
 }
 
 export function blamesVersion({ id }: { readonly id: string }): boolean {
@@ -202,7 +203,7 @@ export function confounderLines({ confounders = [] }: Explained): string[] {
 /** Formats Mesos' reasons for the tasks that failed, unless the cause quotes them already. */
 export function failedTaskLines({ failedTasks = [], cause }: Explained, most = mostFailedTasks): string[] {
   const lines = failedTasks
-    .filter(({ task, message }) => cause?.text.includes(message || `the task ${task} `) !== true)
+    .filter(({ task, message }) => cause?.text.includes(message || `${taskLabel(task)} `) !== true)
     .map(({ task, state, reason, message, lastLine, count: times }) => {
       const which = times === 1 ? task : `${task} and ${times - 1} more`;
       const why = `${reason && ` (${reason})`}${message && `: ${message}`}`;

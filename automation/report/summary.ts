@@ -6,6 +6,7 @@ import { strayTasksText } from "./agents";
 import { failedClaims, waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict, Setup } from "./run-report";
 import { warningTexts } from "./warnings";
+import { testLabels } from "./reason-labels";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed without the evidence that a pass needs. */
 export type Standing = Verdict | Doubt;
@@ -294,7 +295,7 @@ function lacksScript({ tests, testTail }: CellResult): boolean {
 
 /** A shell exits with 126 or 127 if it cannot run a program. */
 function didNotStart({ tests, reason }: CellResult): boolean {
-  return tests === null && /^the test ended with exit code 12[67]\b/m.test(reason);
+  return tests === null && new RegExp(`^${testLabels.exited} 12[67]\\b`, "m").test(reason);
 }
 
 const collectionFailure = "collection failure";

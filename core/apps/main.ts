@@ -40,7 +40,13 @@ async function main(verb: string): Promise<number> {
     if (report !== undefined && report !== "")
       writeFileSync(
         report,
-        JSON.stringify({ kind: "not-ready", message, missing: [error.message], blame: undefined }),
+        JSON.stringify({
+          kind: "not-ready",
+          message,
+          needsSubject: true,
+          missing: [error.message],
+          blame: undefined,
+        }),
       );
     onProgress(error.message);
     return 4;

@@ -2,6 +2,9 @@
 // gives the arguments of each call to the CLI's parser.
 import { shellWord } from "./shell";
 
+/** Starts each command that `advise` builds. It marks them in text from other processes, stacks and reports. */
+export const advisedCli = "mesos-matrix";
+
 /** The commands of the CLI. */
 export const verbs = [
   ...["run", "bisect", "compare", "report", "merge"],
@@ -56,7 +59,7 @@ export function advise(...advice: Advice): string {
     return onStack(subject, [verb === "down" ? "destroy" : verb, ...rest]);
   const args = advice.slice(1).map((one) => (typeof one === "string" ? one : one.name));
   if (typeof subject === "object" && subject.backend !== undefined) args.push("--backend", subject.backend);
-  return [...(verb === "pulumi" ? [] : ["mesos-matrix"]), verb, ...args].map(shellWord).join(" ");
+  return [...(verb === "pulumi" ? [] : [advisedCli]), verb, ...args].map(shellWord).join(" ");
 }
 
 /** How the user starts the CLI. */
@@ -77,7 +80,7 @@ const withoutStacks: readonly Verb[] = [
   "versions",
   "explain",
 ];
-const ourCommand = new RegExp(`(?<![\\w/.-]|npx )mesos-matrix (?=(${verbs.join("|")})\\b(.*))`, "g");
+const ourCommand = new RegExp(`(?<![\\w/.-]|npx )${advisedCli} (?=(${verbs.join("|")})\\b(.*))`, "g");
 
 /** Rewrites the commands in a message so that they can be pasted into the user's shell. */
 export function asTyped(message: string, { cli, backend }: Invocation): string {

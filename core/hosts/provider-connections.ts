@@ -13,10 +13,13 @@ type Bridged = Reachable & Partial<Pick<SshHostPlan, "id" | "ip">>;
 /** How long an idle connection stays open, in seconds. */
 const idleSeconds = 60;
 
+/** Starts each {@link engineUrl}. In Pulumi's output, it marks an error about a host's engine. */
+export const engineScheme = "ssh://";
+
 /** The address of a host's engine for Pulumi's Docker provider. */
 export function engineUrl({ login: { user, address, port } }: Reachable): string {
   // The bridge has the real login, so a name that a URL cannot hold, such as a domain account, is left out.
-  return `ssh://${/^[\w.-]+$/.test(user) ? `${user}@` : ""}${address}:${port}`;
+  return `${engineScheme}${/^[\w.-]+$/.test(user) ? `${user}@` : ""}${address}:${port}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { errorMessage } from "../base/errors";
 import { LABEL } from "../model/labels";
-import { docker } from "../engine/docker";
+import { docker, NoEngineError } from "../engine/docker";
 import {
   engineVersion,
   listContainers,
@@ -149,6 +149,7 @@ export async function removeLeftovers(
   for (const { kind, name } of await leftoversOf(cluster, engine, ownIds)) {
     if ((kind === "network" && keepNetwork) || spared.includes(name)) continue;
     await removeOne(kind, name, engine).catch(async (error: unknown) => {
+      if (error instanceof NoEngineError) throw error;
       const errorText = errorMessage(error);
       const why = kind === "network" ? await networkRemovalFailure(name, errorText, engine) : errorText;
       failures.push(`${kind} ${name} (${why})`);

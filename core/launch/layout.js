@@ -51,7 +51,11 @@ const versions = { pulumi: "3.280.0", docker: "5.2.0", command: "1.2.1" };
  */
 const oldestPulumi = "3.207.0";
 
+/** Follows a file's name in the warning by which report.json tells the Action not to upload that file. */
+const unfilteredLabel = "could not be filtered";
+
 module.exports = {
+  unfilteredLabel,
   root,
   home,
   cacheDir,

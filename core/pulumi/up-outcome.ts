@@ -13,6 +13,8 @@ export type UpOutcome =
       /** `locked` means that the stack must not be touched: another process is working on it, or Pulumi refuses to. */
       readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";
       readonly message: string;
+      /** The container whose last lines are part of the message. */
+      readonly quotedContainer?: string;
     };
 
 export type UpFailure = Exclude<UpOutcome, { kind: "ready" }>;

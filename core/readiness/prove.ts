@@ -24,6 +24,8 @@ export interface Culprit {
 export interface NotReady {
   readonly kind: "not-ready" | "wrong-version";
   readonly message: string;
+  /** Set if the message continues "CLUSTER is". Otherwise, it is a whole sentence. */
+  readonly needsSubject?: true;
   readonly missing: readonly string[];
   readonly blame: Culprit | undefined;
   /** Set if an upgrade stopped only because frameworks' own executors ended. `missing` then lists their tasks. */
@@ -109,6 +111,7 @@ async function failedTasks(
   return {
     kind: "not-ready",
     message,
+    needsSubject: true,
     missing: failures.map(({ condition }) => condition),
     blame: undefined,
   };
@@ -137,7 +140,7 @@ async function notReady(
     ...(blame === undefined ? [] : describeCulprit(blame)),
     ...(remedy === undefined ? [] : [remedy]),
   ].join("\n");
-  return { kind: "not-ready", message, missing, blame };
+  return { kind: "not-ready", message, needsSubject: true, missing, blame };
 }
 
 async function inspectCulprit(

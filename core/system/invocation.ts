@@ -1,7 +1,7 @@
 // Finds out how the user starts our programs, so that the commands in our messages can be pasted.
 import { existsSync, realpathSync } from "node:fs";
 import * as path from "node:path";
-import { asTyped } from "../base/advice";
+import { advisedCli, asTyped } from "../base/advice";
 import { shellWord } from "../base/shell";
 import { packageRoot } from "./paths";
 
@@ -14,7 +14,7 @@ export function repeatBackend(url: string): void {
 
 /** Rewrites the commands in a message for the user's shell. Call it only for text that is printed, and not stored. */
 export function forThisShell(message: string): string {
-  return message.includes("mesos-matrix ") ? asTyped(message, { cli: typedCli(), backend }) : message;
+  return message.includes(advisedCli) ? asTyped(message, { cli: typedCli(), backend }) : message;
 }
 
 /** Throws an error on to a user's script, which will print its message or its stack. */

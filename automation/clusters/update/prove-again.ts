@@ -89,8 +89,11 @@ export async function startUserContainers(
 }
 
 /** Converts a readiness failure to the outcome of `up`. */
-export function notReady({ kind, message }: NotReady, name: string): UpFailure {
+export function notReady({ kind, message, needsSubject, blame }: NotReady, name: string): UpFailure {
   if (kind !== "not-ready") return { kind, message };
-  // A rollout's message is a whole sentence.
-  return { kind, message: message.startsWith("not ready") ? `${name} is ${message}` : `${name}: ${message}` };
+  return {
+    kind,
+    message: needsSubject === true ? `${name} is ${message}` : `${name}: ${message}`,
+    ...(blame && { quotedContainer: blame.container }),
+  };
 }

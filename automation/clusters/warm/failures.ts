@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { noEngineText } from "../../../core/engine/docker";
+import { NoEngineError } from "../../../core/engine/docker";
 import { expectedFailure, failureMessage } from "../../../core/connection/failure";
 import type { WarmRecord } from "../../../core/records/warm-record";
 import { warmFolder } from "../../../core/system/paths";
@@ -16,9 +16,8 @@ export function saveFailure(cell: Cell, cluster: string, error: unknown): void {
 
 /** Describes an error without advice about this machine, which may be out of date by the next run. */
 export function lastingReason(error: unknown): string {
+  if (error instanceof NoEngineError) return "Docker was not running";
   const message = failureMessage(error);
-  // Search the text, because a failed removal quotes the error of each object.
-  if (message.includes(noEngineText)) return "Docker was not running";
   return expectedFailure(error)?.kind === "precondition" ? message.replace(/\n.*/s, "") : message;
 }
 

@@ -27,6 +27,7 @@ import {
 } from "../summary";
 import { readableLine } from "../text";
 import { stepAxis, withoutStep } from "../../../core/model/spec/drill-spec";
+import { anyTestLabel } from "../reason-labels";
 
 export interface TableOptions {
   /** The terminal's width. A log has none. */
@@ -139,7 +140,8 @@ function detailsOf(cell: CellResult, cells: readonly CellResult[], columns: numb
 function reasonLines(cell: CellResult): string[] {
   const reason = lastReason(cell);
   const [claim] = cell.drill === undefined ? [] : failedClaims(cell.drill);
-  const start = reason.startsWith("the test ") && claim ? reason.indexOf(`\n${claim.message}`) : -1;
+  const start =
+    new RegExp(`^${anyTestLabel}`).test(reason) && claim ? reason.indexOf(`\n${claim.message}`) : -1;
   return [reason.slice(0, Math.max(0, start)), ...openClaims(cell), reason.slice(start + 1)].filter(
     (text) => text !== "" && text !== cell.verdict,
   );

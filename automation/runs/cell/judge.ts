@@ -22,6 +22,7 @@ import { otherContents } from "./other-contents";
 import { testFailure } from "./test-failure";
 import { ranOwnMaster } from "../../observation/evidence/causes/other-master";
 import { isPass, type Judged } from "../../report/judged-cell";
+import { testLabels } from "../../report/reason-labels";
 
 /** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
@@ -94,7 +95,7 @@ function judgeWork(facts: AttemptFacts, policy: VerdictPolicy): Judged {
     return withOtherContents(failed(failure, lastStep(upgrade)), facts);
   if (upgrade?.over === false) {
     const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
-    return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
+    return failed(`${testLabels.tooEarly} to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
   return judgeSuccess(test, facts, policy);
 }

@@ -1,16 +1,16 @@
 import { badCases, badTests } from "../../report/summary";
 import type { TestOutcome } from "../../observation/evidence/facts";
+import { testLabels } from "../../report/reason-labels";
 
 /** Describes how a test failed. */
 export function testFailure(test: TestOutcome | undefined, timeout: number): string {
-  if (test === undefined) return "the test did not run";
+  if (test === undefined) return testLabels.notRun;
   const [failed = test.message, ...more] = failuresOf(test);
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
   const last = failed === "" ? "" : `: ${failed}${others}`;
-  if (test.timedOut)
-    return `the test timed out after ${timeout} s${last === "" ? "" : `; it printed${last}`}`;
-  if (test.signal !== undefined) return `the test was ended by ${test.signal}${last}`;
-  return `the test ended with exit code ${test.code ?? "?"}${last}`;
+  if (test.timedOut) return `${testLabels.timedOut} ${timeout} s${last === "" ? "" : `; it printed${last}`}`;
+  if (test.signal !== undefined) return `${testLabels.killed} ${test.signal}${last}`;
+  return `${testLabels.exited} ${test.code ?? "?"}${last}`;
 }
 
 /**

@@ -5,6 +5,7 @@ import type { CellResult, RunReport } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";
 import { noteLine } from "../../../core/model/spec/rule";
 import { isPass, type Judged } from "../../report/judged-cell";
+import { attemptLabel } from "../../report/reason-labels";
 
 /**
  * Returns the verdict for a cell that a compatibility rule refused. That is a config error if it leaves a value on an
@@ -41,10 +42,10 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
   if (results.length === 1) return last;
   const earlier = results.slice(0, -1);
   const passed = isPass(last);
-  const tries = earlier.map(({ verdict, reason }, i) => `attempt ${i + 1}: ${verdict}: ${reason}`);
+  const tries = earlier.map(({ verdict, reason }, i) => `${attemptLabel(i + 1)}${verdict}: ${reason}`);
   const reason = passed
     ? `${last.reason}\npassed on attempt ${results.length}`.trimStart()
-    : `attempt ${results.length}: ${last.reason}`;
+    : `${attemptLabel(results.length)}${last.reason}`;
   return {
     ...afterRetries(last, earlier, strict),
     reason: [reason, ...tries].join("\n"),

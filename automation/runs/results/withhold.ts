@@ -2,6 +2,7 @@ import { copyFileSync, mkdtempSync, renameSync, rmdirSync, rmSync } from "node:f
 import * as os from "node:os";
 import * as path from "node:path";
 import { errorMessage } from "../../../core/base/errors";
+import { unfilteredLabel } from "../../../core/launch/layout";
 
 /**
  * Runs `filter` on a file of a folder that is meant to be shared. If that fails, the file is moved to a private folder.
@@ -14,7 +15,7 @@ export function filterOrWithhold(folder: string, file: string, filter: (full: st
     return [];
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-    return [`${file} could not be filtered for secrets: ${errorMessage(error)}\n${withhold(full)}`];
+    return [`${file} ${unfilteredLabel} for secrets: ${errorMessage(error)}\n${withhold(full)}`];
   }
 }
 

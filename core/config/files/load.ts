@@ -268,7 +268,7 @@ export const withPassphrase: FileAccess = {
     const { value: stack } = readSource(readText(file), file);
     let refused: Finding | undefined;
     const reveal = (ciphertext: string): string => {
-      const text = decrypt(ciphertext, stack, passphrase());
+      const text = decrypt(ciphertext, stack, passphrase(), "a value");
       if (typeof text !== "string") refused = text;
       return typeof text === "string" ? text : STILL_ENCRYPTED;
     };
@@ -277,7 +277,7 @@ export const withPassphrase: FileAccess = {
     const needsSecret = ({ value, secrets }: Settings): boolean =>
       secrets.length > 0 || JSON.stringify(value).includes(STILL_ENCRYPTED);
     if (refused !== undefined && evaluation?.clusters.some(needsSecret) === true)
-      throw fileError(file, refused.message.replace("this value", "a value"), refused.remedy);
+      throw fileError(file, refused.message, refused.remedy);
     return evaluation;
   },
 };

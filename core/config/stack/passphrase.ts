@@ -19,23 +19,24 @@ export function decrypt(
   ciphertext: string,
   stack: unknown,
   passphrase: string | undefined,
+  subject = "this value",
 ): string | Finding {
   const [, salt, check] = /^v1:([^:]+):(.+)$/.exec(String(valueAt(stack, ["encryptionsalt"]))) ?? [];
   const provider = valueAt(stack, ["secretsprovider"]) ?? "passphrase";
   if (salt === undefined || check === undefined || provider !== "passphrase")
     return {
-      message: "this value is not encrypted with a passphrase, so only its stack can decrypt it",
+      message: `${subject} is not encrypted with a passphrase, so only its stack can decrypt it`,
       remedy: otherSource,
     };
   const key = passphrase === undefined ? undefined : keyOf(passphrase, salt);
   if (key === undefined || opened(check, key) === undefined)
     return {
-      message: `this value is encrypted, and the stack's passphrase is ${key === undefined ? "missing" : "not the one that was found"}`,
+      message: `${subject} is encrypted, and the stack's passphrase is ${key === undefined ? "missing" : "not the one that was found"}`,
       remedy: "set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to the stack's passphrase",
     };
   return (
     opened(ciphertext, key) ?? {
-      message: "this value is damaged, or was encrypted for another stack",
+      message: `${subject} is damaged, or was encrypted for another stack`,
       remedy: `set it again with ${advise("pulumi", "config", "set", "--secret", "--path")}`,
     }
   );

@@ -3,7 +3,7 @@
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
-const { root } = require("../../../core/launch/layout");
+const { root, unfilteredLabel } = require("../../../core/launch/layout");
 const { errorAnnotation } = require("./github");
 
 /** GitHub shows at most ten errors per step. */
@@ -110,7 +110,7 @@ function unfilteredIn(folder) {
     const own = inner.join("/");
     if (cell === undefined || own === "") return false;
     if (cell.verdict === "skipped" && cell.started === null) return own !== "test.log";
-    return cell.warnings?.some((text) => text.startsWith(`${own} could not be filtered`));
+    return cell.warnings?.some((text) => text.startsWith(`${own} ${unfilteredLabel}`));
   };
 }
 

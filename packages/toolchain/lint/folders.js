@@ -101,8 +101,8 @@ const folders = {
     recording`,
   "automation/observation/difference": "action actions cases compare match refusals result",
   "automation/report": `agents claims explanation fault-moment formats/html formats/json formats/junit
-    formats/markdown formats/markdown-text formats/reply formats/table judged-cell run-report summary text
-    warnings`,
+    formats/markdown formats/markdown-text formats/reply formats/table judged-cell reason-labels run-report
+    summary text warnings`,
   "automation/observation/recorder": "agent-census contact image message-definitions recording",
   "automation/drills/claims": `baseline-facts judge ledger monitor outcome/claim outcome/compare
     outcome/footprint outcome/launches outcome/observer outcome/rest outcome/step-outcome outcome/work steps

@@ -36,7 +36,7 @@ describe("a container of the user's as the cause", () => {
 
   it("gets the diagnosis of a secured cluster before any test, with only its last line", () => {
     const log = logLines("Refusing subscription of framework 'a' at x: Framework at x is not authenticated");
-    const up = { kind: "not-ready", message: "container c-db exited with code 1; its last lines:" } as never;
+    const up = { kind: "not-ready", message: "", quotedContainer: "c-db" } as const;
     const early = { ...evidence({ nodes: { "master-1": { log } } }), up, test: undefined };
     assert.match(
       causeWith({ status: "exited", exitCode: 1 }, early).text,
@@ -60,7 +60,7 @@ describe("a container of the user's as the cause", () => {
   };
   for (const [error, output] of Object.entries(crashes))
     it(`is quoted with its error, and no stack frame: ${error}`, () => {
-      const up = { kind: "not-ready", message: "container c-db exited" } as const;
+      const up = { kind: "not-ready", message: "", quotedContainer: "c-db" } as const;
       const log = output.replace("@", error).split("\n");
       const { text } = causeWith({ status: "exited", exitCode: 2 }, { ...evidence(), up }, log);
       assert.equal(/Its (?:error|last line): ([^;\n]*)/.exec(text)?.[1], error);

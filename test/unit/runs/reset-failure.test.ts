@@ -3,10 +3,8 @@ import { lastingReason } from "../../../automation/clusters/warm/failures";
 import { NoEngineError } from "../../../core/engine/docker";
 
 describe("the saved reason why a reset failed", () => {
-  it("does not advise starting Docker, even if the error only quotes that advice", () => {
-    const stopped = new NoEngineError("connection refused");
-    for (const error of [stopped, new Error(`could not remove container a (${stopped.message})`)])
-      assert.equal(lastingReason(error), "Docker was not running");
+  it("does not advise starting Docker", () => {
+    assert.equal(lastingReason(new NoEngineError("connection refused")), "Docker was not running");
   });
 
   it("leaves out other advice about this machine", () => {

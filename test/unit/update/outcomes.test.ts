@@ -62,13 +62,18 @@ describe("a cluster whose user's container has failed", () => {
 
 describe("the outcome of a failed update", () => {
   const unmet = { missing: [], blame: undefined };
-  for (const [kind, message, expected] of [
-    ["not-ready", "not ready after 9 s", "c is not ready after 9 s"],
-    ["not-ready", "agent-1 was rolled back", "c: agent-1 was rolled back"],
-    ["wrong-version", "master-1 runs 1.9.0", "master-1 runs 1.9.0"],
+  for (const [kind, message, expected, rest] of [
+    ["not-ready", "not ready after 9 s", "c is not ready after 9 s", { needsSubject: true }],
+    ["not-ready", "agent-1 was rolled back", "c: agent-1 was rolled back", {}],
+    ["wrong-version", "master-1 runs 1.9.0", "master-1 runs 1.9.0", {}],
   ] as const)
     it(`says "${expected}"`, () =>
-      assert.deepEqual(notReady({ ...unmet, kind, message }, "c"), { kind, message: expected }));
+      assert.deepEqual(notReady({ ...unmet, ...rest, kind, message }, "c"), { kind, message: expected }));
+
+  it("names the container whose log it quotes", () => {
+    const blame = { container: "c-db" } as never;
+    assert.equal(notReady({ ...unmet, kind: "not-ready", message: "", blame }, "c").quotedContainer, "c-db");
+  });
 
   for (const [what, error, errors, kind, message] of [
     ["a lock", new StackLockedError("jane has it"), ["other"], "locked", "jane has it"],
@@ -82,7 +87,10 @@ describe("the outcome of a failed update", () => {
   it("prefers the readiness check's report", () => {
     using scratch = new Scratch();
     const report = path.join(scratch.path, "readiness.json");
-    writeFileSync(report, JSON.stringify({ kind: "not-ready", message: "not ready after 9 s" }));
+    writeFileSync(
+      report,
+      JSON.stringify({ kind: "not-ready", message: "not ready after 9 s", needsSubject: true }),
+    );
     assert.deepEqual(failure(new Error("up failed"), "c", ["a"], report), {
       kind: "not-ready",
       message: "c is not ready after 9 s",

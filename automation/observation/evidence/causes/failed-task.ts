@@ -1,6 +1,7 @@
 import { taskFile, type TaskOutput } from "../evidence";
 import { lastOwnLine, closingMessage } from "../task-output";
 import { failureMessageOf, type Cause } from "./cause";
+import { taskLabel } from "../../../report/reason-labels";
 
 const bad = ["TASK_FAILED", "TASK_LOST", "TASK_GONE"];
 
@@ -46,7 +47,7 @@ export const failedTask: Cause = {
     const more = others.length === 0 ? "" : `; so did ${others.map((task) => task.id).join(", ")}`;
     const kept =
       `${stdout}${stderr}` === "" ? "" : `\n  its output is saved as ${taskFile(first, tasks, "*")}`;
-    return `the task ${id} on ${agent} ended as ${state}: ${describeEnd(first)}${more}${kept}`;
+    return `${taskLabel(id)} on ${agent} ended as ${state}: ${describeEnd(first)}${more}${kept}`;
   },
 };
 

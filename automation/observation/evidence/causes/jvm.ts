@@ -3,6 +3,7 @@ import { advise } from "../../../../core/base/advice";
 import { oneLine } from "../../../report/text";
 import type { Evidence, TaskOutput } from "../evidence";
 import { completeExchange, firstMatch, nodesWithRole, type Cause, libprocessRemedy } from "./cause";
+import { taskLabel } from "../../../report/reason-labels";
 
 export const notLoaded =
   /Failed to load native Mesos library|no mesos in java\.library\.path|Could not initialize class org\.apache\.mesos\.Mesos\w+Driver/;
@@ -22,7 +23,7 @@ export const jvmCauses: readonly Cause[] = [
     find: (evidence) => {
       const task = failedWith(evidence, notLoaded)?.task;
       if (task !== undefined)
-        return `the executor of the task ${task.id} on ${task.agent} cannot load libmesos\n  use image: apache for agents, or add the library to the image in which the executor runs`;
+        return `the executor of ${taskLabel(task.id)} on ${task.agent} cannot load libmesos\n  use image: apache for agents, or add the library to the image in which the executor runs`;
       if (firstMatch(evidence.test?.lines ?? [], notLoaded) === undefined) return undefined;
       return evidence.plan.libmesos === undefined
         ? "the test needs the native library libmesos\n  write libmesos: true under cluster:"
@@ -56,10 +57,10 @@ export const jvmCauses: readonly Cause[] = [
         /(?<![\w/])java: (?:command )?not found|JAVA_HOME is not set/,
       )?.task;
       if (missing !== undefined)
-        return `the task ${missing.id} needs Java, which ${missing.agent} does not have\n  write java: true in its group of agents`;
+        return `${taskLabel(missing.id)} needs Java, which ${missing.agent} does not have\n  write java: true in its group of agents`;
       const refused = failedWith(evidence, /^Unrecognized VM option '.*'/m);
       if (refused !== undefined)
-        return `the JVM of the task ${refused.task.id} on ${refused.task.agent} did not start: ${oneLine(refused.match[0], 120)}\n  remove that option, or give the agents a Java that has it, as in java: 8`;
+        return `the JVM of ${taskLabel(refused.task.id)} on ${refused.task.agent} did not start: ${oneLine(refused.match[0], 120)}\n  remove that option, or give the agents a Java that has it, as in java: 8`;
       const newer = failedWith(evidence, /\(class file version (\d+)\.0\).* versions up to (\d+)\.0/);
       if (newer === undefined) return undefined;
       const [compiled, present] = newer.match.slice(1).map((format) => Number(format) - classFileOffset);
@@ -68,7 +69,7 @@ export const jvmCauses: readonly Cause[] = [
         enough === undefined
           ? "add a newer Java with install:"
           : `write java: ${enough} in its group of agents`;
-      return `the task ${newer.task.id} was compiled for Java ${compiled}, but ${newer.task.agent} has Java ${present}\n  compile with --release ${present}, or ${other}`;
+      return `${taskLabel(newer.task.id)} was compiled for Java ${compiled}, but ${newer.task.agent} has Java ${present}\n  compile with --release ${present}, or ${other}`;
     },
   },
 ];

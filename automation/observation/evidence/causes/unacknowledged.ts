@@ -2,6 +2,7 @@ import { Ledger, type OpenUpdate, wrongAgent } from "../../../drills/claims/ledg
 import { oneLine, shownId } from "../../../report/text";
 import type { Evidence, TestEvidence } from "../evidence";
 import { type Cause, everythingSent, nodesWithRole } from "./cause";
+import { taskLabel } from "../../../report/reason-labels";
 
 /**
  * If a framework stays connected for this many seconds after a status update, it has had enough time to
@@ -40,7 +41,7 @@ export const unacknowledged: Cause = {
             ? wrongAgent
             : "send ACKNOWLEDGE for each update that has a uuid"
           : `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 150)}`;
-      const sent = `Mesos sent ${oneLine(update.state, 40)} of the task ${shownId(update.task)}`;
+      const sent = `Mesos sent ${oneLine(update.state, 40)} of ${taskLabel(shownId(update.task))}`;
       return `the framework does not acknowledge status updates: ${sent}${timesSent === 1 ? "" : ` ${timesSent} times`}, and waited ${seconds} s for an answer\n  ${remedy}`;
     }
     return undefined;

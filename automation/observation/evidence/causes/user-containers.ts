@@ -40,7 +40,7 @@ function quotedOutput({ plan, log }: NodeEvidence, { up }: Evidence): string {
   const { lines, error } = crashOutput(log.map(({ text }) => text));
   if (lines.length === 0) return "It printed nothing";
   // The cell's reason already has the log of the container that kept the cluster from being ready.
-  const isQuoted = up.kind === "not-ready" && up.message.includes(`container ${plan.name} `);
+  const isQuoted = up.kind === "not-ready" && up.quotedContainer === plan.name;
   const all = lines.join(" | ");
   const last = lines.at(-1) ?? "";
   if (!isQuoted && all.length <= longestQuote) return `Its last lines: ${oneLine(all, longestQuote)}`;

@@ -20,6 +20,7 @@ import {
   unknownCause,
 } from "../../summary";
 import { duration, oneLine, readable, readableLine } from "../../text";
+import { testLabels } from "../../reason-labels";
 
 const longestName = 200;
 const longestLine = 1000;
@@ -97,7 +98,8 @@ function failureDetails(cell: CellResult): Markup {
     : markup`${reason}${claimList(cell)}`;
   // The output repeats a failure that the card already shows.
   const isQuoted =
-    badCases(cell.tests).length > 0 || /the test (?:ended with|was ended by)[^:\n]*: /.test(cell.reason);
+    badCases(cell.tests).length > 0 ||
+    new RegExp(`(?:${testLabels.exited}|${testLabels.killed})[^:\n]*: `).test(cell.reason);
   const output = lastLines("Last lines of the test", cell.testTail, !isQuoted && !hasFailedClaim(cell));
   return markup`${cause(cell)}${parts}${tests(cell)}${output}${attempts(cell)}`;
 }
