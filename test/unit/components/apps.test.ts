@@ -95,12 +95,12 @@ describe("app planning", () => {
     assert.deepEqual(good.apps[0], { definition: { id: "/a", cmd: "true" } });
     const exported = withAppFiles(spec, () => '{ "app": { "id": "/a", "tasksRunning": 1 } }');
     assert.deepEqual(exported.apps[0], { definition: { id: "/a" } });
-    const [wrong] = refusals(() => withAppFiles(spec, () => '{\n  "id": "/A" }'));
+    const [wrong] = refusals(() => withAppFiles(spec, () => '{\n  "id": "/A" }'), "id: invalid");
     assert.deepEqual(wrong?.place, { file: "a.json", line: 2, column: 9 });
-    const [twice] = refusals(() => withAppFiles(spec, () => '{ "id": "b" }'));
-    assert.match(twice?.message ?? "", /"\/b" is in .*a\.json too/);
-    const [none] = refusals(() => withAppFiles(spec, () => "[]"));
-    assert.match(none?.message ?? "", /must be an object/);
+    const [twice] = refusals(() => withAppFiles(spec, () => '{ "id": "b" }'), "apps: invalid");
+    assert.match(twice?.message ?? "", /"\/b".*a\.json/);
+    const [none] = refusals(() => withAppFiles(spec, () => "[]"), "apps: invalid");
+    assert.match(none?.message ?? "", /object/);
   });
 });
 

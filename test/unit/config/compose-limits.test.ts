@@ -3,6 +3,7 @@ import { documentOf } from "../../../core/config/compose/file-text";
 import { exceededLimit } from "../../../core/config/compose/limits";
 import { composeOnDisk } from "../../../core/config/compose/run";
 import { Scratch } from "../../helpers/harness";
+import { refusalOf } from "./problems";
 
 const services = "services: { db: { image: db } }\n";
 const repeated = (text: string, times: number): string => `[${Array<string>(times).fill(text).join(", ")}]`;
@@ -40,7 +41,10 @@ describe("an oversized Compose file", () => {
   for (const [what, [text, limit]] of Object.entries(oversized))
     it(`is refused with its limit if it has ${what}`, () => {
       using scratch = new Scratch();
-      assert.throws(() => run(scratch, services + text), limit);
+      assert.match(
+        refusalOf(() => run(scratch, services + text), ": invalid"),
+        limit,
+      );
     });
 
   for (const [how, text] of Object.entries({
@@ -51,7 +55,10 @@ describe("an oversized Compose file", () => {
       using scratch = new Scratch();
       for (const other of [bomb, `# ${"x".repeat(2 ** 20)}\n`]) {
         scratch.file("other.yaml", services + other);
-        assert.throws(() => run(scratch, text), /other\.yaml: the file (?:has more|is larger) than/);
+        assert.match(
+          refusalOf(() => run(scratch, text), ": invalid"),
+          /other\.yaml: .*(?:more|larger) than/,
+        );
       }
     });
 

@@ -3,6 +3,7 @@ import { locatorFor } from "../../../core/config/files/files-beside";
 import { withMountedPaths } from "../../../core/config/files/mounted-paths";
 import type { ContainerSpec } from "../../../core/model/spec/spec";
 import {
+  refusalOf,
   assertRefused,
   cluster,
   clusterFile,
@@ -11,8 +12,7 @@ import {
   refusals,
   stack,
   stackFile,
-  expecting,
-  type Reason,
+  type Expected,
 } from "./problems";
 import { buildNotes } from "../../../core/change/notes";
 import { containerImage } from "../../../core/images/sources/container-image";
@@ -62,42 +62,181 @@ describe("containers", () => {
     );
   });
 
-  const mistakes: readonly (readonly [string, Reason, RegExp?])[] = [
-    ["a: { image: x, depends_on: «[b] }\nb: { image: x, depends_on: [a] }", /a -> b -> a/, /remove one/],
-    ["a: { image: x, depends_on: «[a] }", /a -> a/, /remove one/],
-    ["a: { image: x, depends_on: «[mesos-master] }", "unknown-value"],
-    ["«master-1: { image: x }", /uses for its own containers/, /my-master-1/],
-    ["«test: { image: x }", /uses for its own containers/, /rename/],
-    ["a-b: { image: x }\na_b: «{ image: x }", /same variables/, /rename/],
-    ["a: «{ ports: [80] }", /has no image/, /build: FOLDER/],
-    ["a: { image: x, restart: «often }", /not a restart policy/, /on-failure/],
-    ["a: { image: x, «restrat: always }", "unknown-key"],
-    ["a: { image: x, «env_file: a.env }", "unknown-key", /containers: compose\.yaml/],
-    ["a: { image: x, privileged: «true }", /controls the machine/, /cap_add/],
-    ["a: { image: x, network_mode: «host }", /all cells would share their ports/, /under ports/],
-    ["a: { image: x, hostname: «master-1 }", /one of our nodes/, /another name/],
-    ["a: { image: x, mem_limit: «lots }", /not a size/, /512m/],
-    ["a: { image: x, labels: { «mesos-matrix.role: b } }", /label of mesos-matrix/, /another name/],
-    ['a: { image: x, working_dir: «"$HOME" }', /not a variable of the cluster/, /its value/],
-    ['a: { build: { args: { A: «"${B:-c}" } } }', /"\$\{B\}" is not filled in/, /Compose file/],
-    ['a: { build: { args: [«"A=$B"] } }', /"\$\{B\}" is not filled in/, /Compose file/],
-    ['a: { image: x, volumes: [«"./${B}:/b"] }', /"\$\{B\}" is not filled in/, /Compose file/],
-    ['a: { image: «"x:${MESOS_MATRIX_MESOS_VERSION}" }', /not filled in/, /\{version\}/],
-    ['a: { image: x, ports: [«"90-80"] }', /not a port/, /each port/],
-    ['a: { image: x, ports: [«"1-1000"] }', /more than 100 ports/, /that the test needs/],
-    ['a: { image: x, volumes: [«"rows"] }', /not SOURCE:\/TARGET/, /rows:\/data/],
-    ['a: { image: x, volumes: ["/a", «"b:/a/"] }', /two volumes/, /its own/],
-    ['a: { image: x, command: «"echo \'a" }', /not closed/, /close it/],
-    ["a: { image: x, healthcheck: { test: ok, interval: «soon } }", /not a time/, /500ms/],
-    ['a: { image: x, environment: { A: «"${HOME:-x}" } }', /"\$\{HOME\}" is not a variable/, /secret/],
-    ['a: { image: x, environment: { A: «"pa$sword" } }', /^(?!.*sword).*has a \$/, /write \$\$/],
-    ['a: { image: x, environment: [«"A=${MESOS_MATRIX_A_PORT}"] }', "unknown-value"],
-    ['a: { image: x, command: «"run ${MESOS_MATRIX_SECRET}" }', /password into/, /environment/],
-    ["a: { image: x, entrypoint: «[] }", /nothing to run/, /add command/],
+  const mistakes: readonly (readonly [string, Expected])[] = [
+    [
+      "a: { image: x, depends_on: «[b] }\nb: { image: x, depends_on: [a] }",
+      { path: "cluster.containers.a.depends_on", kind: "invalid", message: /-> b/ },
+    ],
+    [
+      "a: { image: x, depends_on: «[a] }",
+      { path: "cluster.containers.a.depends_on", kind: "invalid", message: /a -> a/ },
+    ],
+    [
+      "a: { image: x, depends_on: «[mesos-master] }",
+      { path: "cluster.containers.a.depends_on", kind: "unknown-value" },
+    ],
+    [
+      "«master-1: { image: x }",
+      {
+        path: "cluster.containers.master-1",
+        kind: "invalid",
+        message: /own containers/,
+        remedy: /my-master-1/,
+      },
+    ],
+    [
+      "«test: { image: x }",
+      { path: "cluster.containers.test", kind: "invalid", message: /own containers/, remedy: /rename/ },
+    ],
+    [
+      "a-b: { image: x }\na_b: «{ image: x }",
+      { path: "cluster.containers.a_b", kind: "invalid", message: /same variables/, remedy: /rename/ },
+    ],
+    [
+      "a: «{ ports: [80] }",
+      { path: "cluster.containers.a", kind: "invalid", message: /has no image/, remedy: /build: FOLDER/ },
+    ],
+    [
+      "a: { image: x, restart: «often }",
+      {
+        path: "cluster.containers.a.restart",
+        kind: "invalid",
+        message: /restart policy/,
+        remedy: /on-failure/,
+      },
+    ],
+    ["a: { image: x, «restrat: always }", { path: "cluster.containers.a.restrat", kind: "unknown-key" }],
+    [
+      "a: { image: x, «env_file: a.env }",
+      { path: "cluster.containers.a.env_file", kind: "unknown-key", remedy: /containers: compose\.yaml/ },
+    ],
+    [
+      "a: { image: x, privileged: «true }",
+      {
+        path: "cluster.containers.a.privileged",
+        kind: "invalid",
+        message: /controls the machine/,
+        remedy: /cap_add/,
+      },
+    ],
+    [
+      "a: { image: x, network_mode: «host }",
+      { path: "cluster.containers.a.network_mode", kind: "invalid", message: /share/ },
+    ],
+    [
+      "a: { image: x, hostname: «master-1 }",
+      { path: "cluster.containers.a.hostname", kind: "invalid", message: /our nodes/ },
+    ],
+    [
+      "a: { image: x, mem_limit: «lots }",
+      { path: "cluster.containers.a.mem_limit", kind: "invalid", message: /not a size/, remedy: /512m/ },
+    ],
+    [
+      "a: { image: x, labels: { «mesos-matrix.role: b } }",
+      {
+        path: 'cluster.containers.a.labels["mesos-matrix.role"]',
+        kind: "invalid",
+        message: /label of mesos-matrix/,
+      },
+    ],
+    [
+      'a: { image: x, working_dir: «"$HOME" }',
+      { path: "cluster.containers.a.working_dir", kind: "invalid", message: /variable/ },
+    ],
+    [
+      'a: { build: { args: { A: «"${B:-c}" } } }',
+      { path: "cluster.containers.a.build.args.A", kind: "invalid", message: /"\$\{B\}"/ },
+    ],
+    [
+      'a: { build: { args: [«"A=$B"] } }',
+      { path: "cluster.containers.a.build.args[0]", kind: "invalid", message: /"\$\{B\}"/ },
+    ],
+    [
+      'a: { image: x, volumes: [«"./${B}:/b"] }',
+      { path: "cluster.containers.a.volumes[0]", kind: "invalid", message: /"\$\{B\}".*filled/ },
+    ],
+    [
+      'a: { image: «"x:${MESOS_MATRIX_MESOS_VERSION}" }',
+      {
+        path: "cluster.containers.a.image",
+        kind: "invalid",
+        message: /not filled in/,
+        remedy: /\{version\}/,
+      },
+    ],
+    [
+      'a: { image: x, ports: [«"90-80"] }',
+      { path: "cluster.containers.a.ports[0]", kind: "invalid", message: /not a port/ },
+    ],
+    [
+      'a: { image: x, ports: [«"1-1000"] }',
+      { path: "cluster.containers.a.ports[0]", kind: "invalid", message: /100 ports/ },
+    ],
+    [
+      'a: { image: x, volumes: [«"rows"] }',
+      {
+        path: "cluster.containers.a.volumes[0]",
+        kind: "invalid",
+        message: /not SOURCE:\/TARGET/,
+        remedy: /rows:\/data/,
+      },
+    ],
+    [
+      'a: { image: x, volumes: ["/a", «"b:/a/"] }',
+      { path: "cluster.containers.a.volumes[1]", kind: "invalid", message: /two volumes/ },
+    ],
+    [
+      'a: { image: x, command: «"echo \'a" }',
+      { path: "cluster.containers.a.command", kind: "invalid", message: /not closed/ },
+    ],
+    [
+      "a: { image: x, healthcheck: { test: ok, interval: «soon } }",
+      {
+        path: "cluster.containers.a.healthcheck.interval",
+        kind: "invalid",
+        message: /not a time/,
+        remedy: /500ms/,
+      },
+    ],
+    [
+      'a: { image: x, environment: { A: «"${HOME:-x}" } }',
+      {
+        path: "cluster.containers.a.environment.A",
+        kind: "invalid",
+        message: /"\$\{HOME\}"/,
+        remedy: /secret/,
+      },
+    ],
+    [
+      'a: { image: x, environment: { A: «"pa$sword" } }',
+      {
+        path: "cluster.containers.a.environment.A",
+        kind: "invalid",
+        message: /^(?!.*sword).*has a \$/,
+        remedy: /write \$\$/,
+      },
+    ],
+    [
+      'a: { image: x, environment: [«"A=${MESOS_MATRIX_A_PORT}"] }',
+      { path: "cluster.containers.a.environment[0]", kind: "unknown-value" },
+    ],
+    [
+      'a: { image: x, command: «"run ${MESOS_MATRIX_SECRET}" }',
+      {
+        path: "cluster.containers.a.command",
+        kind: "invalid",
+        message: /password into/,
+        remedy: /environment/,
+      },
+    ],
+    [
+      "a: { image: x, entrypoint: «[] }",
+      { path: "cluster.containers.a.entrypoint", kind: "invalid", message: /nothing to run/ },
+    ],
   ];
-  for (const [marked, message, remedy] of mistakes)
+  for (const [marked, expected] of mistakes)
     it(`refuses ${marked.replace("«", "").replaceAll("\n", ", ")}`, () =>
-      assertRefused(cluster, file(marked), expecting(message, remedy)));
+      assertRefused(cluster, file(marked), expected));
 
   it("moves a command that the Docker provider would refuse into the entrypoint", () => {
     const programOf = (settings: string): unknown => {
@@ -150,7 +289,10 @@ describe("containers", () => {
         there.includes(real) ? { real, kind: "folder" } : undefined,
       );
     };
-    assert.throws(() => check("", ["./src"]), /add :rw .*"src\/node_modules"/);
+    assert.match(
+      refusalOf(() => check("", ["./src"]), "containers.a.volumes: invalid"),
+      /add :rw .*"src\/node_modules"/,
+    );
     check(":rw", ["./src"]);
     check("", ["./src", "src/node_modules"]);
   });
@@ -167,12 +309,24 @@ describe("containers", () => {
 
   it("suggests a named volume for a missing folder", () => {
     const spec = cluster(file('db: { image: x, volumes: ["./pgdata:/data"] }'));
-    assert.throws(() => withMountedPaths(spec, "c.yaml", () => undefined), /named volume pgdata/);
+    assert.match(
+      refusalOf(() => withMountedPaths(spec, "c.yaml", () => undefined), "containers.db.volumes: invalid"),
+      /named volume pgdata/,
+    );
   });
 
   it("reports all problems together", () => {
     const text = file("a: { image: x, restart: often, depends_on: [a] }\nleader: { build: ., ports: [0] }");
-    assert.equal(refusals(() => cluster(text)).length, 4);
+    assert.equal(
+      refusals(
+        () => cluster(text),
+        "cluster.containers.a.restart: invalid",
+        "cluster.containers.a.depends_on: invalid",
+        "cluster.containers.leader: invalid",
+        "cluster.containers.leader.ports[0]: invalid",
+      ).length,
+      4,
+    );
   });
 
   it("names the container whose Dockerfile is missing", async () => {

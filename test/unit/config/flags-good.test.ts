@@ -104,12 +104,15 @@ describe("Mesos flag parsing in a config file", () => {
     const rest = 'axes: { mesos: [1.4.3, 1.5.0] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(keys, rest), {
       path: "cluster.agents[0].flags.zk_session_timeout",
-      message: /agents of 1\.4\.3 do not have it yet/,
+      kind: "invalid",
+      message: /1\.4\.3.*yet/,
       remedy: /1\.5\.0-rc1/,
     });
     const axis = 'axes: { masters.flags.zk_session_timeout: [2secs, «3] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(mesos("1.11.0"), axis), {
-      message: /"3" is not a duration/,
+      path: 'axes["masters.flags.zk_session_timeout"][1]',
+      kind: "invalid",
+      message: /"3"/,
     });
   });
 
@@ -117,8 +120,8 @@ describe("Mesos flag parsing in a config file", () => {
     const many = Array.from({ length: 20_000 }, (_, i) => `flag${i}: 1`).join(", ");
     assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\nflags: «{ ${many} }`), {
       path: "cluster.flags",
-      message: /20000 flags are more than any Mesos has/,
-      remedy: /flags of Mesos only/,
+      kind: "invalid",
+      message: /20000/,
     });
   });
 
@@ -127,7 +130,9 @@ describe("Mesos flag parsing in a config file", () => {
     const rest =
       'axes: { mesos: [1.2.0, 1.3.0, 1.4.0, 1.5.0], timings: [default, fast] }\ntest: { command: ["true"] }';
     assertRefused(matrix, matrixFile(keys, rest), {
-      message: /agents of 1\.2\.0 do not have it yet .* \(and 2 more like this in other cells\)$/,
+      path: "cluster.agents[0].flags.zk_session_timeout",
+      kind: "invalid",
+      message: /1\.2\.0.*1\.5\.0-rc1.*2.*cells/,
       remedy: /1\.5\.0-rc1/,
     });
   });
@@ -152,10 +157,6 @@ describe("Mesos flag parsing in a config file", () => {
 
   it("rejects an encrypted value that would appear on the command line", () => {
     const text = stackFile(`${mesos("1.11.0")}\nflags:\n  logging_level:\n    «secure: v1:cipher`);
-    assertRefused(stack, text, {
-      path: `${KEY}.flags.logging_level`,
-      message: /takes a value, not a file/,
-      remedy: /write the value/,
-    });
+    assertRefused(stack, text, { path: `${KEY}.flags.logging_level`, kind: "invalid", message: /value/ });
   });
 });

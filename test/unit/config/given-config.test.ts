@@ -49,13 +49,17 @@ describe("the config that Pulumi passes to the program", () => {
   });
 
   it("has errors without line numbers if its file is unknown", () => {
-    const [problem] = refusals(() => parseGivenConfig(given({ mesos, masters: { count: 0 } }), "dev"));
+    const [problem] = refusals(
+      () => parseGivenConfig(given({ mesos, masters: { count: 0 } }), "dev"),
+      "mesos-matrix:cluster.masters.count: invalid",
+    );
     assert.deepEqual([problem?.path, problem?.place.line], [`${KEY}.masters.count`, 0]);
   });
 
   it("is refused, and not quoted, if it has secrets and its file is unknown", () => {
-    const problems = refusals(() =>
-      parseGivenConfig(given({ mesos, masters: { count: "hunter2" } }, true), "dev"),
+    const problems = refusals(
+      () => parseGivenConfig(given({ mesos, masters: { count: "hunter2" } }, true), "dev"),
+      "mesos-matrix:cluster: invalid",
     );
     assert.match(problems[0]?.cure ?? "", /set MESOS_MATRIX_CONFIG_FILE/);
     assert.doesNotMatch(JSON.stringify(problems), /hunter2/);

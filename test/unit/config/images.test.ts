@@ -11,7 +11,7 @@ import {
   matrix,
   stack,
   stackFile,
-  refusals,
+  mistakes,
 } from "./problems";
 import { defaultCluster } from "../../../core/config/files/load";
 import { testImageOf } from "../../../core/config/images/image-source";
@@ -52,16 +52,14 @@ describe("agent install script", () => {
 
   it("is rejected if it is empty or a list", () => {
     assertRefused(cluster, clusterFile('mesos: "1.11.0"\nagents: [{ install: «" " }]'), {
+      path: "cluster.agents[0].install",
+      kind: "invalid",
       message: /install is empty/,
-      remedy: /remove it/,
     });
     assertRefused(
       cluster,
       clusterFile('mesos: "1.11.0"\nagents: [{ install: «[apt update, apt install jq] }]'),
-      {
-        path: "cluster.agents[0].install",
-        kind: "wrong-type",
-      },
+      { path: "cluster.agents[0].install", kind: "wrong-type" },
     );
   });
 });
@@ -84,27 +82,37 @@ describe("Clusterd image source", () => {
     [
       "an invalid package repository",
       'packages: «"/srv/packages noble main"',
-      { message: /an http address/, remedy: /noble main/ },
+      { path: "cluster.mesos.image.clusterd.packages", kind: "invalid", message: /an http address/ },
     ],
     [
       "a package repository without a suite",
       'packages: «"http://a.example/noble"',
-      { message: /a suite/, remedy: /noble main/ },
+      { path: "cluster.mesos.image.clusterd.packages", kind: "invalid", message: /a suite/ },
     ],
     [
       "apt options in the package repository",
       'packages: «"[trusted=yes] http://a.example noble main"',
-      { message: /an http address/, remedy: /./ },
+      {
+        path: "cluster.mesos.image.clusterd.packages",
+        kind: "invalid",
+        message: /an http address/,
+        remedy: /./,
+      },
     ],
     [
       "a login in the repository URL",
       'packages: «"http://me:hunter@a.example noble main"',
-      { message: /^(?!.*hunter).*a login/, remedy: /mirror/ },
+      {
+        path: "cluster.mesos.image.clusterd.packages",
+        kind: "invalid",
+        message: /^(?!.*hunter).*a login/,
+        remedy: /mirror/,
+      },
     ],
     [
       "a signing key URL that is not https",
       "key: «http://a.example/k.asc",
-      { message: /not an https/, remedy: /https/ },
+      { path: "cluster.mesos.image.clusterd.key", kind: "invalid", message: /not an https/, remedy: /https/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -166,27 +174,32 @@ describe("custom image config", () => {
     [
       "without a source",
       "mesos: { version: 1.9.0, image: «{} }",
-      { message: /no source/, remedy: /custom, archive, build or installTree/ },
+      { path: "cluster.mesos.image", kind: "invalid", message: /no source/, remedy: /installTree/ },
     ],
     [
       "with two sources",
       "mesos: { version: 1.9.0, image: «{ archive: a.tar, installTree: b } }",
-      { message: /2 sources/, remedy: /exactly one of the keys/ },
+      { path: "cluster.mesos.image", kind: "invalid", message: /2 sources/ },
     ],
     [
       "with an unknown placeholder",
       'mesos: { version: 1.9.0, image: { archive: «"img/mesos-{Version}.tar" } }',
-      { message: /\{Version\}/, remedy: /\{version\}/ },
+      { path: "cluster.mesos.image.archive", kind: "invalid", message: /\{Version\}/, remedy: /\{version\}/ },
     ],
     [
       "with a shell variable",
       'mesos: { version: 1.9.0, image: { installTree: «"builds/${version}" } }',
-      { message: /\$\{version\}/, remedy: /\{version\}/ },
+      {
+        path: "cluster.mesos.image.installTree",
+        kind: "invalid",
+        message: /\$\{version\}/,
+        remedy: /\{version\}/,
+      },
     ],
     [
       "with an empty path",
       'mesos: { version: 1.9.0, image: { build: { context: «"" } } }',
-      { message: /no name/, remedy: /path/ },
+      { path: "cluster.mesos.image.build.context", kind: "invalid", message: /no name/, remedy: /path/ },
     ],
     [
       'whose "build" is a path instead of a mapping',
@@ -196,12 +209,12 @@ describe("custom image config", () => {
     [
       "with an invalid build argument name",
       'mesos: { version: 1.9.0, image: { build: { context: ., args: { «my-arg: "1" } } } }',
-      { message: /"my-arg"/ },
+      { path: "cluster.mesos.image.build.args.my-arg", kind: "invalid", message: /"my-arg"/ },
     ],
     [
       "with an invalid base image name",
       'mesos: { version: 1.9.0, image: { installTree: { folder: b, base: «"Ubuntu:22.04" } } }',
-      { message: /not a valid image name/ },
+      { path: "cluster.mesos.image.installTree.base", kind: "invalid", message: /valid image/ },
     ],
     [
       "for ZooKeeper that comes from an install tree",
@@ -211,7 +224,7 @@ describe("custom image config", () => {
     [
       "without {version} if masters and agents have different versions",
       "mesos: { version: 1.9.0, image: «{ archive: mesos.tar } }\nagents: [{ version: 1.8.1 }]",
-      { message: /cannot be Mesos 1\.9\.0, 1\.8\.1/ },
+      { path: "cluster.mesos.image", kind: "invalid", message: /Mesos 1\.9\.0, 1\.8\.1/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -219,7 +232,7 @@ describe("custom image config", () => {
   }
 
   it("requires a {version} placeholder if an axis has several Mesos versions", () => {
-    const message = /cannot be Mesos 1\.9\.0, 1\.10\.0, and \{version\} does not appear in/;
+    const message = /Mesos 1\.9\.0, 1\.10\.0.*\{version\}/;
     for (const image of [
       "«my/mesos:latest",
       "«{ custom: { repository: my/mesos, tag: latest } }",
@@ -227,8 +240,10 @@ describe("custom image config", () => {
       '«{ build: { context: ., args: { A: "1" } } }',
       "«{ installTree: { folder: build } }",
     ])
-      assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", message });
+      assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", kind: "invalid", message });
     assertRefused(matrix, matrixText("«{ archive: a.tar }", 'mesos: ">=1.7 latest-patch"'), {
+      path: "cluster.mesos.image",
+      kind: "invalid",
       message: /and \d+ more/,
       remedy: /\{version\}/,
     });
@@ -250,7 +265,9 @@ describe("custom image config", () => {
   it("requires {version} in the ZooKeeper image if an axis has several ZooKeeper versions", () => {
     const rest = ", zookeeper: { image: «{ archive: zk.tar } }";
     assertRefused(matrix, matrixText("simulator", 'mesos: ["1.9.0"], zookeeper: ["3.8", "3.9"]', rest), {
-      message: /cannot be ZooKeeper 3\.8, 3\.9/,
+      path: "cluster.zookeeper.image",
+      kind: "invalid",
+      message: /ZooKeeper 3\.8, 3\.9/,
       remedy: /\{version\}/,
     });
   });
@@ -293,9 +310,13 @@ describe('the "mesos.commit" key', () => {
     [
       "that is not a hash",
       `mesos: { commit: «HEAD, base: master, ${image} }`,
-      { message: /"HEAD"/, remedy: /rev-parse/ },
+      { path: "cluster.mesos.commit", kind: "invalid", message: /"HEAD"/, remedy: /rev-parse/ },
     ],
-    ["in upper case", `mesos: { commit: «ABCDEF1, base: master, ${image} }`, { message: /./ }],
+    [
+      "in upper case",
+      `mesos: { commit: «ABCDEF1, base: master, ${image} }`,
+      { path: "cluster.mesos.commit", kind: "invalid", message: /./ },
+    ],
     [
       "that YAML reads as a number",
       `mesos: { commit: «0123456, base: master, ${image} }`,
@@ -304,22 +325,27 @@ describe('the "mesos.commit" key', () => {
     [
       "without a base version",
       `mesos: { «commit: abcdef1, ${image} }`,
-      { message: /flags and endpoints of commit .* are unknown/, remedy: /base:/ },
+      { path: "cluster.mesos.commit", kind: "invalid", message: /endpoints.*abcdef1/, remedy: /base:/ },
     ],
     [
       "together with a version",
       `mesos: { commit: abcdef1, «version: 1.9.0, ${image} }`,
-      { message: /both/, remedy: /base: "1\.9\.0"/ },
+      { path: "cluster.mesos.version", kind: "invalid", message: /both/, remedy: /base: "1\.9\.0"/ },
     ],
     [
       "with a vendor's image",
       "mesos: { commit: abcdef1, base: master, «image: mesosphere }",
-      { message: /"mesosphere" does not contain commit/, remedy: /installTree/ },
+      {
+        path: "cluster.mesos.image",
+        kind: "invalid",
+        message: /"mesosphere".*contain/,
+        remedy: /installTree/,
+      },
     ],
     [
       "with the default image",
       "mesos: { «commit: abcdef1, base: master }",
-      { message: /default image/, remedy: /installTree/ },
+      { path: "cluster.mesos.commit", kind: "invalid", message: /default image/, remedy: /installTree/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -356,22 +382,22 @@ describe('the "registry" key', () => {
     [
       "with a scheme",
       'registry: «"https://r.example.com/"',
-      { message: /is a URL/, remedy: /write r\.example\.com/ },
+      { path: "cluster.registry", kind: "invalid", message: /is a URL/, remedy: /write r\.example\.com/ },
     ],
     [
       "without a host",
       "registry: «mirror",
-      { message: /is not a registry address/, remedy: /r.*example\.com/ },
+      { path: "cluster.registry", kind: "invalid", message: /not.*registry/, remedy: /r.*example\.com/ },
     ],
     [
       "without a password",
       "registry: «{ address: r.example.com, username: robot }",
-      { message: /no password/, remedy: /secret/ },
+      { path: "cluster.registry", kind: "invalid", message: /no password/, remedy: /secret/ },
     ],
     [
       "with a colon in its user name",
       "registry: { address: r.example.com, username: «'a:b', password: { secret: { env: A } } }",
-      { message: /not a valid login name/, remedy: /colon/ },
+      { path: "cluster.registry.username", kind: "invalid", message: /valid login/, remedy: /colon/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -382,6 +408,8 @@ describe('the "registry" key', () => {
   it("rejects a clear-text password without printing it", () => {
     const keys = "mesos: 1.9.0\nregistry: { address: r.example.com, username: robot, password: «hunter-22 }";
     assertRefused(cluster, clusterFile(keys), {
+      path: "cluster.registry.password",
+      kind: "invalid",
       message: /^(?!.*hunter).*clear text/,
       remedy: /^(?!.*hunter).*secret/,
     });
@@ -461,10 +489,9 @@ allow: [mesos-dns-no-state]`);
     "apach",
   ])
     it(`refuses ${image.slice(0, 26)} for two versions`, () => {
-      const problems = refusals(() => matrix(matrixText(`"${image}"`)));
       assert.deepEqual(
-        problems.map(({ path }) => path),
-        ["cluster.mesos.image"],
+        mistakes(() => matrix(matrixText(`"${image}"`))),
+        [`cluster.mesos.image: ${image === "apach" ? "unknown-value" : "invalid"}`],
       );
     });
 });

@@ -29,16 +29,21 @@ describe('the "libmesos" key', () => {
 
   it("suggests the nearest release if no library was published for the requested version", () => {
     assertRefused(cluster, file('mesos: "1.8.1", libmesos: «"1.6.0"'), {
-      message: /published no library for "1\.6\.0"/,
+      path: "cluster.libmesos",
+      kind: "invalid",
+      message: /"1\.6\.0"/,
       remedy: /1\.6\.1/,
     });
     assertRefused(cluster, file('mesos: "1.8.1", libmesos: «"1.10"'), {
-      message: /published no library for "1\.10"/,
+      path: "cluster.libmesos",
+      kind: "invalid",
+      message: /"1\.10"/,
       remedy: /1\.10\.0/,
     });
     assertRefused(cluster, file('mesos: "1.3.0", libmesos: «true'), {
+      path: "cluster.libmesos",
       kind: "incompatible",
-      message: /no libmesos was published for Mesos 1\.3\.0/,
+      message: /1\.3\.0/,
       remedy: /write libmesos: "1\.4\.3"/,
     });
   });

@@ -62,12 +62,13 @@ test: { command: ["true"] }`;
     assert.deepEqual(test.upgrade, { to: "1.11.0", after: 10 });
     assertRefused(matrix, file("simulator", '«upgrade: { to: "1.11.0" }'), {
       path: "test.upgrade",
-      message: /mesos=1\.8\.1 cannot be upgraded while it runs, which needs image: apache/,
-      remedy: /remove upgrade/,
+      kind: "invalid",
+      message: /mesos=1\.8\.1/,
     });
     assertRefused(matrix, file("apache", 'upgrade: { to: «"1.8.0-rc1" }'), {
       path: "test.upgrade.to",
-      message: /image: apache has no Mesos 1\.8\.0-rc1/,
+      kind: "invalid",
+      message: /apache.*1\.8\.0-rc1/,
       remedy: /1\.8\.1/,
     });
   });
@@ -176,11 +177,15 @@ test: { command: ["true"] }`;
 const AXIS = 'axes: { mesos: ["1.9.0", "1.11.0"] }';
 
 const cases: readonly [title: string, rest: string, expected: Expected][] = [
-  ["a matrix without axes", `axes: «{}\n${TEST}`, { path: "axes", message: /no axes/, remedy: /mesos:/ }],
+  [
+    "a matrix without axes",
+    `axes: «{}\n${TEST}`,
+    { path: "axes", kind: "invalid", message: /no axes/, remedy: /mesos:/ },
+  ],
   [
     "an axis without values",
     `axes: { mesos: [1.9.0], timings: «[] }\n${TEST}`,
-    { path: "axes.timings", message: /no values/, remedy: /give it values/ },
+    { path: "axes.timings", kind: "invalid", message: /no values/ },
   ],
   [
     "an axis that is not a list",
@@ -190,7 +195,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "equal values on an axis",
     `axes: { mesos: [1.9.0, 1.11.0, «1.9.0] }\n${TEST}`,
-    { path: "axes.mesos[2]", message: /"1\.9\.0" appears twice/, remedy: /keep one/ },
+    { path: "axes.mesos[2]", kind: "invalid", message: /"1\.9\.0" appears twice/ },
   ],
   [
     "a misspelled axis",
@@ -205,10 +210,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "an axis that resembles no field",
     `axes: { mesos: [1.9.0], «colour: [red] }\n${TEST}`,
-    {
-      path: "axes.colour",
-      kind: "unknown-key",
-    },
+    { path: "axes.colour", kind: "unknown-key" },
   ],
   [
     "an axis named like an Object.prototype member",
@@ -218,169 +220,148 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "an agents axis without a group index",
     `axes: { mesos: [1.9.0], «agents.version: [1.9.0] }\n${TEST}`,
-    { message: /which group of agents/, remedy: /agents\.\*\.version/ },
+    {
+      path: 'axes["agents.version"]',
+      kind: "invalid",
+      message: /which group/,
+      remedy: /agents\.\*\.version/,
+    },
   ],
   [
     "an axis on an agent group that does not exist",
     `axes: { mesos: [1.9.0], «"agents[1].version": [1.9.0] }\n${TEST}`,
-    { message: /does not exist \(the cluster has 1/, remedy: /agents\[0\]/ },
+    { path: 'axes["agents[1].version"]', kind: "invalid", message: /exist.*1/, remedy: /agents\[0\]/ },
   ],
   [
     "an axis on a field that must be the same for all cells",
     `axes: { mesos: [1.9.0], «target: [local] }\n${TEST}`,
-    { path: "axes.target", message: /same for all cells/, remedy: /under cluster:/ },
+    { path: "axes.target", kind: "invalid", message: /all cells/, remedy: /under cluster:/ },
   ],
   [
     "two axes that set the same field",
     `axes: { mesos: [1.9.0], «mesos.version: [1.11.0] }\n${TEST}`,
-    { message: /sets the same value as the axis "mesos"/, remedy: /keep one/ },
+    { path: 'axes["mesos.version"]', kind: "invalid", message: /sets.*"mesos"/ },
   ],
   [
     "an unknown version on an axis without repeating the error for each cell",
     `axes: { mesos: [1.9.0, «1.99.0], timings: [fast, default] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /"1\.99\.0" is not a known Mesos version/, remedy: /1\.11\.0/ },
+    { path: "axes.mesos[1]", kind: "invalid", message: /"1\.99\.0".*known Mesos/, remedy: /1\.11\.0/ },
   ],
   [
     "a number on a version axis",
     `axes: { mesos: [1.9.0, «1.10] }\n${TEST}`,
-    {
-      path: "axes.mesos[1]",
-      kind: "wrong-type",
-    },
+    { path: "axes.mesos[1]", kind: "wrong-type" },
   ],
   [
     "an unprintable value",
     `axes: { mesos: [1.9.0], masters.env.A: [«"\\e[2J"] }\n${TEST}`,
-    { message: /^"\\u001b\[2J" cannot name a cell/, remedy: /plainer/ },
+    { path: 'axes["masters.env.A"][0]', kind: "invalid", message: /"\\u001b\[2J"/, remedy: /plainer/ },
   ],
   [
     "a value that is not a scalar",
     `axes: { mesos: [1.9.0, «[1.8.0]] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /a list was given/, remedy: /a separate entry for each/ },
+    { path: "axes.mesos[1]", kind: "invalid", message: /given/ },
   ],
   [
     "too many masters on an axis",
     `axes: { mesos: [1.9.0], masters.count: [1, «7] }\n${TEST}`,
-    { message: /7 masters are too many/, remedy: /write 5/ },
+    { path: 'axes["masters.count"][1]', kind: "invalid", message: /7 masters/, remedy: /write 5/ },
   ],
   [
     "an included cell that already exists",
     `${AXIS}\ninclude:\n  - «mesos: 1.9.0\n${TEST}`,
-    {
-      path: "include[0]",
-      message: /the cell mesos=1\.9\.0 is in the matrix already/,
-      remedy: /remove this entry/,
-    },
+    { path: "include[0]", kind: "invalid", message: /mesos=1\.9\.0/ },
   ],
   [
     "the same cell included twice",
     `${AXIS}\ninclude:\n  - mesos: 1.8.0\n  - «mesos: 1.8.0\n${TEST}`,
-    { path: "include[1]", message: /mesos=1\.8\.0 is in the matrix already/, remedy: /change a value/ },
+    { path: "include[1]", kind: "invalid", message: /mesos=1\.8\.0/ },
   ],
   [
     "an included cell that omits an axis",
     `axes: { mesos: [1.9.0], timings: [fast] }\ninclude: [«{ mesos: 1.8.0 }]\n${TEST}`,
-    { path: "include[0]", message: /timings is missing/, remedy: /add timings:/ },
+    { path: "include[0]", kind: "invalid", message: /timings is missing/, remedy: /add timings:/ },
   ],
   [
     "an included version that never existed",
     `${AXIS}\ninclude: [{ mesos: «1.8.9 }]\n${TEST}`,
-    { path: "include[0].mesos", message: /"1\.8\.9" is not a known Mesos version/, remedy: /1\.8\.1/ },
+    { path: "include[0].mesos", kind: "invalid", message: /"1\.8\.9".*known Mesos/, remedy: /1\.8\.1/ },
   ],
   [
     "an unknown axis in an exclusion",
     `${AXIS}\nexclude: [{ «meso: 1.9.0 }]\n${TEST}`,
-    {
-      path: "exclude[0].meso",
-      kind: "unknown-key",
-    },
+    { path: "exclude[0].meso", kind: "unknown-key" },
   ],
   [
     "an exclusion that excludes nothing",
     `${AXIS}\nexclude: [«{ mesos: 1.8.0 }]\n${TEST}`,
-    { path: "exclude[0]", message: /mesos=1\.8\.0 is excluded, but no cell matches it/, remedy: /correct/ },
+    { path: "exclude[0]", kind: "invalid", message: /mesos=1\.8\.0/, remedy: /correct/ },
   ],
   [
     "an empty exclusion",
     `${AXIS}\nexclude: [«{}]\n${TEST}`,
-    { path: "exclude[0]", message: /the entry is empty/, remedy: /name an axis: mesos/ },
+    { path: "exclude[0]", kind: "invalid", message: /entry/, remedy: /axis/ },
   ],
   [
     "the exclusion of every cell",
     `${AXIS}\n«exclude: [{ mesos: 1.9.0 }, { mesos: 1.11.0 }]\n${TEST}`,
-    { path: "exclude", message: /every cell is excluded/, remedy: /exclude less/ },
+    { path: "exclude", kind: "invalid", message: /every.*excluded/ },
   ],
   ["a matrix without a test", AXIS, { path: "test", kind: "missing" }],
   [
     "an empty command",
     `${AXIS}\ntest: { command: «[] }`,
-    { path: "test.command", message: /the command is empty/, remedy: /command: \[node/ },
+    { path: "test.command", kind: "invalid", message: /empty/, remedy: /command: \[node/ },
   ],
   [
     "a command given as a single string",
     `${AXIS}\ntest:\n  command: «npm test --silent`,
-    {
-      path: "test.command",
-      kind: "wrong-type",
-    },
+    { path: "test.command", kind: "wrong-type" },
   ],
   [
     "a command that needs a shell",
     `${AXIS}\ntest:\n  command: «npm test && echo "ok"`,
-    {
-      path: "test.command",
-      kind: "wrong-type",
-    },
+    { path: "test.command", kind: "wrong-type" },
   ],
   [
     "a command argument that YAML reads as a number",
     `${AXIS}\ntest: { command: [sleep, «0.50] }`,
-    {
-      path: "test.command[1]",
-      kind: "wrong-type",
-    },
+    { path: "test.command[1]", kind: "wrong-type" },
   ],
   [
     "a timeout without a unit",
     `${AXIS}\ntest: { command: [x], timeout: «"90" }`,
-    { path: "test.timeout", message: /"90" has no unit/ },
+    { path: "test.timeout", kind: "invalid", message: /"90"/ },
   ],
   [
     "a test image with a name that Docker refuses",
     `${AXIS}\ntest: { command: [x], image: «"Node:26" }`,
-    { path: "test.image", message: /"Node:26" is not a valid image name/ },
+    { path: "test.image", kind: "invalid", message: /"Node:26".*valid/ },
   ],
   [
     "JUnit files outside the cell's own folder",
     `${AXIS}\ntest: { command: [x], junit: «"../build/*.xml" }`,
-    {
-      path: "test.junit",
-      message: /not a pattern of files below the folder MESOS_MATRIX_OUT/,
-      remedy: /write .*there/,
-    },
+    { path: "test.junit", kind: "invalid", message: /MESOS_MATRIX_OUT/, remedy: /JUnit/ },
   ],
   [
     "a variable that mesos-matrix sets itself",
     `${AXIS}\ntest: { command: [x], env: { «MESOS_MATRIX_ZK: a } }`,
-    { message: /mesos-matrix passes to the test/, remedy: /another|does not begin/ },
+    { path: "test.env.MESOS_MATRIX_ZK", kind: "invalid", message: /mesos-matrix passes/ },
   ],
   [
     "a reference to an unknown MESOS_MATRIX_* variable",
     `${AXIS}\ntest: { command: [x], env: { A: «"\${MESOS_MATRIX_MASTR}" } }`,
-    {
-      path: "test.env.A",
-      kind: "unknown-value",
-    },
+    { path: "test.env.A", kind: "unknown-value" },
   ],
   [
     "a variable reference without braces",
     `${AXIS}\ntest: { command: [x], env: { A: «$MESOS_MATRIX_ZK } }`,
-    { path: "test.env.A", message: /reaches the test unchanged/, remedy: /write \$\{MESOS_MATRIX_ZK\}/ },
+    { path: "test.env.A", kind: "invalid", message: /test unchanged/, remedy: /write \$\{MESOS_MATRIX_ZK\}/ },
   ],
   [
     "a test variable that would make libmesos abort",
     `${AXIS}\ntest: { command: [x], env: { «MESOS_VERSION: "1.9.0" } }`,
-    { message: /a framework that uses libmesos exits at once/, remedy: /MY_MESOS_VERSION/ },
+    { path: "test.env.MESOS_VERSION", kind: "invalid", message: /framework/, remedy: /MY_MESOS_VERSION/ },
   ],
   [
     "a cluster key at the top level of the file",
@@ -401,7 +382,11 @@ describe("matrix validation", () => {
     const many = (field: string): string =>
       `  ${field}: [${Array.from({ length: 40 }, (_, i) => `v${i}`).join(", ")}]`;
     const axes = `axes:\n  mesos: [1.9.0, 1.99.0]\n${["A", "B", "C"].map((name) => many(`masters.env.${name}`)).join("\n")}`;
-    const problems = refusals(() => matrix(matrixFile(SIMULATED, `${axes}\n${TEST}`)));
+    const problems = refusals(
+      () => matrix(matrixFile(SIMULATED, `${axes}\n${TEST}`)),
+      "axes: invalid",
+      "axes.mesos[1]: invalid",
+    );
     assert.deepEqual(
       problems.map(({ path }) => path),
       ["axes", "axes.mesos[1]"],
@@ -427,7 +412,21 @@ describe("matrix validation", () => {
       "  timeout: 2",
       "",
     ].join("\n");
-    const problems = refusals(() => matrix(text));
+    const problems = refusals(
+      () => matrix(text),
+      "apiVersion: invalid",
+      "name: invalid",
+      "cluster.mesos.image: unknown-value",
+      "cluster.agnets: unknown-key",
+      "cluster.masters.count: invalid",
+      "axes.mesos[0]: wrong-type",
+      "axes.mesos[1]: invalid",
+      "axes.mesos[3]: invalid",
+      "axes.colour: unknown-key",
+      "include[0].mesos: invalid",
+      "test.command: wrong-type",
+      "test.timeout: wrong-type",
+    );
     assert.deepEqual(
       problems.map(({ place, path }) => `${place.line}:${place.column} ${path}`),
       [

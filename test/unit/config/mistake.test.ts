@@ -123,18 +123,21 @@ describe("a mistake in a file", () => {
   });
 
   it("has what was expected, and an example", () => {
-    const [problem] = refusals(() => cluster(clusterFile(`${MESOS}\nzookeeper: 3.10`)));
+    const [problem] = refusals(
+      () => cluster(clusterFile(`${MESOS}\nzookeeper: 3.10`)),
+      "cluster.zookeeper: wrong-type",
+    );
     assert.equal(problem?.example, '"3.10"');
     assert.match(problem.expected ?? "", /ZooKeeper/);
   });
 
-  for (const [keys, rest, place] of [
-    [`${MESOS}\nresources: "cpus:1"`, undefined, "in cluster.agents[0]"],
-    [`${MESOS}\ntest: { command: [a] }`, "axes: { timings: [fast] }", "at the top level"],
-    [MESOS, "axes: { timings: [fast] }\ntest: {}\ncommand: [a]", "in test"],
+  for (const [keys, rest, path, place] of [
+    [`${MESOS}\nresources: "cpus:1"`, undefined, "cluster.resources", "in cluster.agents[0]"],
+    [`${MESOS}\ntest: { command: [a] }`, "axes: { timings: [fast] }", "cluster.test", "at the top level"],
+    [MESOS, "axes: { timings: [fast] }\ntest: {}\ncommand: [a]", "command", "in test"],
   ] as const)
     it(`names the place of a key that belongs ${place}, and does not report it as missing there`, () => {
-      const problems = refusals(() => matrix(matrixFile(keys, rest)));
+      const problems = refusals(() => matrix(matrixFile(keys, rest)), `${path}: unknown-key`);
       assert.deepEqual(
         problems.map(({ kind, cure }) => [kind, cure]),
         [["unknown-key", `it belongs ${place}`]],
@@ -174,12 +177,22 @@ describe("a mistake in a file", () => {
 
   it("does not repeat the values of an unknown key or a wrong collection, which may be secret", () => {
     const keys = "agents: { env: [A=hunter2] }\nregistry: [{ password: hunter2 }]\npassword: hunter2";
-    assert.doesNotMatch(JSON.stringify(refusals(() => cluster(clusterFile(`${MESOS}\n${keys}`)))), /hunter2/);
+    assert.doesNotMatch(
+      JSON.stringify(
+        refusals(
+          () => cluster(clusterFile(`${MESOS}\n${keys}`)),
+          "cluster.agents: wrong-type",
+          "cluster.registry: wrong-type",
+          "cluster.password: unknown-key",
+        ),
+      ),
+      /hunter2/,
+    );
   });
 
   it("is found for each of 400 unknown keys", () => {
     const keys = Array.from({ length: 400 }, (_, i) => `qqq${i}: 1`).join("\n");
-    assert.equal(refusals(() => cluster(clusterFile(`${MESOS}\n${keys}`))).length, 400);
+    assert.equal(mistakes(() => cluster(clusterFile(`${MESOS}\n${keys}`))).length, 400);
   });
 });
 

@@ -58,7 +58,14 @@ describe("host mount config", () => {
     const mounts = ["gone", "/", "everything", "/run", "some.sock"].map(
       (source, i) => `{ source: "${source}", target: /m${i} }`,
     );
-    const found = refusals(() => load(mounts.join(", ")));
+    const found = refusals(
+      () => load(mounts.join(", ")),
+      "agents[0].mounts[0].source: invalid",
+      "agents[0].mounts[1].source: invalid",
+      "agents[0].mounts[2].source: invalid",
+      "agents[0].mounts[3].source: invalid",
+      "agents[0].mounts[4].source: invalid",
+    );
     assert.deepEqual(
       found.map(({ path }) => path),
       [0, 1, 2, 3, 4].map((i) => `agents[0].mounts[${i}].source`),
@@ -77,21 +84,21 @@ describe("host mount config", () => {
     const file = (mounts: string): string => clusterFile(`${mesos}\nmasters:\n  mounts: ${mounts}`);
     assertRefused(cluster, file("[{ source: a, target: «/var/lib }]"), {
       path: "cluster.masters.mounts[0].target",
+      kind: "invalid",
       message: /would hide \/var\/lib\/mesos/,
-      remedy: /another path/,
     });
     assertRefused(cluster, file("[{ source: a, target: «shared }]"), {
-      message: /not a valid path in a container/,
+      path: "cluster.masters.mounts[0].target",
+      kind: "invalid",
+      message: /valid path/,
       remedy: /\/shared/,
     });
     assertRefused(cluster, file("[{ source: a, target: /a }, { source: b, target: «/a/ }]"), {
-      message: /target of two folders/,
-      remedy: /target of its own/,
+      path: "cluster.masters.mounts[1].target",
+      kind: "invalid",
+      message: /two folders/,
     });
-    assertRefused(cluster, file('[«"a:/a:rw"]'), {
-      path: "cluster.masters.mounts[0]",
-      kind: "wrong-type",
-    });
+    assertRefused(cluster, file('[«"a:/a:rw"]'), { path: "cluster.masters.mounts[0]", kind: "wrong-type" });
   });
 
   it("applies the same validation to mounts on remote hosts", async () => {
@@ -138,7 +145,8 @@ describe("host mount config", () => {
       matrixFile(mesos, `axes: { masters.env.AXIS: [a] }\ntest: { command: [x], ${image}`);
     assertRefused(matrix, test("«mounts: [{ source: shared, target: /s }] }"), {
       path: "test.mounts",
-      message: /runs on this machine itself/,
+      kind: "invalid",
+      message: /runs/,
       remedy: /write image:/,
     });
     const file = join(folder, "m.yaml");

@@ -16,6 +16,7 @@ import { root } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 import { Repository } from "../preview/repository";
 import { cellSecrets } from "../../../core/system/secrets";
+import { refusalOf } from "./problems";
 
 const stackFile = "infra/Pulumi.dev.yaml";
 const encrypted = read("test/fixtures/encrypted-stack.yaml");
@@ -77,16 +78,28 @@ describe("a matrix that names its cluster's file", () => {
   });
 
   for (const [what, config, given, expected] of [
-    ["no passphrase", encrypted, undefined, /passphrase is missing[^]*PULUMI_CONFIG_PASSPHRASE/],
-    ["another passphrase", encrypted, "wrong", /passphrase is not the one that was found/],
+    ["no passphrase", encrypted, undefined, /missing[^]*PULUMI_CONFIG_PASSPHRASE/],
+    ["another passphrase", encrypted, "wrong", /passphrase.*found/],
     ["a damaged value", encrypted.replace("secure: v1:", "secure: v1:AAAA"), "test-passphrase", /damaged/],
     ["another provider", `secretsprovider: awskms://key\n${encrypted}`, "test-passphrase", /secret: \{ env/],
   ] as const)
     it(`is refused with ${what}, at the secret's line`, () => {
       using files = project(config);
       using _ = passphrase(given);
-      assert.throws(() => loadMatrixFile(files.at("m.yaml")), expected);
-      assert.throws(() => loadMatrixFile(files.at("m.yaml")), /Pulumi\.dev\.yaml:\d\d?:.*credentials/);
+      assert.match(
+        refusalOf(
+          () => loadMatrixFile(files.at("m.yaml")),
+          "mesos-matrix:cluster.masters.flags.credentials: invalid",
+        ),
+        expected,
+      );
+      assert.match(
+        refusalOf(
+          () => loadMatrixFile(files.at("m.yaml")),
+          "mesos-matrix:cluster.masters.flags.credentials: invalid",
+        ),
+        /Pulumi\.dev\.yaml:\d\d?:.*credentials/,
+      );
     });
 
   it("is checked without the passphrase", () => {
@@ -113,8 +126,12 @@ describe("a matrix that names its cluster's file", () => {
       stack("{ master: {} }"),
       matrixText(stackFile, { mesos: ["1.11.0"], timings: ["quick"] }),
     );
-    assert.throws(
-      () => loadMatrixFile(files.at("m.yaml")),
+    assert.match(
+      refusalOf(
+        () => loadMatrixFile(files.at("m.yaml")),
+        "axes.timings[0]: unknown-value",
+        "mesos-matrix:cluster.master: unknown-key",
+      ),
       /m\.yaml:1:.*quick[^]*Pulumi\.dev\.yaml:2:.*master/,
     );
   });
@@ -124,7 +141,10 @@ describe("a matrix that names its cluster's file", () => {
     files.write("c.yaml", "apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { masters: { count: 3 } }\n");
     assert.equal(loadMatrixFile(files.at("m.yaml")).cells[0]?.cluster.masters.count, 3);
     files.write("c.yaml", matrixText("c.yaml"));
-    assert.throws(() => loadMatrixFile(files.at("m.yaml")), /c\.yaml.*does not describe one cluster/);
+    assert.match(
+      refusalOf(() => loadMatrixFile(files.at("m.yaml")), ": invalid"),
+      /c\.yaml.*one cluster/,
+    );
   });
 
   it("looks for a path next to that file, and then next to the matrix", () => {

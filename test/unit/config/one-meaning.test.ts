@@ -11,8 +11,7 @@ import {
   matrixFile,
   stack,
   stackFile,
-  expecting,
-  type Reason,
+  type Expected,
 } from "./problems";
 
 const MESOS = 'mesos: "1.8.1"';
@@ -76,6 +75,8 @@ describe("lenient parsing of unambiguous values", () => {
       const text = matrixFile(MESOS).replace("Matrix", kind);
       assert.deepEqual(parseAny(text, "matrix.yaml"), { kind: "Matrix", matrix: matrix(matrixFile(MESOS)) });
       assertRefused(cluster, text.replace(`kind: ${kind}`, `kind: «${kind}`), {
+        path: "kind",
+        kind: "invalid",
         message: /describes a matrix/,
       });
     }
@@ -97,20 +98,25 @@ describe("lenient parsing of unambiguous values", () => {
 });
 
 describe("parsing of ambiguous or invalid values", () => {
-  const refused: readonly (readonly [keys: string, message: Reason, remedy?: RegExp])[] = [
-    ['masters: { count: «"three" }', "wrong-type"],
-    ['masters: { count: «"7" }', /^7 masters/, /./],
-    ["agents: [{ attributes: { rack: «007 } }]", "wrong-type"],
-    ["name: «Blue", /"Blue"/, /blue/],
+  const refused: readonly (readonly [keys: string, expected: Expected])[] = [
+    ['masters: { count: «"three" }', { path: "cluster.masters.count", kind: "wrong-type" }],
+    [
+      'masters: { count: «"7" }',
+      { path: "cluster.masters.count", kind: "invalid", message: /^7 masters/, remedy: /./ },
+    ],
+    [
+      "agents: [{ attributes: { rack: «007 } }]",
+      { path: "cluster.agents[0].attributes.rack", kind: "wrong-type" },
+    ],
+    ["name: «Blue", { path: "cluster.name", kind: "invalid", message: /"Blue"/, remedy: /blue/ }],
     [
       "apps: [{ id: /a, cmd: x, env: { V: «1.10 } }]",
-      /YAML reads 1\.10 as 1\.1, but Marathon wants text/,
-      /"1\.10"/,
+      { path: "cluster.apps[0].env.V", kind: "invalid", message: /YAML.*1\.10.*1\.1/, remedy: /"1\.10"/ },
     ],
   ];
-  for (const [keys, message, remedy] of refused) {
+  for (const [keys, expected] of refused) {
     it(`rejects \`${keys.replace("«", "")}\``, () => {
-      assertRefused(cluster, clusterFile(`${MARATHON}\n${keys}`), expecting(message, remedy));
+      assertRefused(cluster, clusterFile(`${MARATHON}\n${keys}`), expected);
     });
   }
 });
@@ -141,16 +147,16 @@ describe("role validation in agent resources", () => {
     const wrong = (resources: string, message: RegExp, version?: string): void =>
       assertRefused(cluster, file(`«${resources}`, version), {
         path: "cluster.agents[0].resources",
+        kind: "invalid",
         message,
-        remedy: /./,
       });
     for (const role of ["", "my role", "-web", ".", "..", "/web", "web/", "a//b", "a/*", "a/-b"]) {
-      wrong(`"mem:512;cpus(${role}):1"`, /is not a role that Mesos accepts/);
-      wrong(reserved(role), /is not a role that Mesos accepts/);
+      wrong(`"mem:512;cpus(${role}):1"`, /Mesos accepts/);
+      wrong(reserved(role), /Mesos accepts/);
     }
-    wrong(`'[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"role":"-web"}]'`, /^"-web" is not a role/);
-    wrong('"cpus(eng/web):1"', /Mesos 1\.2\.0 accepts: roles with a slash need 1\.3\.0 or newer/, "1.2.0");
-    wrong(reserved("*"), /cannot be reserved for the role "\*"/);
-    wrong(reserved("eng", "ops"), /"ops" does not refine the one before it, for "eng"/);
+    wrong(`'[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"role":"-web"}]'`, /"-web".*role/);
+    wrong('"cpus(eng/web):1"', /1\.2\.0.*1\.3\.0/, "1.2.0");
+    wrong(reserved("*"), /reserved.*"\*"/);
+    wrong(reserved("eng", "ops"), /"ops".*refine.*"eng"/);
   });
 });

@@ -23,8 +23,7 @@ export function stack(text: string, decrypted?: unknown): ClusterSpec {
   return parseStackConfig(text, "Pulumi.dev.yaml", { key: KEY, decrypted, name: "dev" });
 }
 
-/** Calls `read`, which must throw a ConfigError, and returns the problems listed in that error. */
-export function refusals(read: () => unknown): readonly Problem[] {
+function problemsOf(read: () => unknown): readonly Problem[] {
   try {
     read();
   } catch (error) {
@@ -34,52 +33,49 @@ export function refusals(read: () => unknown): readonly Problem[] {
   return assert.fail("expected a ConfigError");
 }
 
-/** Like `refusals`, but returns only each problem's path and kind, as in `cluster.agnets: unknown-key`. */
-export function mistakes(read: () => unknown): string[] {
-  return refusals(read).map(({ path, kind }) => `${path}: ${kind}`);
+/** A problem's path and kind, as in `cluster.agnets: unknown-key`. */
+export type Mistake = `${string}: ${Problem["kind"]}`;
+
+const mistakeOf = ({ path, kind }: Problem): Mistake => `${path}: ${kind}`;
+
+/** Calls `read`, which must throw a ConfigError, and returns the path and kind of each problem. */
+export function mistakes(read: () => unknown): Mistake[] {
+  return problemsOf(read).map(mistakeOf);
 }
 
-/** Returns the message of the ConfigError that `read` throws, or an empty string if it succeeds. */
-export function refusalOf(read: () => unknown): string {
-  try {
-    read();
-  } catch (error) {
-    assert.ok(error instanceof ConfigError, String(error));
-    return error.message;
-  }
-  return "";
+/** Asserts that `read` reports these mistakes, in order and each at least once, and no others. Returns the problems. */
+export function refusals(read: () => unknown, first: Mistake, ...others: Mistake[]): readonly Problem[] {
+  const problems = problemsOf(read);
+  assert.deepEqual([...new Set(problems.map(mistakeOf))], [first, ...others]);
+  return problems;
+}
+
+/** Like `refusals`, but returns the error's text. */
+export function refusalOf(...args: Parameters<typeof refusals>): string {
+  return new ConfigError(refusals(...args)).message;
 }
 
 /** A config error that a test expects. Its expected position is marked with `«` in the test's YAML text. */
 export interface Expected {
-  readonly path?: string;
-  /** If left out, the problem must come from a rule. */
-  readonly kind?: Problem["kind"];
-  /** Tells apart the rules of one kind. Only test/unit/config/mistake.test.ts checks the renderer's sentences. */
+  readonly path: string;
+  readonly kind: Problem["kind"];
+  /**
+   * The values, keys or few words that tell apart the rules of one path and kind. Only
+   * test/unit/config/mistake.test.ts checks sentences.
+   */
   readonly message?: RegExp;
+  /** The values or keys that the remedy offers. */
   readonly remedy?: RegExp;
-}
-
-/** The kind of a mistake, or words that identify the rule which it breaks. */
-export type Reason = Problem["kind"] | RegExp;
-
-/** Builds the expectation for a row of a table. */
-export function expecting(reason: Reason, remedy?: RegExp): Expected {
-  return {
-    ...(typeof reason === "string" ? { kind: reason } : { message: reason }),
-    ...(remedy && { remedy }),
-  };
 }
 
 /** Asserts that `read` reports exactly one error for the text, at the position marked with `«`. */
 export function assertRefused(read: (text: string) => unknown, marked: string, expected: Expected): void {
   const before = marked.slice(0, marked.indexOf(MARK)).split("\n");
-  const problems = refusals(() => read(marked.replace(MARK, "")));
+  const problems = problemsOf(() => read(marked.replace(MARK, "")));
   assert.equal(problems.length, 1, `expected exactly one problem:\n${new ConfigError(problems).message}`);
   const [problem] = problems;
   assert.ok(problem !== undefined);
-  const kinds = expected.kind === undefined ? ["invalid", "incompatible"] : [expected.kind];
-  assert.ok(kinds.includes(problem.kind), `${problem.kind}: ${problem.message}`);
+  assert.equal(mistakeOf(problem), `${expected.path}: ${expected.kind}`, problem.message);
   if (expected.message !== undefined) assert.match(problem.message, expected.message);
   if (expected.remedy !== undefined) assert.match(problem.cure, expected.remedy);
   // The remedy for an unknown name may be a list.
@@ -87,7 +83,6 @@ export function assertRefused(read: (text: string) => unknown, marked: string, e
     longSentences(`${problem.message}\n${problem.kind.startsWith("unknown") ? "" : problem.cure}`),
     [],
   );
-  if (expected.path !== undefined) assert.equal(problem.path, expected.path);
   assert.equal(
     `${problem.place.line}:${problem.place.column}`,
     `${before.length}:${(before.at(-1)?.length ?? 0) + 1}`,

@@ -46,7 +46,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
   it("belongs only to the stacks in the project's stackConfigDir", () => {
     const text = project(`${KEY}: { value: ${three} }`, "name: shop\nstackConfigDir: stacks");
     assert.equal(load(text, salt, "stacks/Pulumi.dev.yaml").masters.count, 3);
-    assert.equal(refusals(() => load(text))[0]?.kind, "missing");
+    assert.equal(refusals(() => load(text), "config: missing")[0]?.kind, "missing");
   });
 
   it("can be checked without a stack's file", () => {
@@ -55,14 +55,28 @@ describe("a cluster in the config of Pulumi.yaml", () => {
   });
 
   it("has its problems reported at their lines in Pulumi.yaml", () => {
-    for (const [entry, message, remedy] of [
-      ['{ value: { mesos: "1.11.0", masters: { count: «2 } } }', /2/, /3/],
-      ['{ value: { mesos: "1.11.0", flags: { acls: «{ secure: x } } } }', /decrypts only/, /secret: \{ env/],
+    for (const [entry, expected] of [
+      [
+        '{ value: { mesos: "1.11.0", masters: { count: «2 } } }',
+        { path: "mesos-matrix:cluster.value.masters.count", kind: "incompatible", message: /2/, remedy: /3/ },
+      ],
+      [
+        '{ value: { mesos: "1.11.0", flags: { acls: «{ secure: x } } } }',
+        {
+          path: "mesos-matrix:cluster.value.flags.acls",
+          kind: "invalid",
+          message: /decrypts only/,
+          remedy: /secret: \{ env/,
+        },
+      ],
     ] as const)
-      assertRefused(load, project(`${KEY}: ${entry}`), { message, remedy });
-    const [problem] = refusals(() => load(project(`${KEY}: ${three}`)));
+      assertRefused(load, project(`${KEY}: ${entry}`), expected);
+    const [problem] = refusals(
+      () => load(project(`${KEY}: ${three}`)),
+      "mesos-matrix:cluster.value: invalid",
+    );
     assert.equal(problem?.place.file, scratch.at("Pulumi.yaml"));
-    assert.match(problem.cure, /goes below value:/);
+    assert.match(problem.cure, /value:/);
   });
 
   it("does not hide a misspelt key in the stack's file", () => {

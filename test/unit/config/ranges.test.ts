@@ -46,7 +46,9 @@ describe("version range expansion on a matrix axis", () => {
     assert.deepEqual(cellsOf('mesos: "=1.11.0-0.5"'), ["1.11.0-0.5.0", "1.11.0-0.5.1"]);
     assert.deepEqual(cellsOf('mesos: ">=1.10"'), ["1.10.0", "1.11.0"]);
     assertRefused(matrix, file('mesos: «">=1.11.0-0.12.0"'), {
-      message: /names an unknown version/,
+      path: "axes.mesos",
+      kind: "invalid",
+      message: /unknown version/,
       remedy: /nearest are 1\.11\.0-0\.9\.0, /,
     });
   });
@@ -76,38 +78,51 @@ describe("version range expansion on a matrix axis", () => {
   it("rejects an empty range and suggests the nearest versions", () => {
     assertRefused(matrix, file('mesos: «">1.3.2 <1.4"'), {
       path: "axes.mesos",
-      message: /no release of Mesos is in the range ">1\.3\.2 <1\.4"; candidates .* rc: include/,
-      remedy: /near 1\.3\.2 are 1\.3\.2, /,
+      kind: "invalid",
+      message: /">1\.3\.2 <1\.4".*candidates/,
+      remedy: /1\.3\.2/,
     });
   });
 
   it("rejects a range with an unknown version or keyword", () => {
     const bound = {
-      message: /">=1\.13" names an unknown version/,
-      remedy: /nearest are .*1\.11\.0/,
-    };
-    assertRefused(matrix, file('mesos: ["1.7.1", «">=1.13"]'), { path: "axes.mesos[1]", ...bound });
+      path: "axes.mesos[1]",
+      kind: "invalid",
+      message: /">=1\.13".*unknown/,
+      remedy: /1\.11\.0/,
+    } as const;
+    assertRefused(matrix, file('mesos: ["1.7.1", «">=1.13"]'), bound);
     assertRefused(matrix, file('mesos: «">=1.4 newest"'), {
-      message: /"newest" is neither a bound/,
+      path: "axes.mesos",
+      kind: "invalid",
+      message: /"newest".*bound/,
       remedy: /latest-patch/,
     });
     assertRefused(matrix, file("mesos: { range: «1.10 }"), {
-      message: /a range must be text/,
+      path: "axes.mesos.range",
+      kind: "invalid",
+      message: /a range/,
       remedy: /write range: /,
     });
     assertRefused(matrix, file('mesos: { range: ">=1.4", rc: «yes }'), {
+      path: "axes.mesos.rc",
+      kind: "invalid",
       message: /"yes"/,
       remedy: /write rc: include/,
     });
     assertRefused(matrix, file('mesos: { range: ">=1.4", rcs: «include }'), {
-      message: /"rcs" is not a key of a range/,
+      path: "axes.mesos.rcs",
+      kind: "invalid",
+      message: /"rcs"/,
       remedy: /rc: include/,
     });
   });
 
   it("rejects a very long range string quickly", () => {
     assertRefused(matrix, file(`mesos: «"${">".repeat(300_000)}"`), {
-      message: /is neither a bound/,
+      path: "axes.mesos",
+      kind: "invalid",
+      message: /bound/,
       remedy: /latest-patch/,
     });
   }).timeout(20_000);

@@ -10,6 +10,7 @@ import { sizeOfMachineType } from "../../../core/gcp/machine-types";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { compareMatrices } from "../../../automation/preview/matrix";
+import { refusalOf } from "./problems";
 
 const ssh = { kind: "ssh", hosts: ["lab1", "lab2"] };
 const gcp = { kind: "gcp", region: "europe-west1" };
@@ -43,26 +44,41 @@ describe("runOn", () => {
     );
   });
 
-  for (const [on, message] of [
-    ["gcp", /--on: gcp names no machines\n.*region/],
-    ["", /--on: target ssh names no hosts/],
-    ["a,a", /--on: hosts\[1\]: .*same address/],
-    ["-oProxyCommand=x", /--on: hosts\[0\]/],
-    ["{ kind: ssh, host: a }", /--on: host: .*\n.*hosts/],
-    ["{ kind: local, subnet: 10.99.0.0/16 }", /cluster\.target/],
+  for (const [on, mistake, message] of [
+    ["gcp", "--on: invalid", /gcp.*\n.*region/],
+    ["", "--on: invalid", /ssh.*hosts/],
+    ["a,a", "--on: hosts[1]: invalid", /same address/],
+    ["-oProxyCommand=x", "--on: hosts[0]: invalid", /--on: hosts\[0\]/],
+    ["{ kind: ssh, host: a }", "--on: host: unknown-key", /\n.*hosts/],
+    ["{ kind: local, subnet: 10.99.0.0/16 }", "--on: subnet: invalid", /cluster\.target/],
   ] as const)
-    it(`refuses --on "${on}"`, () => assert.throws(() => parseOnOption(on), message));
+    it(`refuses --on "${on}"`, () =>
+      assert.match(
+        refusalOf(() => parseOnOption(on), mistake),
+        message,
+      ));
 
   it("reports a mistake at its place in the file", () =>
-    assert.throws(() => matrix({ kind: "ssh", hosts: ["a", "a"] }), /m\.yaml:1:\d+: runOn\.hosts\[1\]/));
+    assert.match(
+      refusalOf(() => matrix({ kind: "ssh", hosts: ["a", "a"] }), "runOn.hosts[1]: invalid"),
+      /m\.yaml:1:\d+: runOn\.hosts\[1\]/,
+    ));
 
-  for (const [what, change, remedy] of [
-    ["a cluster that spans hosts", { cluster: { target: ssh } }, /remove one of the two/],
-    ["libmesos on this machine", { cluster: { libmesos: true } }, /set test\.image/],
-    ["a test that tasks call back", { command: ["serve", "${MESOS_MATRIX_HOST_IP}"] }, /set test\.image/],
+  for (const [what, change, mistake, remedy] of [
+    ["a cluster that spans hosts", { cluster: { target: ssh } }, "cluster.target: invalid", /remove/],
+    ["libmesos on this machine", { cluster: { libmesos: true } }, "cluster.libmesos: invalid", /test\.image/],
+    [
+      "a test that tasks call back",
+      { command: ["serve", "${MESOS_MATRIX_HOST_IP}"] },
+      "test: invalid",
+      /test\.image/,
+    ],
   ] as const)
     it(`refuses ${what}, except with --on local`, () => {
-      assert.throws(() => machinesOf(matrix(ssh, change), undefined), remedy);
+      assert.match(
+        refusalOf(() => machinesOf(matrix(ssh, change), undefined), mistake),
+        remedy,
+      );
       assert.equal(machinesOf(matrix(ssh, change), parseOnOption("local")), undefined);
     });
 
@@ -79,7 +95,10 @@ describe("runOn", () => {
   it("is the remedy when check refuses libmesos on a cluster that spans hosts", () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", text(undefined, { cluster: { libmesos: true, target: ssh } }));
-    assert.throws(() => checkCommand(file, {}), /cannot connect back[^]*runOn/);
+    assert.match(
+      refusalOf(() => checkCommand(file, {}), "cluster.libmesos: invalid"),
+      /runOn/,
+    );
   });
 });
 

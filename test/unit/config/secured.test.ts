@@ -4,21 +4,30 @@ import { cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
 describe("the user's own flags with authentication: true", () => {
   const executors = "agents: [{ flags: { authenticate_http_executors: true } }]";
 
-  for (const keys of [
-    "masters: { flags: { authenticate_agents: true } }",
-    "masters: { flags: { authenticate_http_frameworks: true } }",
-    "flags: { authenticate_http_readonly: true }",
-    executors,
+  for (const [keys, path] of [
+    ["masters: { flags: { authenticate_agents: true } }", "masters.flags.authenticate_agents"],
+    [
+      "masters: { flags: { authenticate_http_frameworks: true } }",
+      "masters.flags.authenticate_http_frameworks",
+    ],
+    ["flags: { authenticate_http_readonly: true }", "flags.authenticate_http_readonly"],
+    [executors, "agents[0].flags.authenticate_http_executors"],
   ])
     it(`may rely on the flags that the key sets: ${keys}`, () => {
       cluster(clusterFile(`mesos: "1.11.0"\nauthentication: true\n${keys}`));
-      refusals(() => cluster(clusterFile(`mesos: "1.11.0"\n${keys}`)));
+      refusals(() => cluster(clusterFile(`mesos: "1.11.0"\n${keys}`)), `cluster.${path}: invalid`);
     });
 
   it("still need a key for tokens if the build may lack OpenSSL", () => {
     const image = "{ custom: { repository: example/mesos, tag: own } }";
     const keys = `mesos: { version: "1.11.0", image: ${image} }\nauthentication: true\n${executors}`;
-    assert.match(refusals(() => cluster(clusterFile(keys)))[0]?.message ?? "", /needs --jwt_secret_key/);
+    assert.match(
+      refusals(
+        () => cluster(clusterFile(keys)),
+        "cluster.agents[0].flags.authenticate_http_executors: invalid",
+      )[0]?.message ?? "",
+      /--jwt_secret_key/,
+    );
     cluster(clusterFile(`${keys}\ntls: true`));
   });
 });

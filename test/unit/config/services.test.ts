@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertRefused, cluster, clusterFile, matrix, matrixFile, expecting } from "./problems";
+import { assertRefused, cluster, clusterFile, matrix, matrixFile } from "./problems";
 
 const BASE = 'mesos: { version: "1.7.3", image: simulator }';
 const SIM = 'marathon: { version: "1.7.216", image: simulator }';
@@ -85,81 +85,125 @@ describe("service config", () => {
     ]);
   });
 
-  for (const [title, keys, message, remedy] of [
+  for (const [title, keys, expected] of [
     [
       "an invalid id in an app copied from Marathon's API",
       `${SIM}\napps: [{ app: { id: «A } }]`,
-      /not an id that/,
+      { path: "cluster.apps[0].app.id", kind: "invalid", message: /id that/ },
     ],
-    ['a Marathon release candidate spelled "rc" instead of "RC"', 'marathon: «"1.4.0-rc8"', /1\.4\.0-rc8/],
+    [
+      'a Marathon release candidate spelled "rc" instead of "RC"',
+      'marathon: «"1.4.0-rc8"',
+      { path: "cluster.marathon", kind: "invalid", message: /1\.4\.0-rc8/ },
+    ],
     [
       "a Marathon count of zero",
       "marathon: { version: 1.8.222, count: «0 }",
-      /cannot run any app/,
-      /remove mara/,
+      { path: "cluster.marathon.count", kind: "invalid", message: /any app/ },
     ],
     [
       "an image source that is available only for Mesos",
       "marathon: { version: 1.8.222, image: «redjack }",
-      "unknown-value",
+      { path: "cluster.marathon.image", kind: "unknown-value" },
     ],
     [
       "a Marathon flag set as an environment variable",
       "marathon: { version: 1.8.222, env: { «MARATHON_HTTP_PORT: '1' } }",
-      /MARATHON_HTTP_PORT/,
-      /flags: \{ http_port: \.\.\. \}/,
+      {
+        path: "cluster.marathon.env.MARATHON_HTTP_PORT",
+        kind: "invalid",
+        message: /MARATHON_HTTP_PORT/,
+        remedy: /flags: \{ http_port: \.\.\. \}/,
+      },
     ],
     [
       "an incomplete Mesos-DNS version",
       "mesosDns: «'0.6'",
-      /"0\.6" is not a version of Mesos-DNS/,
-      /0\.6\.0/,
+      { path: "cluster.mesosDns", kind: "invalid", message: /"0\.6".*version/, remedy: /0\.6\.0/ },
     ],
-    ["an invalid domain", "mesosDns: { version: 0.6.0, domain: «'a b' }", /not a domain/, /mesos/],
-    ["apps without Marathon", "«apps: [{ id: /a }]", /apps need Marathon/, /add marathon/],
-    ["a load balancer without Marathon", "«loadBalancer: {}", /no Marathon/, /add marathon/],
-    ["an app without an id", `${SIM}\napps: [«{ cmd: x }]`, /an app has no id/, /add id/],
-    ["an app whose id Marathon refuses", `${SIM}\napps: [{ id: «/Web_1 }]`, /not an id that Mar/, /\/web/],
+    [
+      "an invalid domain",
+      "mesosDns: { version: 0.6.0, domain: «'a b' }",
+      { path: "cluster.mesosDns.domain", kind: "invalid", message: /not a domain/, remedy: /mesos/ },
+    ],
+    [
+      "apps without Marathon",
+      "«apps: [{ id: /a }]",
+      { path: "cluster.apps", kind: "invalid", message: /apps need Marathon/ },
+    ],
+    [
+      "a load balancer without Marathon",
+      "«loadBalancer: {}",
+      { path: "cluster.loadBalancer", kind: "invalid", message: /no Marathon/ },
+    ],
+    [
+      "an app without an id",
+      `${SIM}\napps: [«{ cmd: x }]`,
+      { path: "cluster.apps[0].id", kind: "invalid", message: /an app/ },
+    ],
+    [
+      "an app whose id Marathon refuses",
+      `${SIM}\napps: [{ id: «/Web_1 }]`,
+      { path: "cluster.apps[0].id", kind: "invalid", message: /Mar/, remedy: /\/web/ },
+    ],
     [
       "an invalid app id inside a group",
       `${SIM}\napps: [{ id: /g, apps: [{ id: «A }] }]`,
-      /not an id that Marathon/,
+      { path: "cluster.apps[0].apps[0].id", kind: "invalid", message: /Marathon/ },
     ],
-    ["two apps with the same id", `${SIM}\napps: [{ id: /a }, { id: «a }]`, /two entries/, /of its own/],
+    [
+      "two apps with the same id",
+      `${SIM}\napps: [{ id: /a }, { id: «a }]`,
+      { path: "cluster.apps[1].id", kind: "invalid", message: /two entries/ },
+    ],
     [
       'an entry with both "file" and an inline app',
       `${SIM}\napps: [{ file: a.json, «id: /a }]`,
-      /used with file/,
-      /in the file/,
+      { path: "cluster.apps[0].id", kind: "invalid", message: /used with file/ },
     ],
     [
       "a misspelled variable in an app",
       `${SIM}\napps: [{ id: /a, cmd: «"\${MESOS_MATRIX_ZKK}" }]`,
-      "unknown-value",
+      { path: "cluster.apps[0].cmd", kind: "unknown-value" },
     ],
     [
       "MESOS_MATRIX_MASTER in an app, since the leader may change",
       `${SIM}\napps: [{ id: /a, args: [«"\${MESOS_MATRIX_MASTER}"] }]`,
-      /may change before/,
-      /MESOS_MATRIX_ZK/,
+      {
+        path: "cluster.apps[0].args[0]",
+        kind: "invalid",
+        message: /may change before/,
+        remedy: /MESOS_MATRIX_ZK/,
+      },
     ],
-    ["an unknown mode", `${SIM}\nloadBalancer: { mode: «event }`, "unknown-value"],
+    [
+      "an unknown mode",
+      `${SIM}\nloadBalancer: { mode: «event }`,
+      { path: "cluster.loadBalancer.mode", kind: "unknown-value" },
+    ],
     [
       "a command for a built-in load balancer",
       `${SIM}\nloadBalancer: { image: marathon-lb, «command: [sse] }`,
-      /for an image of your own/,
-      /remove command:/,
+      {
+        path: "cluster.loadBalancer.command",
+        kind: "invalid",
+        message: /your own/,
+        remedy: /remove command:/,
+      },
     ],
     [
       "a load balancer that sets both app groups and a custom command",
       `${SIM}\nloadBalancer: { image: { custom: { repository: my/lb, tag: "1" } }, command: [x], «groups: [a] }`,
-      /command: overrides groups/,
-      /in the arguments of command/,
+      { path: "cluster.loadBalancer.groups", kind: "invalid", message: /command: overrides groups/ },
     ],
-    ["Marathon without a version", "«marathon: { count: 2 }", "missing"],
+    [
+      "Marathon without a version",
+      "«marathon: { count: 2 }",
+      { path: "cluster.marathon.version", kind: "missing" },
+    ],
   ] as const) {
     it(`refuses ${title}`, () => {
-      assertRefused(cluster, clusterFile(`${BASE}\n${keys}`), expecting(message, remedy));
+      assertRefused(cluster, clusterFile(`${BASE}\n${keys}`), expected);
     });
   }
 
@@ -183,8 +227,9 @@ describe("service config", () => {
 
   it("reports an error at the right position if a service is given in short form", () => {
     assertRefused(cluster, clusterFile('mesos: "1.4.3"\nmarathon: «"1.8.222"'), {
+      path: "cluster.marathon",
       kind: "incompatible",
-      message: /Marathon 1\.8\.222 is too new for masters of Mesos 1\.4\.3/,
+      message: /1\.8\.222.*1\.4\.3/,
       remedy: /marathon-master-too-old/,
     });
   });

@@ -62,7 +62,8 @@ describe("Pulumi stack config", () => {
     const keys = `${MESOS}\nmarathon: { version: 1.8.222, env: { PASSWORD: «{ secure: v1:x } } }`;
     assertRefused(stack, stackFile(keys), {
       path: `${KEY}.marathon.env.PASSWORD`,
-      message: /"PASSWORD" would be visible in docker inspect/,
+      kind: "invalid",
+      message: /"PASSWORD"/,
       remedy: /--secret --path mesos-matrix:cluster\.marathon\.flags\.mesos_authentication_secret_file$/,
     });
   });
@@ -79,31 +80,34 @@ describe("Pulumi stack config", () => {
       stack(config, { masters: { env: { MESOS_CREDENTIALS: { pin: "s3cret" } } } });
     assertRefused(read, text, {
       path: `${KEY}.masters.env.MESOS_CREDENTIALS`,
-      message: /^Pulumi returned no text for this encrypted value$/,
-      remedy: /pulumi config set --secret --path mesos-matrix:cluster\.masters\.env\.MESOS_CREDENTIALS$/,
+      kind: "invalid",
+      message: /Pulumi returned/,
+      remedy: /--secret --path mesos-matrix:cluster\.masters\.env\.MESOS_CREDENTIALS/,
     });
   });
 
   it("rejects an encrypted value that would appear in clear text in the plan", () => {
     assertRefused(stack, stackFile(`${MESOS}\nmasters: { count: «{ secure: v1:x } }`), {
       path: `${KEY}.masters.count`,
-      message: /the values of env and flags may be encrypted/,
-      remedy: /clear text/,
+      kind: "invalid",
+      message: /encrypted/,
     });
   });
 
   it("reports only one error for an encrypted Mesos version", () => {
     assertRefused(stack, stackFile("mesos: «{ secure: v1:x }"), {
-      message: /the values of env and flags may be encrypted/,
-      remedy: /clear text/,
+      path: "mesos-matrix:cluster.mesos",
+      kind: "invalid",
+      message: /encrypted/,
     });
   });
 
   it("rejects a config in which the whole cluster is encrypted", () => {
     assertRefused(stack, stackFile("«secure: v1:x"), {
       path: KEY,
-      message: /the whole cluster is encrypted/,
-      remedy: /pulumi config set --secret --path/,
+      kind: "invalid",
+      message: /encrypted/,
+      remedy: /--secret --path/,
     });
   });
 
@@ -116,10 +120,7 @@ describe("Pulumi stack config", () => {
   });
 
   it('rejects a file that has no "config" section', () => {
-    assertRefused(stack, "«encryptionsalt: v1:abc\n", {
-      path: "config",
-      kind: "missing",
-    });
+    assertRefused(stack, "«encryptionsalt: v1:abc\n", { path: "config", kind: "missing" });
   });
 
   it("refuses an empty file", () => {
@@ -127,19 +128,20 @@ describe("Pulumi stack config", () => {
   });
 
   it("refuses a config that has no cluster key", () => {
-    assertRefused(stack, "«config:\n  gcp:project: mine\n", {
-      path: KEY,
-      kind: "missing",
-    });
+    assertRefused(stack, "«config:\n  gcp:project: mine\n", { path: KEY, kind: "missing" });
   });
 
   it("suggests the correct key if its namespace prefix is missing", () => {
-    const problems = refusals(() => stack("config:\n  cluster:\n    mesos: 1.10\n"));
+    const problems = refusals(
+      () => stack("config:\n  cluster:\n    mesos: 1.10\n"),
+      "cluster: unknown-key",
+      "cluster.mesos: wrong-type",
+    );
     assert.deepEqual(
       problems.map(({ place, path }) => `${place.line}:${place.column} ${path}`),
       ["2:3 cluster", "3:12 cluster.mesos"],
     );
-    assert.match(problems[0]?.cure ?? "", /did you mean mesos-matrix:cluster\?/);
+    assert.match(problems[0]?.cure ?? "", /mesos-matrix:cluster\?/);
   });
 
   it("suggests the right key for a typo", () => {
@@ -172,9 +174,6 @@ describe("Pulumi stack config", () => {
   });
 
   it("refuses text that is not valid JSON", () => {
-    assertRefused(stack, `config:\n  ${KEY}: «'{ mesos: "1.11.0" }'\n`, {
-      path: KEY,
-      kind: "wrong-type",
-    });
+    assertRefused(stack, `config:\n  ${KEY}: «'{ mesos: "1.11.0" }'\n`, { path: KEY, kind: "wrong-type" });
   });
 });

@@ -8,20 +8,19 @@ function withTest(test: string, sut = "depends_on: [db]"): MatrixSpec {
 }
 
 describe("test.service", () => {
-  const mistakes = {
-    "timeout: 1m": /no command.*or service:/,
-    "service: sutt": /did you mean sut\?/,
-    "service: db": /sut depends on db/,
-    "service: sut, image: node": /its own image/,
-    "service: sut, mounts: [{ source: ., target: /a }]": /its own volumes/,
-    'service: sut, junit: "/**/*.xml"': /names no folder/,
-    'service: sut, env: { A: "${MESOS_MATRIX_CLUSTER_FILE}" }': /does not get/,
-    "service: sut, drill: scheduler-dies": /because that container is the test/,
-    'command: [a], junit: "/reports/*.xml"': /below the folder MESOS_MATRIX_OUT/,
-  };
-  for (const [test, expected] of Object.entries(mistakes))
+  for (const [test, mistake, expected] of [
+    ["timeout: 1m", "test.command: missing", /service:/],
+    ["service: sutt", "test.service: unknown-value", /sut\?/],
+    ["service: db", "test.service: invalid", /sut.* db/],
+    ["service: sut, image: node", "test.image: invalid", /own image/],
+    ["service: sut, mounts: [{ source: ., target: /a }]", "test.mounts: invalid", /volumes/],
+    ['service: sut, junit: "/**/*.xml"', "test.junit: invalid", /no folder/],
+    ['service: sut, env: { A: "${MESOS_MATRIX_CLUSTER_FILE}" }', "test.env: invalid", /not get/],
+    ["service: sut, drill: scheduler-dies", "test.service: invalid", /that container/],
+    ['command: [a], junit: "/reports/*.xml"', "test.junit: invalid", /MESOS_MATRIX_OUT/],
+  ] as const)
     it(`gives one message for ${test}`, () => {
-      const [first, ...others] = refusals(() => withTest(test));
+      const [first, ...others] = refusals(() => withTest(test), mistake);
       assert.match(`${first?.message} ${first?.cure}`, expected);
       assert.deepEqual(others, []);
     });

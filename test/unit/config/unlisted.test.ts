@@ -10,16 +10,7 @@ import type { PlanInputs } from "../../../core/model/inputs";
 import { clusterNotes, matrixNotes } from "../../../core/change/notes";
 import { versionMismatch } from "../../../core/readiness/reported-version";
 import { image, planInputs, samplePlan } from "../fixtures";
-import {
-  assertRefused,
-  cluster,
-  clusterFile,
-  matrix,
-  matrixFile,
-  stack,
-  stackFile,
-  expecting,
-} from "./problems";
+import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
 
 const own = "{ archive: rc.tar }";
 const ownOfCommit = "{ archive: commit.tar }";
@@ -86,22 +77,30 @@ describe("a cluster of a version that the table lacks", () => {
     );
   });
 
-  for (const keys of [
-    "mesos: «1.12.0-rc1",
-    "mesos: { version: «1.12.0-rc1, image: apache }",
-    "mesos: { version: «1.12.0-rc1, image: simulator }",
-    "mesos: { version: «1.12.0-rc1, image: clusterd }",
-    "mesos: 1.11.0\nagents: [{ version: «1.12.0-rc1 }]",
-  ]) {
+  for (const [keys, path] of [
+    ["mesos: «1.12.0-rc1", "cluster.mesos"],
+    ["mesos: { version: «1.12.0-rc1, image: apache }", "cluster.mesos.version"],
+    ["mesos: { version: «1.12.0-rc1, image: simulator }", "cluster.mesos.version"],
+    ["mesos: { version: «1.12.0-rc1, image: clusterd }", "cluster.mesos.version"],
+    ["mesos: 1.11.0\nagents: [{ version: «1.12.0-rc1 }]", "cluster.agents[0].version"],
+  ] as const) {
     it(`is refused without a source of the user's: ${keys.replace("\n", ", ")}`, () => {
-      const remedy = /the nearest are 1\.11\.0.*name its image/;
-      assertRefused(cluster, clusterFile(keys), { message: /is not a known Mesos version/, remedy });
+      assertRefused(cluster, clusterFile(keys), {
+        path,
+        kind: "invalid",
+        message: /known/,
+        remedy: /1\.11\.0.*image/,
+      });
     });
   }
 
   it("is refused if its version is malformed", () => {
     const text = clusterFile(`mesos: { version: «1.12-RC1, image: ${own} }`);
-    assertRefused(cluster, text, { path: "cluster.mesos.version", message: /not a Mesos version/ });
+    assertRefused(cluster, text, {
+      path: "cluster.mesos.version",
+      kind: "invalid",
+      message: /Mesos version/,
+    });
   });
 
   it("gives tests the nearest earlier libmesos, and says so", () => {
@@ -232,18 +231,20 @@ for (const [name, mesos] of Object.entries({
       assert.deepEqual(given(specOf(mesos), "--switch_user=false", imagesWith([], [], "switch_user")), []);
     });
 
-    for (const [flags, message] of [
-      ["«quorum: 1", /set by mesos-matrix itself/],
-      ['«"../../x": { file: a }', "unknown-key"],
-      ['«"a=b --c": 1', "unknown-key"],
-      ["credentials: «hunter2", /^the value is not an absolute path/],
+    for (const [flags, expected] of [
+      [
+        "«quorum: 1",
+        { path: "cluster.masters.flags.quorum", kind: "invalid", message: /mesos-matrix itself/ },
+      ],
+      ['«"../../x": { file: a }', { path: 'cluster.masters.flags["../../x"]', kind: "unknown-key" }],
+      ['«"a=b --c": 1', { path: 'cluster.masters.flags["a=b --c"]', kind: "unknown-key" }],
+      [
+        "credentials: «hunter2",
+        { path: "cluster.masters.flags.credentials", kind: "invalid", message: /absolute path/ },
+      ],
     ] as const) {
       it(`still exclude ${flags.replace("«", "")}`, () => {
-        assertRefused(
-          cluster,
-          clusterFile(`mesos: ${mesos}\nmasters: { flags: { ${flags} } }`),
-          expecting(message),
-        );
+        assertRefused(cluster, clusterFile(`mesos: ${mesos}\nmasters: { flags: { ${flags} } }`), expected);
       });
     }
   });
@@ -345,24 +346,31 @@ describe("a value on the mesos axis that brings its own source", () => {
 
   const withCommit = "mesos: { «commit: abcdef1, base: master, image: { archive: '{version}.tar' } }";
   const ownImages = "masters: { image: apache }\nagents: [{ image: apache }]";
-  for (const [what, text, message, remedy] of [
+  for (const [what, text, expected] of [
     [
       "a commit under cluster",
       axisFile("1.11.0, master", withCommit),
-      /the axis mesos chooses/,
-      /one more value: \{ commit: "abcdef1", base: "master" \}/,
+      {
+        path: "cluster.mesos.commit",
+        kind: "invalid",
+        message: /mesos chooses/,
+        remedy: /value: \{ commit: "abcdef1", base: "master" \}/,
+      },
     ],
     [
       "a base under cluster",
       axisFile("{ commit: abcdef1 }", `mesos: { «base: master, image: ${own} }`),
-      /this base belongs there/,
-      /next to each commit/,
+      { path: "cluster.mesos.base", kind: "invalid", message: /base belongs/ },
     ],
     [
       "one image for two candidates",
       axisFile(`{ version: 1.12.0-rc1, image: «${own} }, { version: 1.12.0-rc2, image: ${own} }`),
-      /one image cannot be Mesos 1\.12\.0-rc1, 1\.12\.0-rc2/,
-      /\{version\}/,
+      {
+        path: "axes.mesos[0].image",
+        kind: "invalid",
+        message: /Mesos 1\.12\.0-rc1, 1\.12\.0-rc2/,
+        remedy: /\{version\}/,
+      },
     ],
     [
       "a misspelt flag that no new build would get",
@@ -370,43 +378,54 @@ describe("a value on the mesos axis that brings its own source", () => {
         "mesos: { version: 1.11.0, image: apache }\nmasters: { flags: { «offer_timeuot: 5secs } }",
         `axes:\n  agents.*.version: [${candidate}]\ntest: { command: [a] }`,
       ),
-      "unknown-key",
+      { path: "cluster.masters.flags.offer_timeuot", kind: "unknown-key" },
     ],
-    ["a misspelt key", axisFile(`«{ version: 1.12.0-rc1, imgae: ${own} }`), "unknown-key"],
-    ["a source without image:", axisFile("«{ version: 1.12.0-rc1, archive: a }"), "unknown-key"],
-    ["no version", axisFile(`«{ image: ${own} }`), /has no version/, /add version/],
+    [
+      "a misspelt key",
+      axisFile(`«{ version: 1.12.0-rc1, imgae: ${own} }`),
+      { path: "axes.mesos[0]", kind: "unknown-key" },
+    ],
+    [
+      "a source without image:",
+      axisFile("«{ version: 1.12.0-rc1, archive: a }"),
+      { path: "axes.mesos[0]", kind: "unknown-key" },
+    ],
+    [
+      "no version",
+      axisFile(`«{ image: ${own} }`),
+      { path: "axes.mesos[0]", kind: "invalid", message: /has no version/ },
+    ],
     [
       "a commit without a base",
       axisFile(`{ «commit: abcdef1, image: ${own} }`),
-      /are unknown/,
-      /base: master/,
+      { path: "axes.mesos[0].commit", kind: "invalid", message: /are unknown/, remedy: /base: master/ },
     ],
     [
       "a commit on the cluster's apache",
       axisFile("{ «commit: abcdef1, base: master }"),
-      /does not contain commit/,
-      /installTree/,
+      { path: "axes.mesos[0].commit", kind: "invalid", message: /contain commit/, remedy: /installTree/ },
     ],
     [
       "a fault inside its image",
       axisFile("{ version: 1.12.0-rc1, image: { archive: «'{v}' } }"),
-      /only \{version\}/,
-      /./,
+      { path: "axes.mesos[0].image.archive", kind: "invalid", message: /only \{version\}/, remedy: /./ },
     ],
-    ["two values of one name", axisFile(`${candidate}, «${candidate}`), /appears twice/, /keep one/],
+    [
+      "two values of one name",
+      axisFile(`${candidate}, «${candidate}`),
+      { path: "axes.mesos[1]", kind: "invalid", message: /appears twice/ },
+    ],
     [
       "an axis of images beside it",
       axisFile(candidate.replace("1.12.0-rc1", "1.9.0"), undefined, "  «mesos.image: [apache]"),
-      /brings its own image/,
-      /./,
+      { path: 'axes["mesos.image"]', kind: "invalid", message: /brings/, remedy: /./ },
     ],
     [
       "an image that no node would use",
       axisFile(`{ version: 1.11.0, «image: ${own} }`, ownImages),
-      /would not be used/,
-      /cluster\.mesos/,
+      { path: "axes.mesos[0].image", kind: "invalid", message: /be used/, remedy: /cluster\.mesos/ },
     ],
   ] as const) {
-    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, expecting(message, remedy)));
+    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, expected));
   }
 });

@@ -4,7 +4,7 @@ import { readTarget } from "../../../automation/cli/cluster/upgrade";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { nodesLeft } from "../../../core/config/matrix/upgrade-target";
 import { matrixNotes } from "../../../core/change/notes";
-import { assertRefused, clusterFile, matrix, matrixFile } from "./problems";
+import { refusalOf, assertRefused, clusterFile, matrix, matrixFile } from "./problems";
 
 const upgraded = (text: string, version = "1.11.0") =>
   parseCluster(text, "cluster.yaml", { defaultName: "c", overrides: { version, isUpgrade: true } });
@@ -34,6 +34,8 @@ describe("the target of upgrade --to", () => {
   it("is checked like a new cluster, also for agents with their own version", () => {
     const agents = 'agents: [{ version: "1.8.1", flags: { «reconfiguration_policy: additive } }]';
     assertRefused((text) => upgraded(text, "1.4.3"), clusterFile(`${apache}\n${agents}`), {
+      path: "cluster.agents[0].flags.reconfiguration_policy",
+      kind: "invalid",
       message: /reconfiguration_policy/,
       remedy: /./,
     });
@@ -62,16 +64,26 @@ describe("a target with its own source", () => {
   });
 
   it("is refused on the command line if it is malformed or incomplete", () => {
-    assert.throws(() => readTarget("{ version: 1.12.0"), /neither a version nor a YAML mapping/);
-    assert.throws(() => readTarget("{ version: 1.12.0 }"), /--to.*has no image/s);
-    assert.throws(() => readTarget("{ image: { deb: rc.deb } }"), /has no version/);
-    assert.throws(() => readTarget("{ version: 1.12.0, image: { dep: rc.deb } }"), /did you mean deb/);
+    assert.throws(() => readTarget("{ version: 1.12.0"), /YAML mapping/);
+    assert.match(
+      refusalOf(() => readTarget("{ version: 1.12.0 }"), ": invalid"),
+      /--to.*no image/s,
+    );
+    assert.match(
+      refusalOf(() => readTarget("{ image: { deb: rc.deb } }"), ": invalid"),
+      /no version/,
+    );
+    assert.match(
+      refusalOf(() => readTarget("{ version: 1.12.0, image: { dep: rc.deb } }"), "image.dep: unknown-key"),
+      / deb\?/,
+    );
   });
 
   it("is refused in a matrix if it lacks a version", () => {
     assertRefused(matrix, file("«{ image: { deb: rc.deb } }"), {
-      message: /has no version/,
-      remedy: /add version/,
+      path: "test.upgrade.to",
+      kind: "invalid",
+      message: /no version/,
     });
   });
 
@@ -122,7 +134,8 @@ describe("the target of test.upgrade", () => {
     const agents = 'agents: [{ version: "1.8.1", flags: { «reconfiguration_policy: additive } }]';
     assertRefused(matrix, file(agents, "1.11.0", "1.4.3"), {
       path: "cluster.agents[0].flags.reconfiguration_policy",
-      message: /^after test\.upgrade to 1\.4\.3, /,
+      kind: "invalid",
+      message: /test\.upgrade.*1\.4\.3/,
       remedy: /./,
     });
   });

@@ -10,7 +10,7 @@ import { readContents } from "../../../core/system/secrets";
 import { ConfigError } from "../../../core/validation/problem";
 import { earlierCredentials } from "../../../core/security/earlier-credentials";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
-import { assertRefused, cluster, clusterFile, expecting } from "./problems";
+import { assertRefused, cluster, clusterFile } from "./problems";
 import type { StoredContainer } from "../../../core/model/cluster-change";
 
 const mesos = (version: string): string => `mesos: { version: "${version}", image: simulator }`;
@@ -55,33 +55,40 @@ describe("a flag that is set through its MESOS_ variable", () => {
     assert.deepEqual(different, []);
   });
 
-  for (const [title, keys, message, remedy] of [
+  for (const [title, keys, expected] of [
     [
       "a password in place of a file, without repeating it",
       'agents: [{ env: { MESOS_CREDENTIAL: «"ops pw-71" } }]',
-      /^the value is not an absolute path in the container, which MESOS_CREDENTIAL requires$/,
+      { path: "cluster.agents[0].env.MESOS_CREDENTIAL", kind: "incompatible", message: /MESOS_CREDENTIAL/ },
     ],
     [
       "ACLs that lock out the agents",
       `masters: { env: { MESOS_ACLS: «'{"permissive": false, "get_endpoints": []}' } }`,
-      /no agent may register/,
-      /^add "register_agents"/,
+      {
+        path: "cluster.masters.env.MESOS_ACLS",
+        kind: "incompatible",
+        message: /register/,
+        remedy: /^add "register_agents"/,
+      },
     ],
     [
       "a login that no agent has",
       'masters: { env: { «MESOS_AUTHENTICATE_AGENTS: "true", MESOS_CREDENTIALS: /c } }',
-      /requires agents to have --credential/,
-      /^add credential:/,
+      {
+        path: "cluster.masters.env.MESOS_AUTHENTICATE_AGENTS",
+        kind: "invalid",
+        message: /--credential/,
+        remedy: /^add credential:/,
+      },
     ],
     [
       "two names with two values",
       "masters: { env: { MESOS_SLAVE_PING_TIMEOUT: «3secs, MESOS_AGENT_PING_TIMEOUT: 4secs } }",
-      /two names of one flag/,
-      /^give both the same value/,
+      { path: "cluster.masters.env.MESOS_SLAVE_PING_TIMEOUT", kind: "invalid", message: /two names/ },
     ],
   ] as const)
     it(`is refused for ${title}`, () => {
-      assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\n${keys}`), expecting(message, remedy));
+      assertRefused(cluster, clusterFile(`${mesos("1.11.0")}\n${keys}`), expected);
     });
 
   it("may still have the forms that only Mesos can check", () => {

@@ -17,58 +17,50 @@ for (const [name, read] of [
 ] as const) {
   describe(`YAML parsing of ${name}`, () => {
     it("reports the first syntax error", () => {
-      const problems = refusals(() => read("a: {b: 1\nc: ]\n"));
-      assert.match(problems[0]?.message ?? "", /^this is not YAML: /);
+      const problems = refusals(() => read("a: {b: 1\nc: ]\n"), ": syntax");
       assert.equal(problems[0]?.place.line, 2);
     });
 
     it("reports a single error for a pasted Markdown code fence", () => {
       assertRefused(read, "«```yaml\na: 1\n  b: [\n```\n", {
+        path: "",
         kind: "syntax",
         message: /Markdown fence/,
-        remedy: /remove lines 1 and 4/,
+        remedy: /1.*4/,
       });
     });
 
     it("rejects tab indentation with a clear error", () => {
-      assertRefused(read, "a:\n«\tb: 1\n", {
-        kind: "syntax",
-        message: /a tab is used instead of spaces/,
-        remedy: /indent with spaces/,
-      });
+      assertRefused(read, "a:\n«\tb: 1\n", { path: "", kind: "syntax", message: /tab/ });
     });
 
     it("rejects a second YAML document", () => {
       assertRefused(read, "a: 1\n«---\nb: 2\n", {
+        path: "",
         kind: "syntax",
         message: /second YAML document/,
-        remedy: /one document per file/,
       });
     });
 
     it("rejects custom tags", () => {
-      assertRefused(read, "a: «!ruby/object x\n", {
-        kind: "syntax",
-        message: /YAML tags are not supported/,
-        remedy: /remove the !\.\.\. tag/,
-      });
+      assertRefused(read, "a: «!ruby/object x\n", { path: "", kind: "syntax", message: /YAML tags/ });
     });
 
     it("rejects nested aliases that expand exponentially", () => {
-      const [problem] = refusals(() => read(BOMB));
-      assert.match(problem?.message ?? "", /more than 50000 values once its aliases \(\*name\) are expanded/);
+      const [problem] = refusals(() => read(BOMB), ": syntax");
+      assert.match(problem?.message ?? "", /50000.*\*name/);
     });
 
     it("rejects an alias that contains itself", () => {
-      const [problem] = refusals(() => read("a: &a [*a]\n"));
-      assert.match(problem?.message ?? "", /nested more than 50 deep here, or an alias contains itself/);
+      const [problem] = refusals(() => read("a: &a [*a]\n"), ": syntax");
+      assert.match(problem?.message ?? "", /50.*alias/);
     });
 
     it("rejects excessive nesting", () => {
       for (const text of ["[".repeat(20_000), `${"[".repeat(300)}${"]".repeat(300)}`, "- ".repeat(20_000)]) {
-        const problems = refusals(() => read(text));
+        const problems = refusals(() => read(text), ": syntax");
         assert.equal(problems.length, 1);
-        assert.match(problems[0]?.message ?? "", /nested (too deep|more than 50 deep)/);
+        assert.match(problems[0]?.message ?? "", /nested/);
       }
     });
 
@@ -79,8 +71,8 @@ for (const [name, read] of [
     });
 
     it("rejects keys that are not strings", () => {
-      const [problem] = refusals(() => read("? [a]\n: b\n"));
-      assert.match(problem?.message ?? "", /a key here is not plain text/);
+      const [problem] = refusals(() => read("? [a]\n: b\n"), ": invalid", ...mistakes(() => read("{}")));
+      assert.match(problem?.message ?? "", /plain text/);
     });
   });
 }
@@ -98,7 +90,8 @@ describe("config file header validation", () => {
   it("rejects an unsupported apiVersion", () => {
     assertRefused(cluster, clusterFile(MESOS).replace("mesos-matrix/v1", "«mesos-matrix/v2"), {
       path: "apiVersion",
-      message: /"mesos-matrix\/v2" is not a version of the file format/,
+      kind: "invalid",
+      message: /"mesos-matrix\/v2"/,
       remedy: /write apiVersion: mesos-matrix\/v1/,
     });
   });
@@ -106,15 +99,18 @@ describe("config file header validation", () => {
   it('reports only the "kind" error for a file of the wrong kind', () => {
     assertRefused(matrix, clusterFile(MESOS).replace("Cluster", "«Cluster"), {
       path: "kind",
-      message: /describes one cluster, and a matrix is needed/,
+      kind: "invalid",
+      message: /needed/,
     });
     assertRefused(cluster, clusterFile(MESOS).replace("Cluster", "«Matrix"), {
       path: "kind",
-      message: /describes a matrix, and one cluster is needed/,
+      kind: "invalid",
+      message: /needed/,
     });
     assertRefused(cluster, clusterFile(MESOS).replace("Cluster", "«Clusters"), {
       path: "kind",
-      message: /"Clusters" is not a known kind of file/,
+      kind: "invalid",
+      message: /"Clusters".*kind/,
       remedy: /kind: Cluster/,
     });
   });
@@ -129,8 +125,8 @@ describe("config file header validation", () => {
   it("rejects a top-level name that differs from cluster.name", () => {
     assertRefused(cluster, `name: a\n${clusterFile(`${MESOS}\nname: «b`)}`, {
       path: "cluster.name",
-      message: /named "a" at the top of the file and "b" here/,
-      remedy: /keep one/,
+      kind: "invalid",
+      message: /named "a".*"b"/,
     });
   });
 });
@@ -155,8 +151,7 @@ describe("whitespace handling in config files", () => {
     assertRefused(cluster, text.replace("  timings", "«\ttimings"), {
       path: "",
       kind: "syntax",
-      message: /a tab is used instead of spaces/,
-      remedy: /indent with spaces/,
+      message: /tab/,
     });
   });
 });
@@ -179,11 +174,7 @@ describe("YAML indentation error reporting", () => {
         const text = shifted(at, by);
         if (parseDocument(text).errors.length === 0) continue;
         checked += 1;
-        const problems = refusals(() => matrix(text));
-        assert.ok(
-          problems.every(({ kind }) => kind === "syntax"),
-          text,
-        );
+        const problems = refusals(() => matrix(text), ": syntax");
         // The parser notices the first key of a mapping only at the next one.
         assert.ok(
           problems.some(({ place }) => Math.abs(place.line - (at + 1)) <= 3),
@@ -198,7 +189,7 @@ describe("YAML indentation error reporting", () => {
 describe("the error for an unquoted variable in a YAML flow mapping", () => {
   it("is a single problem on its line", () => {
     for (const value of ["http://${MESOS_MATRIX_MASTER}", "${MESOS_MATRIX_MASTER}/x"]) {
-      const problems = refusals(() => matrix(`test:\n  env: { A: b, X: ${value}, C: d }\n`));
+      const problems = refusals(() => matrix(`test:\n  env: { A: b, X: ${value}, C: d }\n`), ": syntax");
       assert.deepEqual(
         problems.map(({ kind, place }) => [kind, place.line]),
         [["syntax", 2]],

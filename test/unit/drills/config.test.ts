@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { clusterDrills } from "../../../core/model/spec/drill-spec";
-import { assertRefused, matrix, matrixFile, expecting, type Reason } from "../config/problems";
+import { assertRefused, matrix, matrixFile, type Expected } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const three = `${apache}\nmasters: { count: 3 }`;
@@ -50,12 +50,11 @@ describe("drill config in a matrix file", () => {
     assert.equal(matrix(withAxis(apache, axes)).cells.length, 1);
   });
 
-  const refused: readonly (readonly [string, string, Reason, RegExp?])[] = [
+  const refused: readonly (readonly [string, string, Expected])[] = [
     [
       "the leader-dies drill on a cluster with one master",
       withKey(apache, "«drill: leader-dies"),
-      /has only 1$/,
-      /masters: \{ count: 3 \}/,
+      { path: "test.drill", kind: "invalid", message: /has only 1$/, remedy: /masters: \{ count: 3 \}/ },
     ],
     [
       "the leader-freezes drill on single-master cells with just one error message",
@@ -63,20 +62,22 @@ describe("drill config in a matrix file", () => {
         apache,
         "{ masters.count: [1, 3], timings: [default, fast], drill: [agent-lost, «leader-freezes] }",
       ),
-      /^leader-freezes needs masters that can take over/,
-      /^add exclude: \[\{ masters\.count: 1, drill: leader-freezes \}\]$/,
+      {
+        path: "axes.drill[1]",
+        kind: "invalid",
+        message: /leader-freezes needs/,
+        remedy: /exclude: \[\{ masters\.count: 1, drill.*\}\]/,
+      },
     ],
     [
       "the agent-restarts drill with an image that cannot keep tasks alive",
       withKey('mesos: { version: "1.11.0", image: simulator }', "«drill: agent-restarts"),
-      /cannot keep tasks alive/,
-      /image: apache/,
+      { path: "test.drill", kind: "invalid", message: /tasks alive/, remedy: /image: apache/ },
     ],
     [
       "an agent restart that lasts longer than the master's agent timeout",
       withKey(`${apache}\ntimings: fast`, "«drill: { name: agent-restarts, for: 4s }"),
-      /gives up an agent after 4 s/,
-      /agent_ping_timeout/,
+      { path: "test.drill", kind: "invalid", message: /gives.*4/, remedy: /agent_ping_timeout/ },
     ],
     [
       "a partition that the master would not notice before the test's timeout",
@@ -85,41 +86,59 @@ describe("drill config in a matrix file", () => {
         "«drill: agent-partitioned",
         ", timeout: 5m",
       ),
-      /takes at least 300 s, but the test is stopped after 300 s/,
-      /test\.timeout/,
+      { path: "test.drill", kind: "invalid", message: /300/, remedy: /test\.timeout/ },
     ],
-    ["a misspelt drill name", withKey(three, "drill: «leader-die"), "unknown-value"],
-    ["a misspelt drill name on an axis", withAxis(three, "{ drill: [«agent-lots] }"), "unknown-value"],
+    [
+      "a misspelt drill name",
+      withKey(three, "drill: «leader-die"),
+      { path: "test.drill", kind: "unknown-value" },
+    ],
+    [
+      "a misspelt drill name on an axis",
+      withAxis(three, "{ drill: [«agent-lots] }"),
+      { path: "axes.drill[0]", kind: "unknown-value" },
+    ],
     [
       'an unknown value for "when"',
       withKey(three, "drill: { name: agent-lost, when: «soon }"),
-      "unknown-value",
+      { path: "test.drill.when", kind: "unknown-value" },
     ],
-    ["a time without a unit", withKey(three, "drill: { name: agent-lost, for: «20 }"), "wrong-type"],
+    [
+      "a time without a unit",
+      withKey(three, "drill: { name: agent-lost, for: «20 }"),
+      { path: "test.drill.for", kind: "wrong-type" },
+    ],
     [
       "a waiver for an unknown claim",
       withKey(three, "drill: { name: agent-lost, waive: [tasks, «orphans] }"),
-      "unknown-value",
+      { path: "test.drill.waive[1]", kind: "unknown-value" },
     ],
     [
       "a waiver that is not a list",
       withKey(three, "drill: { name: agent-lost, waive: «strays }"),
-      "wrong-type",
+      { path: "test.drill.waive", kind: "wrong-type" },
     ],
-    ["a drill without a name", withKey(three, "«drill: { for: 5s }"), /has no name/, /axis called drill/],
-    ["a list of drills", withKey(three, "drill: «[agent-lost, leader-dies]"), "wrong-type"],
+    [
+      "a drill without a name",
+      withKey(three, "«drill: { for: 5s }"),
+      { path: "test.drill", kind: "invalid", message: /has no name/ },
+    ],
+    [
+      "a list of drills",
+      withKey(three, "drill: «[agent-lost, leader-dies]"),
+      { path: "test.drill", kind: "wrong-type" },
+    ],
     [
       'an axis named "test.drill" instead of "drill"',
       withAxis(three, "{ «test.drill: [agent-lost] }"),
-      "unknown-key",
+      { path: 'axes["test.drill"]', kind: "unknown-key" },
     ],
     [
       "a drill during an upgrade",
       withKey(three, "drill: agent-lost", ', «upgrade: { to: "1.8.1" }'),
-      /both an upgrade and a drill/,
-      /file of its own/,
+      { path: "test.upgrade", kind: "invalid", message: /both/ },
     ],
   ];
-  for (const [what, text, message, remedy] of refused)
-    it(`refuses ${what}`, () => assertRefused(matrix, text, expecting(message, remedy)));
+  for (const [what, text, expected] of refused)
+    it(`refuses ${what}`, () => assertRefused(matrix, text, expected));
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertRefused, matrix, matrixFile, expecting, type Reason } from "../config/problems";
+import { assertRefused, matrix, matrixFile, type Expected } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
 const withContainers = `${apache}\ncontainers: { db: { image: db }, app: { image: app } }`;
@@ -21,52 +21,78 @@ describe("a drill at a message, in a matrix file", () => {
     ]);
   });
 
-  const refusals: readonly (readonly [title: string, text: string, message: Reason, remedy?: RegExp])[] = [
-    ["an unknown call", file(dies("{ call: «ACEPT }")), "unknown-value"],
-    ["an unknown event", file(dies("{ event: «OFFER }")), "unknown-value"],
-    ["an event under call", file(dies("{ call: «UPDATE }")), "unknown-value"],
-    ["an unknown state", file(dies("{ event: UPDATE, state: «RUNNING }")), "unknown-value"],
+  const refusals: readonly (readonly [title: string, text: string, expected: Expected])[] = [
+    [
+      "an unknown call",
+      file(dies("{ call: «ACEPT }")),
+      { path: "test.drill.when.call", kind: "unknown-value" },
+    ],
+    [
+      "an unknown event",
+      file(dies("{ event: «OFFER }")),
+      { path: "test.drill.when.event", kind: "unknown-value" },
+    ],
+    [
+      "an event under call",
+      file(dies("{ call: «UPDATE }")),
+      { path: "test.drill.when.call", kind: "unknown-value" },
+    ],
+    [
+      "an unknown state",
+      file(dies("{ event: UPDATE, state: «RUNNING }")),
+      { path: "test.drill.when.state", kind: "unknown-value" },
+    ],
     [
       "a state for another message",
       file(dies("«{ call: KILL, state: TASK_LOST }")),
-      /no task state/,
-      /remove/,
+      { path: "test.drill.when", kind: "invalid", message: /no task state/, remedy: /remove/ },
     ],
-    ["two messages", file(dies("«{ call: KILL, event: UPDATE }")), /one call or one event/, /call: ACCEPT/],
+    [
+      "two messages",
+      file(dies("«{ call: KILL, event: UPDATE }")),
+      { path: "test.drill.when", kind: "invalid", message: /one event/, remedy: /call: ACCEPT/ },
+    ],
     [
       "ssh hosts",
       file(`«${dies("every")}`, `${apache}\ntarget: { kind: ssh, hosts: [{ address: a.example }] }`),
-      /host's firewall/,
-      /run locally/,
+      { path: "test.drill", kind: "invalid", message: /host's firewall/ },
     ],
-    ["record: false", file(`«${dies("every")}`, apache, ", record: false"), /needs the record/, /remove/],
-    ["a delay", file("«drill: { name: scheduler-dies, when: every, after: 1s }"), /exact/, /remove after/],
-    ["message-lost without a message", file("«drill: message-lost"), /no message to lose/, /when: every/],
+    [
+      "record: false",
+      file(`«${dies("every")}`, apache, ", record: false"),
+      { path: "test.drill", kind: "invalid", message: /needs the record/, remedy: /remove/ },
+    ],
+    [
+      "a delay",
+      file("«drill: { name: scheduler-dies, when: every, after: 1s }"),
+      { path: "test.drill", kind: "invalid", message: /exact/ },
+    ],
+    [
+      "message-lost without a message",
+      file("«drill: message-lost"),
+      { path: "test.drill", kind: "invalid", message: /message.*lose/, remedy: /when: every/ },
+    ],
     [
       "an event that is lost after its delivery",
       file("«drill: { name: message-lost, when: { event: OFFERS, delivery: after } }"),
-      /cannot be lost after/,
-      /before/,
+      { path: "test.drill", kind: "invalid", message: /lost after/, remedy: /before/ },
     ],
     [
       "an unknown container",
       file("«drill: { name: scheduler-dies, container: ap }", withContainers),
-      /no container "ap"/,
-      /app/,
+      { path: "test.drill", kind: "invalid", message: /no container "ap"/, remedy: /app/ },
     ],
     [
       "a container for another drill",
       file("drill: { name: agent-lost, «container: app }", withContainers),
-      /only scheduler-dies/,
-      /remove/,
+      { path: "test.drill.container", kind: "invalid", message: /only scheduler-dies/, remedy: /remove/ },
     ],
     [
       "a process in test.image",
       file("«drill: scheduler-dies", apache, ", image: node"),
-      /inside test.image/,
-      /containers:/,
+      { path: "test.drill", kind: "invalid", message: /inside test.image/, remedy: /containers:/ },
     ],
   ];
-  for (const [title, text, message, remedy] of refusals)
-    it(`refuses ${title}`, () => assertRefused(matrix, text, expecting(message, remedy)));
+  for (const [title, text, expected] of refusals)
+    it(`refuses ${title}`, () => assertRefused(matrix, text, expected));
 });

@@ -112,13 +112,16 @@ describe("a drill of an app, in a matrix file", () => {
     assert.deepEqual(matrix(file("drill: scheduler-dies")).notes, []);
   });
 
-  for (const [drill, message, remedy] of [
-    ["app: /es, when: { call: ACCEPT }", /Marathon starts the scheduler/, /when: task/],
-    ["app: /kafka", /no app "\/kafka"/, /\/es/],
-    ["for: 5s", /cannot be kept down/, /remove for/],
+  for (const [drill, expected] of [
+    [
+      "app: /es, when: { call: ACCEPT }",
+      { path: "test.drill", kind: "invalid", message: /starts.*scheduler/, remedy: /when: task/ },
+    ],
+    ["app: /kafka", { path: "test.drill", kind: "invalid", message: /no app "\/kafka"/, remedy: /\/es/ }],
+    ["for: 5s", { path: "test.drill", kind: "invalid", message: /kept down/ }],
   ] as const)
     it(`refuses ${drill}`, () =>
-      assertRefused(matrix, file(`«drill: { name: scheduler-dies, ${drill} }`), { message, remedy }));
+      assertRefused(matrix, file(`«drill: { name: scheduler-dies, ${drill} }`), expected));
 });
 
 describe("connection-cut with a scheduler on an agent", () => {

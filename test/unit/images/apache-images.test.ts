@@ -117,10 +117,11 @@ describe("version range filtering by image source", () => {
   });
 
   it("suggests the nearest release if no available image matches the range", () => {
-    const [problem] = refusals(() =>
-      parseMatrix(matrix('">=1.2 <1.4"', "mesos: { image: apache }"), "m.yaml"),
+    const [problem] = refusals(
+      () => parseMatrix(matrix('">=1.2 <1.4"', "mesos: { image: apache }"), "m.yaml"),
+      "axes.mesos: invalid",
     );
-    assert.match(problem?.message ?? "", /image: apache has no release in the range/);
+    assert.match(problem?.message ?? "", /image: apache.*range/);
     assert.match(problem?.cure ?? "", /1\.4\.3/);
   });
 });

@@ -1,68 +1,99 @@
 import assert from "node:assert/strict";
 import * as library from "../../../automation/library/automation";
 import { clusterFrom, matrixFrom } from "../../../automation/library/spec-from-argument";
+import type { Mistake } from "../config/problems";
 
 const cluster = { mesos: "1.11.0" };
 const matrix = { axes: { mesos: ["1.11.0"] }, test: { command: ["true"] } };
 const circular: Record<string, unknown> = { ...cluster };
 circular.masters = circular;
 
-const mistakes: [keyof typeof library, unknown[], string][] = [
-  ["runMatrix", [], "runMatrix: matrix: "],
-  ["runMatrix", ["no-such.yaml"], "no-such.yaml: there is no such file"],
-  ["runMatrix", [{ ...matrix, axes: { mesoss: ["1.11.0"] } }], "runMatrix: axes.mesoss: "],
-  ["runMatrix", [{ ...matrix, test: { command: "npm test" } }], "runMatrix: test.command: "],
-  ["runMatrix", [matrix, null], "runMatrix: options: "],
-  ["runMatrix", [matrix, { retrys: 1 }], "runMatrix: options.retrys: "],
-  ["runMatrix", [matrix, { concurrency: 0 }], "runMatrix: options.concurrency: "],
-  ["runMatrix", [matrix, { select: { shard: { index: 0, count: 2 } } }], "runMatrix: options.select.shard: "],
-  ["runMatrix", [matrix, { select: { only: ["mesos=2"] } }], "runMatrix: options.select.only: "],
-  ["formatReport", [Promise.resolve()], "formatReport: report: "],
-  ["startCluster", [{ ...cluster, masters: 3 }], "startCluster: masters: "],
-  ["startCluster", [{ ...cluster, readyTimeout: 60 }], "startCluster: readyTimeout: "],
-  ["startCluster", [{ mesos: Promise.resolve("1.11.0") }], "startCluster: mesos: a value of type Promise"],
-  ["startCluster", [{ ...cluster, agents: [{ count: NaN }] }], "startCluster: agents[0].count: NaN"],
-  ["startCluster", [circular], "startCluster: masters: this object contains itself"],
-  ["startCluster", [cluster, { signal: new AbortController() }], "startCluster: options.signal: "],
-  ["withCluster", [cluster], "withCluster: fn: "],
-  ["upCluster", [cluster], "upCluster: name: a lasting cluster needs a name"],
+const mistakes: [
+  call: keyof typeof library,
+  args: unknown[],
+  place: string,
+  mistake: Mistake,
+  detail?: RegExp,
+][] = [
+  ["runMatrix", [], "runMatrix", "matrix: missing"],
+  ["runMatrix", ["no-such.yaml"], "no-such.yaml", ": invalid", /no such file/],
+  ["runMatrix", [{ ...matrix, axes: { mesoss: ["1.11.0"] } }], "runMatrix", "axes.mesoss: unknown-key"],
+  ["runMatrix", [{ ...matrix, test: { command: "npm test" } }], "runMatrix", "test.command: wrong-type"],
+  ["runMatrix", [matrix, null], "runMatrix", "options: wrong-type"],
+  ["runMatrix", [matrix, { retrys: 1 }], "runMatrix", "options.retrys: unknown-key"],
+  ["runMatrix", [matrix, { concurrency: 0 }], "runMatrix", "options.concurrency: wrong-type"],
+  [
+    "runMatrix",
+    [matrix, { select: { shard: { index: 0, count: 2 } } }],
+    "runMatrix",
+    "options.select.shard: wrong-type",
+  ],
+  ["runMatrix", [matrix, { select: { only: ["mesos=2"] } }], "runMatrix", "options.select.only: invalid"],
+  ["formatReport", [Promise.resolve()], "formatReport", "report: wrong-type"],
+  ["startCluster", [{ ...cluster, masters: 3 }], "startCluster", "masters: wrong-type"],
+  ["startCluster", [{ ...cluster, readyTimeout: 60 }], "startCluster", "readyTimeout: wrong-type"],
+  ["startCluster", [{ mesos: Promise.resolve("1.11.0") }], "startCluster", "mesos: invalid", /Promise/],
+  [
+    "startCluster",
+    [{ ...cluster, agents: [{ count: NaN }] }],
+    "startCluster",
+    "agents[0].count: invalid",
+    /NaN/,
+  ],
+  ["startCluster", [circular], "startCluster", "masters: invalid", /itself/],
+  [
+    "startCluster",
+    [cluster, { signal: new AbortController() }],
+    "startCluster",
+    "options.signal: wrong-type",
+  ],
+  ["withCluster", [cluster], "withCluster", "fn: missing"],
+  ["upCluster", [cluster], "upCluster", "name: invalid", /lasting/],
   [
     "previewCluster",
     [{ ...cluster, name: "a" }, { confirm: ["task-lost"] }],
-    "previewCluster: options.confirm: ",
+    "previewCluster",
+    "options.confirm: wrong-type",
   ],
-  ["connectCluster", [cluster], "connectCluster: name: "],
-  ["destroyCluster", [cluster], "destroyCluster: name: "],
-  ["destroyCluster", ["no-such.yaml"], "no-such.yaml: there is no such file"],
-  ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster: cluster.timings: "],
-  ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix: test.command: "],
-  ["clusterSpec", [circular], "clusterSpec: masters: this object contains itself"],
-  ["matrixSpec", [{ ...matrix, name: 1n }], "matrixSpec: name: a value of type BigInt"],
-  ["formatReport", [{ cells: [undefined], exitCode: 0 }], "formatReport: report: "],
-  ["readClusterFile", ["a.yaml", { version: 1.11 }], "readClusterFile: overrides.version: "],
-  ["clusterSpec", [{ ...cluster, name: "a" }, "b"], "clusterSpec: name: "],
-  ["runMatrix", [matrix, { retries: 1 }], "runMatrix: options.retries: "],
-  ["runMatrix", [{ ...matrix, test: () => 0 }], "runMatrix: test: "],
-  ["runMatrix", [new URL("file:///matrix.yaml")], "runMatrix: a value of type URL"],
-  ["startCluster", ["1.11.0"], "1.11.0: "],
-  ["startCluster", [{ ...cluster, reuse: true }], "startCluster: reuse: "],
-  ["startCluster", [cluster, { idleTimeout: "soon" }], "startCluster: options.idleTimeout: "],
-  ["startCluster", [cluster, () => 0], "startCluster: options: "],
-  ["withCluster", [cluster, {}, () => 0], "withCluster: fn: "],
-  ["withCluster", [library.clusterSpec(cluster), () => 0, { mine: true }], "withCluster: options.mine: "],
-  ["upCluster", ["staging"], "staging: "],
-  ["readClusterFile", [], "readClusterFile: path: "],
+  ["connectCluster", [cluster], "connectCluster", "name: missing"],
+  ["destroyCluster", [cluster], "destroyCluster", "name: missing"],
+  ["destroyCluster", ["no-such.yaml"], "no-such.yaml", ": invalid", /no such file/],
+  ["clusterSpec", [{ ...cluster, timings: "slow" }], "cluster", "cluster.timings: unknown-value"],
+  ["matrixSpec", [{ ...matrix, cluster: {}, test: {} }], "matrix", "test.command: missing"],
+  ["clusterSpec", [circular], "clusterSpec", "masters: invalid", /itself/],
+  ["matrixSpec", [{ ...matrix, name: 1n }], "matrixSpec", "name: invalid", /BigInt/],
+  ["formatReport", [{ cells: [undefined], exitCode: 0 }], "formatReport", "report: wrong-type"],
+  ["readClusterFile", ["a.yaml", { version: 1.11 }], "readClusterFile", "overrides.version: wrong-type"],
+  ["clusterSpec", [{ ...cluster, name: "a" }, "b"], "clusterSpec", "name: invalid"],
+  ["runMatrix", [matrix, { retries: 1 }], "runMatrix", "options.retries: unknown-key"],
+  ["runMatrix", [{ ...matrix, test: () => 0 }], "runMatrix", "test: invalid"],
+  ["runMatrix", [new URL("file:///matrix.yaml")], "runMatrix", ": invalid", /URL/],
+  ["startCluster", ["1.11.0"], "1.11.0", ": invalid"],
+  ["startCluster", [{ ...cluster, reuse: true }], "startCluster", "reuse: unknown-key"],
+  ["startCluster", [cluster, { idleTimeout: "soon" }], "startCluster", "options.idleTimeout: wrong-type"],
+  ["startCluster", [cluster, () => 0], "startCluster", "options: wrong-type"],
+  ["withCluster", [cluster, {}, () => 0], "withCluster", "fn: wrong-type"],
+  [
+    "withCluster",
+    [library.clusterSpec(cluster), () => 0, { mine: true }],
+    "withCluster",
+    "options.mine: unknown-key",
+  ],
+  ["upCluster", ["staging"], "staging", ": invalid"],
+  ["readClusterFile", [], "readClusterFile", "path: missing"],
 ];
 
 describe("the arguments of a script in JavaScript", () => {
-  for (const [name, args, start] of mistakes) {
-    it(`get the ConfigError "${start}..."`, async () => {
+  for (const [name, args, place, mistake, detail] of mistakes) {
+    it(`get the ConfigError "${mistake}" in ${place}`, async () => {
       const call = library[name] as (...args: unknown[]) => unknown;
       await assert.rejects(
         Promise.resolve().then(() => call(...args)),
         (error) => {
           assert.ok(error instanceof library.ConfigError, String(error));
-          assert.ok(error.message.startsWith(start), error.message);
+          const [first] = error.problems;
+          assert.deepEqual([first?.place.file, `${first?.path}: ${first?.kind}`], [place, mistake]);
+          if (detail !== undefined) assert.match(error.message, detail);
           return true;
         },
       );

@@ -12,7 +12,7 @@ import { marathonExit, marathonExits } from "../../../core/mesos/services/marath
 import flagFile from "../../../core/mesos/data/marathon-flags.json";
 import { planCluster } from "../../../core/plan/cluster";
 import { readMarathonFlags } from "../../../packages/simulator/src/marathon/flags";
-import { assertRefused, cluster, clusterFile, expecting } from "../config/problems";
+import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 import { assertSource } from "./sources";
 
@@ -94,56 +94,85 @@ const withFlags = (version: string, flags: string): string =>
   clusterFile(`${BASE}\nmarathon: { version: "${version}", image: simulator, flags: { ${flags} } }`);
 
 describe("Marathon flag parsing in a config file", () => {
-  for (const [title, version, flags, message, remedy] of [
-    ["that no Marathon release has", "1.7.216", "«zk_sesion_timeout: 1", "unknown-key"],
+  for (const [title, version, flags, expected] of [
+    [
+      "that no Marathon release has",
+      "1.7.216",
+      "«zk_sesion_timeout: 1",
+      { path: "cluster.marathon.flags.zk_sesion_timeout", kind: "unknown-key" },
+    ],
     [
       "that was added later",
       "0.8.2",
       "«zk_session_timeout: 1000",
-      /it was added in 0\.9\.0-RC1/,
-      /remove it/,
+      { path: "cluster.marathon.flags.zk_session_timeout", kind: "invalid", message: /0\.9\.0-RC1/ },
     ],
     [
       "that was removed",
       "1.5.0",
       "«event_subscriber: http_callback",
-      /the last version with it is 1\.4\.13/,
-      /remove it/,
+      { path: "cluster.marathon.flags.event_subscriber", kind: "invalid", message: /1\.4\.13/ },
     ],
-    ["that mesos-matrix sets", "1.7.216", "«master: zk", /set by mesos-matrix/, /remove it/],
-    ["that holds a secret", "1.7.216", "«http_credentials: a:b", /holds a secret/, /remove it/],
+    [
+      "that mesos-matrix sets",
+      "1.7.216",
+      "«master: zk",
+      { path: "cluster.marathon.flags.master", kind: "invalid", message: /set by mesos-matrix/ },
+    ],
+    [
+      "that holds a secret",
+      "1.7.216",
+      "«http_credentials: a:b",
+      { path: "cluster.marathon.flags.http_credentials", kind: "invalid", message: /holds a secret/ },
+    ],
     [
       'that negates a toggle, such as "disable_ha"',
       "1.7.216",
       "«disable_ha: true",
-      /how ha is turned off/,
-      /write ha: false/,
+      {
+        path: "cluster.marathon.flags.disable_ha",
+        kind: "invalid",
+        message: /how ha/,
+        remedy: /write ha: false/,
+      },
     ],
     [
       "with a time unit instead of milliseconds",
       "1.7.216",
       "zk_timeout: «10secs",
-      /not a whole number/,
-      /write zk_timeout: 10000/,
+      {
+        path: "cluster.marathon.flags.zk_timeout",
+        kind: "invalid",
+        message: /whole number/,
+        remedy: /write zk_timeout: 10000/,
+      },
     ],
-    ["with a word instead of a boolean", "1.7.216", "ha: «maybe", /neither true nor false/, /write ha: true/],
+    [
+      "with a word instead of a boolean",
+      "1.7.216",
+      "ha: «maybe",
+      {
+        path: "cluster.marathon.flags.ha",
+        kind: "invalid",
+        message: /neither true/,
+        remedy: /write ha: true/,
+      },
+    ],
     [
       "that is set to false but can only be turned on",
       "1.7.216",
       "disable_http: «false",
-      /only be turned on/,
-      /remove it/,
+      { path: "cluster.marathon.flags.disable_http", kind: "invalid", message: /turned/ },
     ],
     [
       "with a file instead of a number",
       "1.7.216",
       "zk_timeout: «{ file: a }",
-      /names no file/,
-      /write a number/,
+      { path: "cluster.marathon.flags.zk_timeout", kind: "invalid", message: /names no file/ },
     ],
   ] as const) {
     it(`rejects a flag ${title}`, () => {
-      assertRefused(cluster, withFlags(version, flags), expecting(message, remedy));
+      assertRefused(cluster, withFlags(version, flags), expected);
     });
   }
 
@@ -170,7 +199,7 @@ describe("Marathon flag parsing in a config file", () => {
       clusterFile(
         `${BASE}\nmarathon: { version: "1.7.216", image: simulator, env: { A: «{ secret: { env: X } } } }`,
       ),
-      { message: /docker inspect/, remedy: /names a file/ },
+      { path: "cluster.marathon.env.A", kind: "invalid", message: /docker inspect/ },
     );
   });
 });

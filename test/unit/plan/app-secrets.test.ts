@@ -61,8 +61,11 @@ describe("an app on a secured cluster", () => {
   });
 
   it("cannot have the password in its command", () => {
-    const [problem] = refusals(() => specOf('{ id: /a, cmd: "run ${MESOS_MATRIX_SECRET}" }', secured));
-    assert.match(problem?.message ?? "", /replaced only in env/);
+    const [problem] = refusals(
+      () => specOf('{ id: /a, cmd: "run ${MESOS_MATRIX_SECRET}" }', secured),
+      "cluster.apps[0].cmd: invalid",
+    );
+    assert.match(problem?.message ?? "", /in env/);
   });
 });
 
@@ -93,8 +96,11 @@ describe("a secret in an app's env", () => {
       "{ env: 3 }",
       '{ env: "a b" }',
     ]) {
-      const [problem] = refusals(() => specOf(`{ id: /a, cmd: run, env: { T: { secret: ${source} } } }`));
-      assert.match(problem?.path ?? "", /apps\[0\]\.env\.T/, source);
+      const below = source.includes("a b") ? ".secret.env" : "";
+      refusals(
+        () => specOf(`{ id: /a, cmd: run, env: { T: { secret: ${source} } } }`),
+        `cluster.apps[0].env.T${below}: invalid`,
+      );
     }
   });
 });

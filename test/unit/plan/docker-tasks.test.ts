@@ -184,7 +184,9 @@ describe("planning agents that run Docker tasks", () => {
       clusterFile(`mesos: { version: "1.7.3", image: simulator }\nagents: [{ containerizers: ${value} }]`);
     assert.equal(cluster(text('"docker,mesos"')).agents[0]?.flags.containerizers, "docker,mesos");
     assertRefused(cluster, text("«docker mesos"), {
-      message: /not a list of supported containerizers/,
+      path: "cluster.agents[0].containerizers",
+      kind: "invalid",
+      message: /supported containerizers/,
       remedy: /docker,mesos/,
     });
   });

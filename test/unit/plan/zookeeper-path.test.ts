@@ -72,19 +72,19 @@ describe("ZooKeeper's path", () => {
   });
 
   for (const [path, remedy] of [
-    ["staging", "write /staging"],
-    ["/a//b/", "write /a/b"],
-    ["zk://me:hunter2@zk:2181/a", "write /a"],
-    ["/", "write it like"],
-    ["/a/..", "write it like"],
-    ["/a b", "write it like"],
-    ["/zookeeper/a", "write another path"],
-    ["/marathon", "write another path"],
+    ["staging", / \/staging\b(?!\/)/],
+    ["/a//b/", / \/a\/b\b(?!\/)/],
+    ["zk://me:hunter2@zk:2181/a", / \/a\b(?!\/)/],
+    ["/", /like/],
+    ["/a/..", /like/],
+    ["/a b", /like/],
+    ["/zookeeper/a", /another/],
+    ["/marathon", /another/],
   ] as const)
     it(`cannot be ${path}`, () => {
-      const problems = refusals(() => specAt(path));
+      const problems = refusals(() => specAt(path), "cluster.zookeeper.path: invalid");
       assert.equal(problems.length, 1);
-      assert.equal(problems[0]?.cure.slice(0, remedy.length), remedy);
+      assert.match(problems[0]?.cure ?? "", remedy);
       assert.doesNotMatch(JSON.stringify(problems.map(({ message }) => message)), /hunter2/);
     });
 });

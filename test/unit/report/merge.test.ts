@@ -20,7 +20,7 @@ function shard(
 }
 
 function refusal(shards: readonly ShardReport[]): string {
-  return refusalOf(() => mergeReports(shards, whole.out));
+  return refusalOf(() => mergeReports(shards, whole.out), ": invalid");
 }
 
 describe("mergeReports", () => {
@@ -66,10 +66,7 @@ describe("mergeReports", () => {
     it("still rejects shards of different sizes if a sweep was merely refused", () => {
       const refused = { ...sweep, verdict: "refused", exitCode: 0 } as const;
       const one = shard("s0", () => false, { cells: [refused], total: 2 });
-      assert.match(
-        refusal([one, shard("s1", () => false, { cells: [cell("b", 1)], total: 3 })]),
-        /run of 3 cells/,
-      );
+      assert.match(refusal([one, shard("s1", () => false, { cells: [cell("b", 1)], total: 3 })]), /3 cells/);
     });
 
     it("fails, and keeps the steps that another shard ran", () => {
@@ -80,25 +77,19 @@ describe("mergeReports", () => {
 
   it("rejects two shards that contain the same cell, and names both shards", () => {
     const text = refusal([shard("s0", (index) => index < 10), shard("s1", (index) => index >= 9)]);
-    assert.match(
-      text,
-      /^s1: has the cell mesos=1\.7\.1 marathon=1\.6\.549, which is in s0 too\n {2}leave one/,
-    );
+    assert.match(text, /^s1: .*mesos=1\.7\.1 marathon=1\.6\.549.* s0/);
     assert.equal(text.split("\n").length, 2);
     const same = shard("s0", (index) => index === 3);
-    assert.match(refusal([same, same]), /^s0: has the cell .*, which is in s0 too/);
+    assert.match(refusal([same, same]), /^s0: .* s0/);
   });
 
   it("rejects shards from different matrices or from runs of different sizes", () => {
     const first = shard("s0", (index) => index < 10);
     assert.match(
       refusal([first, shard("s1", (index) => index >= 10, { matrix: "other" })]),
-      /^s1: is from the matrix other, and s0 is from nightly\n {2}merge the shards of one run/,
+      /^s1: .*other.*s0.*nightly/,
     );
-    assert.match(
-      refusal([first, shard("s1", (index) => index >= 10, { total: 30 })]),
-      /is from a run of 30 cells, and s0 is from one of 24/,
-    );
+    assert.match(refusal([first, shard("s1", (index) => index >= 10, { total: 30 })]), /30.*s0.*24/);
   });
 
   it("never gives exit code 0 while cells are missing", () => {

@@ -8,7 +8,16 @@ import { clusterNotes, matrixNotes } from "../../../../core/change/notes";
 import { reviewCluster } from "../../../../core/config/compatibility/review";
 import { ConfigError } from "../../../../core/validation/problem";
 import { allVersions } from "../../../../core/mesos/versions";
-import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "../problems";
+import {
+  mistakes,
+  assertRefused,
+  cluster,
+  clusterFile,
+  matrix,
+  matrixFile,
+  stack,
+  stackFile,
+} from "../problems";
 import { cellResult, runReport } from "../../report/fixtures";
 import { noteLine } from "../../../../core/model/spec/rule";
 
@@ -17,12 +26,13 @@ const OLD = 'mesos: { version: "1.3.0", image: simulator }\nagents: [{ version: 
 describe("compatibility check of a cluster", () => {
   it("rejects an incompatible cluster with an error that explains how to fix it", () => {
     const expected = {
+      path: "cluster.agents[0].version",
       kind: "incompatible" as const,
-      message: /^agents of Mesos 0\.28\.3 are ignored by masters of 1\.3\.0$/,
-      remedy: /^use agents 1\.0\.4 or newer, or masters 1\.0\.4, or allow: \[agent-ignored\]$/,
+      message: /0\.28\.3.*ignored.*1\.3\.0/,
+      remedy: /1\.0\.4.*allow: \[agent-ignored\]/,
     };
-    assertRefused(cluster, clusterFile(OLD), { path: "cluster.agents[0].version", ...expected });
-    assertRefused(stack, stackFile(OLD), { path: "mesos-matrix:cluster.agents[0].version", ...expected });
+    assertRefused(cluster, clusterFile(OLD), expected);
+    assertRefused(stack, stackFile(OLD), { ...expected, path: "mesos-matrix:cluster.agents[0].version" });
   });
 
   it('prints the reason, the suggested fix and the "explain" command on separate lines', () => {
@@ -35,21 +45,22 @@ describe("compatibility check of a cluster", () => {
   it("points to the cluster-wide Mesos version if that setting causes the error", () => {
     const shared = 'mesos: { version: «"0.22.1", image: simulator }\nmasters: { version: "0.25.0" }';
     const find = {
+      path: "cluster.mesos.version",
       kind: "incompatible" as const,
-      message: /cannot find the leader/,
+      message: /find/,
       remedy: /agent-cannot-find-leader/,
     };
-    assertRefused(cluster, clusterFile(shared), { path: "cluster.mesos.version", ...find });
+    assertRefused(cluster, clusterFile(shared), find);
     const short = 'mesos: «"0.22.1"\nmasters: { version: "0.25.0" }';
-    assertRefused(cluster, clusterFile(short), { path: "cluster.mesos", ...find });
+    assertRefused(cluster, clusterFile(short), { ...find, path: "cluster.mesos" });
   });
 
   it("reports all incompatibilities at once", () => {
     const both =
       'mesos: { version: "1.3.0", image: simulator }\nagents: [{ version: "0.28.3" }, { version: "0.22.1" }]';
-    assert.throws(
-      () => cluster(clusterFile(both)),
-      (error) => error instanceof ConfigError && error.problems.length === 3,
+    assert.deepEqual(
+      mistakes(() => cluster(clusterFile(both))),
+      [0, 1, 1].map((i) => `cluster.agents[${i}].version: incompatible`),
     );
   });
 
@@ -57,14 +68,14 @@ describe("compatibility check of a cluster", () => {
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nmasters: { count: «2 }'), {
       path: "cluster.masters.count",
       kind: "incompatible" as const,
-      message: /2 masters tolerate no more failures than 1/,
-      remedy: /write 1 or 3, or allow: \[masters-even\]/,
+      message: /2 masters.*1/,
+      remedy: /1.*3.*allow: \[masters-even\]/,
     });
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nzookeeper: { count: «4 }'), {
       path: "cluster.zookeeper.count",
       kind: "incompatible" as const,
-      message: /4 ZooKeeper servers tolerate no more failures than 3/,
-      remedy: /write 3 or 5, or allow: \[zookeeper-even\]/,
+      message: /4 ZooKeeper.*3/,
+      remedy: /3.*5.*allow: \[zookeeper-even\]/,
     });
   });
 

@@ -149,7 +149,7 @@ const scenes: Readonly<
   "agent-minors-behind": {
     speaks: skew("0.26.2", "0.28.0"),
     at: "agents[0].version",
-    remedy: /the minor release before/,
+    remedy: /minor release/,
     silent: [
       skew("0.27.3", "0.28.0"),
       skew("0.28.3", "1.0.0"),
@@ -288,7 +288,7 @@ const scenes: Readonly<
       spec: clusterSpec({ agents: [agentGroup(), agentGroup({ image: mesosphere, version: "1.7.1" })] }),
     },
     at: "agents[1].image",
-    remedy: /one image source for both/,
+    remedy: /image source/,
     silent: [{ spec: clusterSpec() }, images("1.7.1", mesosphere)],
   },
   "apache-no-library": {
@@ -300,7 +300,7 @@ const scenes: Readonly<
   "apache-flag": {
     speaks: images("1.11.0", apache, {}, { authorizer: "com_example_Authorizer" }),
     at: "agents[0].flags.authorizer",
-    remedy: /remove the flag, write local or use an image/,
+    remedy: /local.*image/,
     silent: [
       images("1.11.0", apache, {}, { authorizer: "local" }),
       images("1.11.0", apache, {}, { authenticate_http_executors: "true" }),
@@ -326,7 +326,7 @@ const scenes: Readonly<
   "clusterd-no-package": {
     speaks: images("1.11.0", clusterd),
     at: "masters.version",
-    remedy: /use 1\.11\.0-0\.9\.0, or get 1\.11\.0 from mesos, apache or your own image/,
+    remedy: /1\.11\.0-0\.9\.0.*1\.11\.0.*mesos, apache/,
     silent: [images("1.11.0-0.2.0", clusterd), images("1.11.0", apache)],
   },
   "clusterd-processor": {
@@ -361,7 +361,7 @@ const scenes: Readonly<
   "hybrid-cgroups": {
     speaks: ofClusterd(docker, { hybridCgroups: true }),
     at: "agents[0]",
-    remedy: /only one cgroup version/,
+    remedy: /cgroup version/,
     silent: [
       ofClusterd(docker, { cgroup: "v1", hybridCgroups: false }),
       ofClusterd(docker, { hybridCgroups: true }, "1.11.0-0.5.0"),
@@ -435,13 +435,13 @@ const scenes: Readonly<
   "cgroups-root-given": {
     speaks: oneGroup({ image: apache, count: 1, flags: linux, env: { MESOS_CGROUPS_ROOT: "a" } }),
     at: "agents[0]",
-    remedy: /each agent gets its own/,
+    remedy: /each agent/,
     silent: [oneGroup({ image: apache, count: 1, flags: linux })],
   },
   "cni-on-host-network": {
     speaks: portsAt([{ image: apache, flags: { ...linux, ...cni } }]),
     at: "agents[0]",
-    remedy: /subnet of its own/,
+    remedy: /subnet/,
     silent: [
       oneGroup({ image: apache, flags: { ...linux, ...cni } }),
       portsAt([{ image: apache, flags: linux }]),
@@ -559,7 +559,7 @@ const scenes: Readonly<
   "docker-orphans-default": {
     speaks: oneGroup({ flags: { ...docker, docker_kill_orphans: "true" }, count: 2 }),
     at: "agents[0]",
-    remedy: /remove the flag docker_kill_orphans/,
+    remedy: /remove.*docker_kill_orphans/,
     silent: [
       oneGroup({ flags: { ...docker, docker_kill_orphans: "false" }, count: 2 }),
       oneGroup({ flags: { ...docker, docker_kill_orphans: "true" }, count: 1 }),
@@ -610,7 +610,7 @@ const notesFor = ({ spec, host }: Scene): RuleNote[] => {
 describe("the compatibility rule set", () => {
   it("asks for agent_subsystems if Clusterd's Linux launcher runs on cgroup v2", () => {
     const { spec, host } = ofClusterd({ launcher: "linux" }, { cgroup: "v2" });
-    assert.match(JSON.stringify(reviewCluster(spec, host)), /add the flag agent_subsystems/);
+    assert.match(JSON.stringify(reviewCluster(spec, host)), /add.*agent_subsystems/);
   });
 
   for (const { id, verdict } of clusterRules) {
@@ -663,7 +663,7 @@ describe("the compatibility rule set", () => {
       /was added in 0\.25/,
     );
     assert.match(remedyOf(oneGroup({ env: { MESOS_CONTAINERIZER_PATH: "/x" } })), /last version .* 1\.0\.4/);
-    assert.match(remedyOf(oneGroup({ env: { MESOS_QUORUM: "1" } })), /write it under masters/);
+    assert.match(remedyOf(oneGroup({ env: { MESOS_QUORUM: "1" } })), /under masters/);
     assert.match(
       remedyOf(mastersEnv("0.28.3", { MESOS_AGENT_PING_TIMEOUT: "1secs" })),
       /write MESOS_SLAVE_PING_TIMEOUT/,

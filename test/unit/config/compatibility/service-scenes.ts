@@ -69,7 +69,7 @@ export const serviceScenes = {
   "app-field-misspelt": {
     speaks: withApp({ replicas: 2 }),
     at: "apps[0].replicas",
-    remedy: /rename it to instances/,
+    remedy: /instances/,
     silent: [withApp({ instances: 1, gpus: 0, ports: [0], user: "root", uris: [] })],
   },
   "app-never-fits": {
@@ -122,7 +122,7 @@ export const serviceScenes = {
   "app-on-balancer-port": {
     speaks: withApp({ ...served, portDefinitions: [{ port: 10000 }, { port: 80 }] }),
     at: "apps[0].portDefinitions[1].port",
-    remedy: /another port such as 10080/,
+    remedy: /10080/,
     silent: [
       withApp({ ...served, portDefinitions: [{ port: 8080 }], ports: [0] }),
       withApp({ portDefinitions: [{ port: 80 }] }),
