@@ -204,14 +204,15 @@ export default defineConfig({
       locking,
     ),
     // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
-    allow("core/inventory/{deployed,find-stack,reconcile,resource-history}.ts", ...reading),
+    allow("core/inventory/{find-stack,resource-history}.ts", ...reading),
     // The readers of stored data.
-    allow("core/inventory/declarations.ts", oldCode, ...reading),
+    allow("core/inventory/{declarations,deployed,reconcile}.ts", oldCode, ...reading),
     allow("core/records/holds/hold.ts", locking),
     allow(
       [
         "core/records/{cluster-record,warm-record}.ts",
         "core/inventory/stored-plans.ts",
+        "components/program/plan-recovery.ts",
         "core/images/sources/build-inputs.ts",
         "core/images/sources/install-tree/install-tree.ts",
         "automation/report/warnings.ts",

@@ -5,7 +5,7 @@ import type { ClusterSpec, RuleNote } from "../../core/model/spec/spec";
 import { changesBetween, emptyPlan } from "../../core/update/changes/changes";
 import { withImpact } from "../../core/update/losses/impacts";
 import { withUnknownPlaces, withUnseenLosses } from "../../core/update/losses/unseen";
-import { changedKeysOf } from "../../core/update/rows/edits/values";
+import { changedKeysOf } from "../../core/update/rows/values";
 import { renameEdit, renamingInStack } from "../../core/update/changes/cluster-removal";
 import { same } from "../../core/base/same";
 import type { Change } from "../../core/model/changes";

@@ -49,6 +49,8 @@ export function compareWithPulumi(
   for (const [id, found] of theirs) {
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
+    // What was removed by hand is no longer in the refreshed state, so Pulumi creates it instead of replacing it.
+    if (our?.operation === "replace" && found.operation === "create") continue;
     if (onlyScriptChanged(found) || onlyTransportChanged(found, pulumi)) continue;
     if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi, ours, circumstances)) continue;
     // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
@@ -67,6 +69,8 @@ export function compareWithPulumi(
   }
   for (const [id, { kind, key, operation }] of ours) {
     if (theirs.has(id) || uncertain.has(id) || (isFollowUp({ kind }) && unknown.length > 0)) continue;
+    // Pulumi has nothing to delete if the resource was removed by hand.
+    if (operation === "delete") continue;
     disagreements.push(`Pulumi would not ${operation} the ${kind} ${key}, which was explained`);
   }
   return { more, disagreements };

@@ -1,4 +1,5 @@
 // Pure.
+import { migrate } from "../../legacy/data/migrate";
 import { advise } from "../../core/base/advice";
 import { printableLines } from "../../core/base/text";
 import type { DangerId } from "../../core/mesos/dangers";
@@ -22,7 +23,9 @@ const dangersByRole: Readonly<Partial<Record<Role, readonly DangerId[]>>> = {
  * @param wanted the plan for a new cluster with the current settings
  */
 export function recovered(wanted: ClusterPlan, snapshot: Snapshot): Deployed | undefined {
-  const plan = recoveredPlan(wanted, snapshot);
+  // The wanted settings are not those that the containers came from.
+  const { format: _, ...unknown } = recoveredPlan(wanted, snapshot);
+  const plan = migrate(unknown);
   const { wasReady } = snapshot;
   // New masters and ZooKeeper servers would wait to be let in by a cluster that never worked.
   const isWhole = [snapshot.containers.size, wanted.containers.length].every(

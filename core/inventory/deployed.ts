@@ -1,5 +1,6 @@
 // Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
 import type { Stack } from "@pulumi/pulumi/automation";
+import { migrate } from "../../legacy/data/migrate";
 import { advise } from "../base/advice";
 import { programCluster } from "./advised-cluster";
 import { PreconditionError } from "../base/errors";
@@ -308,7 +309,7 @@ async function inProgram(name: string): Promise<Stored> {
 export function storedInProgram(resources: readonly OwnResource[], name: string): Stored {
   const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
   const snapshot = snapshotIn(resources, name);
-  const plan = stored && isReadable(stored.plan) ? withReplacements(stored, snapshot) : undefined;
+  const plan = stored && isReadable(stored.plan) ? migrate(withReplacements(stored, snapshot)) : undefined;
   const containers = plan?.containers.filter((one) => snapshot?.containers.has(logicalName(plan, one))) ?? [];
   return {
     ...untrackedApps(plan, resources),

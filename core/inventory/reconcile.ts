@@ -1,6 +1,7 @@
 // The stack's state has the last plan that Pulumi finished applying, and the local record has the last plan that the CLI
 // tried to apply. The state takes precedence, unless the record shows that its plan was never applied.
 import { createHash } from "node:crypto";
+import { migrate } from "../../legacy/data/migrate";
 import { same } from "../base/same";
 import type { Deployed } from "../model/cluster-change";
 import { COMMAND, ownerOf, typeAndName } from "../model/logical-names";
@@ -19,8 +20,8 @@ export type Stored = Omit<Deployed, "ownership">;
 /** Merges the stack's state with the local record. */
 export function reconcile(state: StackState | undefined, record: RecordedPlan | undefined): Stored {
   const stored = planIn(state?.resources ?? []);
-  const found = typeof stored === "object" ? withRecreated(stored, state ?? {}) : stored;
-  const recorded = record && withRecreated(record.plan, state ?? {});
+  const found = typeof stored === "object" ? withRecreated(migrate(stored), state ?? {}) : stored;
+  const recorded = record && withRecreated(migrate(record.plan), state ?? {});
   const checked = checkState(state ?? {}, found);
   const inState = typeof found === "object" ? found : undefined;
   // Records from earlier releases do not say whether the update finished. In that case, assume that it finished if

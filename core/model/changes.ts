@@ -61,7 +61,7 @@ export interface Edit {
   readonly settings?: readonly ChangedKey[];
   /** The agents or apps that it concerns, if it leaves the subject's others alone. */
   readonly nodes?: readonly string[];
-  /** The keys that would explain it. If one of them has changed too, it is part of that edit. */
+  /** Set if it is no edit itself: the keys that would explain it. If one of them was edited, it is part of that edit. */
   readonly follows?: readonly string[];
   /** What a reader should know about it, in whole sentences. */
   readonly note?: string;

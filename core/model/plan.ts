@@ -11,7 +11,12 @@ import type { Range } from "./spec/port-ranges";
  * for byte.
  */
 export interface ClusterPlan {
+  /** Changes only if an earlier release would misread the plan. */
   readonly schema: 1;
+  /** Changes whenever a stored plan needs converting. Absent until the plan of a release up to 0.10 has been read. */
+  readonly format?: number;
+  /** The settings that the plan came from. Absent if `format` is. */
+  readonly settings?: StoredSettings | undefined;
   readonly cluster: string;
   /** The labels for the cluster's network and volumes. Containers also get others, such as `mesos-matrix.role`. */
   readonly labels: Readonly<Record<string, string>>;
@@ -47,6 +52,20 @@ export interface ClusterPlan {
    */
   readonly mesosDefaults?: true;
 }
+
+/** A cluster's settings as its stack stores them, with placeholders for secrets and files. */
+export interface StoredSettings {
+  /** The keys that belong to no section, such as `tls`. */
+  readonly cluster: SectionSettings;
+  /** The sections that have containers, such as `masters`, `agents[0]` and `containers.db`. */
+  readonly sections: Readonly<Record<string, SectionSettings | undefined>>;
+  /** The apps, with their `${MESOS_MATRIX_...}` variables as they were written. */
+  readonly apps: readonly JsonObject[];
+  /** Set if the settings were derived from a plan. The apps and the absent keys are then unknown, and null means unset. */
+  readonly isPartial?: true;
+}
+
+export type SectionSettings = Readonly<Record<string, unknown>>;
 
 /** A Marathon app or group. */
 export interface AppPlan {

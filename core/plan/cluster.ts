@@ -34,6 +34,7 @@ import type { ClusterPlan, HostMountPlan, HostPlan, NetworkPlan } from "../model
 import { flagOwners, userFlags, type UserFlags } from "./containers/user-flags";
 import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from "./containers/zookeeper";
 import { membersProgram } from "./containers/zookeeper-members";
+import { planFormat, storedSettings } from "./settings";
 import { avoidingVarRun } from "./var-run";
 import { planUserContainers } from "./containers/user-containers";
 import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
@@ -77,6 +78,8 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
   const crowded = crowdedRoles(containers, inputs.remote?.hosts ?? []);
   return {
     schema: 1,
+    format: planFormat,
+    settings: storedSettings(spec),
     cluster: spec.name,
     labels,
     ...unlabelled(inputs.ownership),

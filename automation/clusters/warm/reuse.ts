@@ -31,7 +31,8 @@ export async function matchingChange(
     const change = await planAs(name, ownership);
     const existing = localPlan(name);
     if (existing === undefined) return undefined;
-    const plan = withEarlierZookeepers(change.after.plan, existing);
+    // Other settings may give the same cluster.
+    const plan = { ...withEarlierZookeepers(change.after.plan, existing), settings: existing.settings };
     return same(plan, existing) ? { ...change, after: { ...change.after, plan } } : undefined;
   } catch (error) {
     // Treat a precondition error as a mismatch, such as a change to the configured subnet. A real problem is not

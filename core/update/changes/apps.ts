@@ -7,8 +7,10 @@ import type { SecretFilter } from "../../redaction/filter";
 import { redactJson } from "../../redaction/in-json";
 import { COMMAND } from "../../model/logical-names";
 import type { AppPlan, ClusterPlan } from "../../model/plan";
+import type { Edits } from "./edits";
+import { indirectKeys } from "./causes";
 import { changedValues } from "./changed-values";
-import { differingParts, changedKeysOf } from "../rows/edits/values";
+import { differingParts, changedKeysOf } from "../rows/values";
 import type {
   Consequence,
   Described,
@@ -43,8 +45,9 @@ export function appChanges(
   before: ClusterPlan,
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
-  filter: SecretFilter,
+  edits: Edits,
 ): Described[] {
+  const { filter } = edits;
   const comparison = { before: appsOf(before), after: appsOf(after), filter };
   const entries = [
     ...after.apps,
@@ -60,7 +63,13 @@ export function appChanges(
     const ids = new Set(
       [now, old].flatMap((one) => (one ? appDefinitions(one.definition) : [])).map(([id]) => id),
     );
-    const ofApps = [...ids].flatMap((id) => appReasons(id, place, comparison));
+    const ofApps = [...ids]
+      .flatMap((id) => appReasons(id, place, comparison))
+      .map((reason) =>
+        onlyVariablesChange(edits, i)
+          ? { ...reason, edit: { ...reason.edit, follows: indirectKeys } }
+          : reason,
+      );
     const reasons =
       old !== undefined && now !== undefined
         ? [...ofApps, ...entryReasons(old, now, place, filter)]
@@ -77,6 +86,12 @@ export function appChanges(
       },
     ];
   });
+}
+
+/** Whether an entry was not edited, but uses variables such as `${MESOS_MATRIX_ZK}`, which other edits change. */
+function onlyVariablesChange({ before, after }: Edits, index: number): boolean {
+  const written = after.apps[index] ?? {};
+  return JSON.stringify(written).includes("${MESOS_MATRIX_") && before.apps.some((old) => same(old, written));
 }
 
 function appsOf({ apps }: ClusterPlan): Map<string, Listed> {

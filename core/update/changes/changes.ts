@@ -11,13 +11,15 @@ import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
 import { moveReasons } from "./effects/moves";
-import { labelKeys, layoutKeys } from "../rows/edits/causes";
-import { changedKeysOf } from "../rows/edits/values";
-import { withShiftedGroups } from "../rows/edits/shifted-groups";
+import { changedKeysOf } from "../rows/values";
+import { withShiftedGroups } from "./shifted-groups";
 import { operationsBetween, renewedHosts } from "./operations";
 import { effectOnService, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
-import { reasonsOf } from "./reasons";
+import { clusterEdits, type Edits, editsBetween, noSettings } from "./edits";
+import { indirectKeys, isUnder, layoutKeys, sharedKeys, withCauses } from "./causes";
+import { indirectReason, ownReasons } from "./reasons";
+import { hasFixedPorts } from "../../placement/fixed-ports";
 import { same } from "../../base/same";
 import { stepsOf } from "./steps";
 import type {
@@ -53,29 +55,30 @@ export function changesBetween(
   for (const { env } of [...before.containers, ...after.containers]) learnVariables(env, filter);
   const endsMarathon = marathonEnd(before, after) !== undefined;
   const impacts = impactsOf({ before, after, operations, lost }, owners);
-  const ofNodes = shared(
-    owners,
-    owners.flatMap((owner) => {
-      const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
-      return changeOf(owner, owners, operations, renewed, sideEffects, filter);
-    }),
-  );
+  const edits = editsBetween(before.settings, after.settings, filter);
+  const ofCluster = [...clusterEdits(edits), ...optionEdits(before, after)];
+  const reasonsOf = reasonsByOwner(owners, renewed, edits, ofCluster);
+  const ofNodes = owners.flatMap((owner) => {
+    const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
+    return changeOf(owner, operations, reasonsOf(owner), sideEffects);
+  });
   const inTurn = owners.flatMap(({ takesTurns, replaced }) => (takesTurns ? replaced : []));
   const described = [
-    ...withShiftedGroups(ofNodes, owners),
+    ...withShiftedGroups(ofNodes, owners, edits),
     ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
       ? []
-      : readinessChange(before, after, operations)),
-    ...appChanges(before, after, operations, filter),
+      : readinessChange(operations, ofCluster)),
+    ...appChanges(before, after, operations, edits),
     ...lifetimeChange(before, after),
   ];
-  const changes = [
+  const unexplained = [
     ...networkChange(before, after, operations).map((change) => withImpact(change)),
     ...hostChanges(before, after),
     ...[...described, ...indirectChanges(described, impacts)].map((change) =>
       withImpact(change, impacts.get(change.subject)),
     ),
   ];
+  const changes = withCauses(unexplained, [...owners.flatMap(reasonsOf), ...ofCluster]);
   return {
     changes: needsNewCluster(before, after)
       ? changes.map((one) => asNewCluster(one, before))
@@ -114,6 +117,7 @@ function inPlaceOrder(owners: readonly Owner[]): string[] {
 export function emptyPlan(plan: ClusterPlan): ClusterPlan {
   return {
     ...plan,
+    settings: noSettings,
     network: undefined,
     volumes: [],
     containers: [],
@@ -135,27 +139,60 @@ const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
   user: effectOnService,
 };
 
+/** Returns a function that lists why a section changes, if it does. */
+function reasonsByOwner(
+  owners: readonly Owner[],
+  renewed: ReadonlySet<string>,
+  edits: Edits,
+  ofCluster: readonly Reason[],
+): (owner: Owner) => Reason[] {
+  const machines: Reason = {
+    what: `other machines in place of ${list([...renewed])}`,
+    key: "target",
+    edit: { action: "Replace the machines", settings: [{ key: "target", how: "changed" }] },
+  };
+  const ofServers = owners.flatMap((owner) => (owner.role === "zookeeper" ? ownReasons(owner, edits) : []));
+  const common = [...ofCluster, ...ofServers.map((one) => ({ ...one, what: `ZooKeeper ${one.what}` }))];
+  return (owner) => {
+    const stays = owner.before.length > 0 && owner.after.length > 0;
+    const reasons = [
+      ...(owner.after.some(({ host }) => renewed.has(host)) ? [machines] : []),
+      ...moveReasons(owner, owners),
+      ...ownReasons(owner, edits),
+      ...common.filter((one) => stays && sharedKeys[owner.role]?.some((key) => isUnder(one, key))),
+    ];
+    // An edit of `count` does not explain why the other agents change.
+    const isExplained =
+      reasons.some(({ edit }) => edit?.nodes === undefined) ||
+      (reasons.length > 0 && owner.replaced.length + owner.keptRunning.length === 0);
+    return isExplained ? reasons : [...reasons, indirectReason(owner, edits)];
+  };
+}
+
+/** Lists the changes of the options that are not among a cluster's settings. */
+function optionEdits(before: ClusterPlan, after: ClusterPlan): Reason[] {
+  const options = [
+    ["mesos-matrix:run", "Relabel the cluster", before.labels[LABEL.run], after.labels[LABEL.run]],
+    ["--fixed-ports", "Publish other ports", hasFixedPorts(before), hasFixedPorts(after)],
+  ] as const;
+  return options
+    .filter(([, , from, to]) => from !== to)
+    .map(([key, action, from, to]) => ({
+      what: action,
+      key,
+      edit: { action, settings: changedKeysOf(key, from, to) },
+    }));
+}
+
 function changeOf(
   owner: Owner,
-  owners: readonly Owner[],
   operations: readonly ResourceOperation[],
-  renewed: ReadonlySet<string>,
+  reasons: readonly Reason[],
   sideEffects: readonly Consequence[],
-  filter: SecretFilter,
 ): Described[] {
   const keys = new Set([...owner.after, ...owner.before].map(({ key }) => key));
   const touched = operations.filter(({ kind, key }) => kind === "container" && keys.has(key));
   if (touched.length === 0 && owner.keptRunning.length === 0) return [];
-  const machines = owner.after.some(({ host }) => renewed.has(host))
-    ? [
-        {
-          what: `other machines in place of ${list([...renewed])}`,
-          key: "target",
-          edit: { action: "Replace the machines", settings: [{ key: "target", how: "changed" } as const] },
-        },
-      ]
-    : [];
-  const reasons = [...machines, ...moveReasons(owner, owners), ...reasonsOf(owner, filter)];
   const { consequences, dangers } = effects[owner.role](owner);
   return [
     {
@@ -234,35 +271,6 @@ function asNewCluster(change: Change, before: ClusterPlan): Change {
   return withImpact(change, { losses, kept: [] });
 }
 
-/** If the masters and all agent groups have the same change, reports it once, under the `mesos` or `flags` key. */
-function shared(owners: readonly Owner[], changes: readonly Described[]): Described[] {
-  const everyone = owners.filter(({ role }) => role === "master" || role === "agent").map(({ name }) => name);
-  const all = changes.filter(({ subject }) => everyone.includes(subject));
-  if (all.length < everyone.length || everyone.length < 2) return [...changes];
-  const common = ({ subject, reasons }: Described): Reason[] =>
-    reasons.map((reason) => {
-      const key = reason.key.startsWith(`${subject}.`) ? reason.key.slice(subject.length + 1) : "";
-      if (!/^(?:version|image|flags\..*)$/.test(key)) return reason;
-      const everywhere = all.every((other) =>
-        other.reasons.some(
-          ({ what, key: theirs }) => what === reason.what && theirs === `${other.subject}.${key}`,
-        ),
-      );
-      if (!everywhere) return reason;
-      const sharedKey = key.startsWith("flags.") ? key : `mesos.${key}`;
-      const settings = (reason.edit?.settings ?? []).map((one) => ({
-        ...one,
-        key: one.key.replace(reason.key, () => sharedKey),
-      }));
-      return {
-        ...reason,
-        key: sharedKey,
-        edit: { action: "Update the masters and agents", ...reason.edit, settings },
-      };
-    });
-  return changes.map((change) => ({ ...change, reasons: common(change) }));
-}
-
 function networkChange(
   before: ClusterPlan,
   after: ClusterPlan,
@@ -277,14 +285,14 @@ function networkChange(
       ? { action: "Change the subnet", settings: changedKeysOf("target.subnet", was, is) }
       : { follows: ["target"] };
   const reasons: Reason[] = [
-    ...(was === is ? [] : [{ what: `subnet ${was} -> ${is}`, key: "the cluster's network", edit }]),
+    ...(was === is ? [] : [{ what: `subnet ${was} -> ${is}`, key: "target.subnet", edit }]),
     ...(same(before.labels, after.labels)
       ? []
       : [
           {
             what: "labels of everything in the cluster",
             key: "mesos-matrix:run, ttl",
-            edit: { follows: Object.values(labelKeys) },
+            edit: { follows: ["mesos-matrix:run"] },
           },
         ]),
   ];
@@ -336,27 +344,16 @@ function durationText(seconds: number): string {
  * no running container.
  */
 function readinessChange(
-  before: ClusterPlan,
-  after: ClusterPlan,
   operations: readonly ResourceOperation[],
+  ofCluster: readonly Reason[],
 ): Described[] {
   if (!operations.some(({ kind, operation }) => kind === "readiness" && operation === "update")) return [];
-  const was = before.readiness.timeoutSeconds;
-  const is = after.readiness.timeoutSeconds;
-  const key = before.readiness.task === after.readiness.task ? "mesos-matrix itself" : "readyTask";
-  const edit =
-    key === "readyTask"
-      ? { settings: changedKeysOf(key, before.readiness.task ?? false, after.readiness.task ?? false) }
-      : { follows: ["target"] };
-  const reasons =
-    was === is
-      ? [{ what: "what is checked before the cluster counts as ready", key, edit }]
-      : [
-          {
-            what: `deadline ${was} s -> ${is} s`,
-            key: "readyTimeout",
-            edit: { settings: changedKeysOf("readyTimeout", `${was} s`, `${is} s`) },
-          },
-        ];
+  const edited = ofCluster.filter(({ key }) => key === "readyTimeout" || key === "readyTask");
+  const indirect = {
+    what: "what is checked before the cluster counts as ready",
+    key: "readiness",
+    edit: { follows: [...indirectKeys, "masters", "agents"] },
+  };
+  const reasons = edited.length > 0 ? edited : [indirect];
   return [{ subject: "readiness", reasons, touched: [], consequences: [], dangers: [] }];
 }

@@ -1,7 +1,8 @@
 // Pulumi replaces all changed containers at once, and cannot go back. An upgrade that replaces masters or agents is
 // therefore applied as a series of plans, each of which holds back the nodes whose turn has not come.
 import { asCreated, asRecreated, changingPrograms } from "../../plan/living-containers";
-import type { ClusterPlan, ContainerPlan, VolumePlan } from "../../model/plan";
+import type { ClusterPlan, StoredSettings, ContainerPlan, VolumePlan } from "../../model/plan";
+import { nonEmpty } from "../../base/json";
 import { same } from "../../base/same";
 import { plural } from "../../base/text";
 import { ownerName } from "../../model/changes";
@@ -93,6 +94,7 @@ export function holdingBack(plan: ClusterPlan, { from, keys, restored = [] }: He
   const dropped = from.volumes.filter((old) => plan.volumes.every(({ key }) => key !== old.key));
   return {
     ...plan,
+    ...(plan.settings && { settings: withEarlierBuilds(plan.settings, from.settings, owners) }),
     images: {
       ...plan.images,
       ...Object.fromEntries(Object.entries(from.images).filter(([owner]) => owners.includes(owner))),
@@ -101,6 +103,20 @@ export function holdingBack(plan: ClusterPlan, { from, keys, restored = [] }: He
     containers,
     readiness: { ...plan.readiness, nodes: mixed(plan.readiness.nodes, from.readiness.nodes, keys) },
   };
+}
+
+/** Leaves some sections on their earlier build, so that the rest of the upgrade is still an edit. */
+function withEarlierBuilds(
+  settings: StoredSettings,
+  earlier: StoredSettings | undefined,
+  names: readonly string[],
+): StoredSettings {
+  const held = names.map((name) => {
+    const now = settings.sections[name];
+    const { version, commit, image = now?.image } = earlier?.sections[name] ?? now ?? {};
+    return [name, nonEmpty({ ...now, version, commit, image })] as const;
+  });
+  return { ...settings, sections: { ...settings.sections, ...Object.fromEntries(held) } };
 }
 
 function replaced(before: ClusterPlan, after: ClusterPlan): ContainerPlan[] {

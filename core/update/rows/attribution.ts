@@ -1,7 +1,6 @@
-// Finds the edit that causes each reason, loss and danger of an update.
+// Gives each loss and danger of an update to one of its edits.
 import type { DangerId } from "../../mesos/dangers";
-import { layoutKeys } from "./edits/causes";
-import { partName } from "./edits/part-names";
+import { partName } from "./part-names";
 import type { Loss } from "../../model/losses";
 import type { Change, Reason } from "../../model/changes";
 
@@ -18,19 +17,13 @@ export interface Attributed {
 
 /** @param changes those of one cluster */
 export function attributed(changes: readonly Change[]): Attributed[] {
-  // An agent has no reason of its own if it is only recreated with its Docker proxy.
-  const explained = changes.map((change) =>
-    change.reasons.length > 0
-      ? change
-      : { ...change, reasons: [{ what: "", key: "", edit: { follows: layoutKeys } }] },
-  );
-  const editOf = editsByReason(explained);
+  const editOf = editsByReason(changes);
   const removesApp = (id: string): Attributed | undefined =>
     [...editOf].find(
       ([{ edit }]) => edit?.action?.startsWith("Remove") === true && edit.nodes?.includes(id),
     )?.[1];
-  for (const { reasons, losses, dangers, consequences } of explained) {
-    const own = reasons.toSorted((a, b) => weightOf(b) - weightOf(a));
+  for (const { subject, reasons, losses, dangers, consequences } of changes) {
+    const own = reasons.toSorted((a, b) => weightOf(b, subject) - weightOf(a, subject));
     const general = own.flatMap((reason) =>
       reason.edit?.nodes === undefined ? (editOf.get(reason) ?? []) : [],
     );
@@ -51,31 +44,18 @@ export function attributed(changes: readonly Change[]): Attributed[] {
   return [...new Set(editOf.values())];
 }
 
-/** Whether no key of the config sets what has changed. */
-export function isDerived({ edit }: Reason): boolean {
-  return edit?.follows !== undefined && edit.action === undefined && (edit.settings ?? []).length === 0;
-}
-
 function editsByReason(changes: readonly Change[]): Map<Reason, Attributed> {
   const edits = new Map<string, Attributed>();
   const editOf = new Map<Reason, Attributed>();
-  const ownEdit = ({ subject, cluster }: Change, reason: Reason): Attributed => {
+  for (const { subject, cluster, reasons } of changes) {
     const part = subject.slice(cluster === undefined ? 0 : `${cluster}: `.length);
-    const { action } = reason.edit ?? {};
-    const edit = edits.get(action ?? part) ?? newEdit(action ?? `Update ${partName(part)}`);
-    edits.set(action ?? part, edit);
-    edit.reasons.push(reason);
-    return edit;
-  };
-  // A setting that follows from no other edit was edited itself. Only then is it known what the rest follows from.
-  const turnOf = (reason: Reason): number =>
-    Number(reason.edit?.follows !== undefined) + Number(isDerived(reason));
-  const all = changes.flatMap((change) => change.reasons.map((reason) => ({ change, reason })));
-  for (const { change, reason } of all.toSorted((a, b) => turnOf(a.reason) - turnOf(b.reason))) {
-    const sibling = isDerived(reason)
-      ? change.reasons.map((one) => editOf.get(one)).find(Boolean)
-      : undefined;
-    editOf.set(reason, causeOf(reason, [...edits.values()]) ?? sibling ?? ownEdit(change, reason));
+    for (const reason of reasons) {
+      const { action = `Update ${partName(part)}` } = reason.edit ?? {};
+      const edit = edits.get(action) ?? newEdit(action);
+      edit.reasons.push(reason);
+      edits.set(action, edit);
+      editOf.set(reason, edit);
+    }
   }
   return editOf;
 }
@@ -84,24 +64,13 @@ function newEdit(action: string): Attributed {
   return { action, reasons: [], losses: [], dangers: new Set(), briefs: new Set(), partners: new Set() };
 }
 
-function causeOf({ edit }: Reason, edits: readonly Attributed[]): Attributed | undefined {
-  const sets = (wanted: string, reason: Reason): boolean =>
-    !isDerived(reason) &&
-    [reason.key, ...(reason.edit?.settings ?? []).map(({ key }) => key)].some(
-      (key) => key === wanted || key.startsWith(`${wanted}.`) || key.startsWith(`${wanted}[`),
-    );
-  return (edit?.follows ?? [])
-    .map((wanted) => edits.find(({ reasons }) => reasons.some((reason) => sets(wanted, reason))))
-    .find(Boolean);
-}
-
 /** If several edits change the same nodes, their losses go to the one that is the likeliest to cause them alone. */
-function weightOf(reason: Reason): number {
-  const { key, edit } = reason;
+function weightOf({ key, edit }: Reason, subject: string): number {
   if (key === "ttl" || key === "zookeeper.path") return 5;
-  if (edit?.action !== undefined && /^target|^(?:masters|zookeeper)\.count$/.test(key)) return 4;
+  const voters = /^(masters|zookeeper)\.count$/.exec(key)?.[1];
+  if (key.startsWith("target") || (voters !== undefined && subject.endsWith(voters))) return 4;
   if (/\.(?:resources|attributes|volumes|registry)$|^marathon\.(?:version|image)$/.test(key)) return 3;
   // Mesos takes these in its running container.
   if (/version$|(?:^|\.)flags\.|^timings$|\.count$/.test(key)) return 1;
-  return isDerived(reason) ? 0 : 2;
+  return edit?.follows === undefined ? 2 : 0;
 }

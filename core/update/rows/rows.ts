@@ -4,7 +4,7 @@ import { groupBy } from "../../base/collections";
 import { capitalized, clip } from "../../base/text";
 import type { Loss } from "../../model/losses";
 import type { Change, ChangedKey } from "../../model/changes";
-import { type Attributed, attributed, isDerived } from "./attribution";
+import { type Attributed, attributed } from "./attribution";
 import { effectSentences } from "./effects";
 import { type Harm, harmsOf, isAlarming, rankOf } from "./harm";
 
@@ -55,9 +55,9 @@ function rowOf({ action, reasons, losses, dangers, briefs, partners }: Attribute
     return i === 0 || length <= room;
   });
   const harms = harmsOf(losses, [...dangers]);
-  const notes = reasons.every(isDerived)
-    ? ["Its generated configuration changes."]
-    : reasons.flatMap(({ edit }) => edit?.note ?? []);
+  // A part that no edit explains needs no note if its row has an edit too.
+  const own = reasons.filter(({ edit }) => edit?.follows === undefined);
+  const notes = (own.length > 0 ? own : reasons).flatMap(({ edit }) => edit?.note ?? []);
   const { grave, lesser } = effectSentences(losses, [...dangers], action);
   let used = [...grave, ...new Set(notes)].join(" ").length;
   const fitting = [...lesser, ...[...briefs].map(capitalized)].filter((sentence, i) => {

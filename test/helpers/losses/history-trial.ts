@@ -9,6 +9,7 @@ import type { Settings } from "./chain";
 import { addApps, addVolume, addWeight, fill } from "./contents";
 import { describeRound, failing, filesOf, firstShape, type Round, settingsOf, type Shape } from "./history";
 import { fatesOf, label, type Thing, wrongAlarm, wrongPromises } from "./judge";
+import { uneditedKeys } from "./keys";
 import { ghostAgents, observe, planted } from "./observer";
 import { dataWarningIn, forecastOf, Repository, type Tool } from "./repository";
 import { Site } from "./site";
@@ -28,6 +29,12 @@ export async function playHistory(tool: Tool, rounds: readonly Round[]): Promise
     });
   }
   assert.deepEqual(failures, []);
+}
+
+/** The settings that the cluster may have before a round's update. */
+function shapesBefore({ before, past }: Round): Shape[] {
+  if (past.kind === "rollback") return [past.to];
+  return past.kind === "failed" ? [before, past.attempted] : [before];
 }
 
 class History implements AsyncDisposable {
@@ -67,6 +74,9 @@ class History implements AsyncDisposable {
       ...wrongPromises(forecast, fates),
       ...wrongAlarm(warning.includes("data-deleted") ? alarm : undefined, forecast, fates),
       ...dangers.filter((id) => !warning.includes(id)).map((id) => `only the preview has the danger ${id}`),
+      ...uneditedKeys(report, settingsOf(round.after), ...shapesBefore(round).map(settingsOf)).map(
+        (key) => `a row names ${key}, which was not edited`,
+      ),
       ...ghosts.map((id) => `the master still waits for the agent ${id}`),
     ];
     const facts = [

@@ -1,6 +1,8 @@
 // Lists the keys of a cluster, and finds out which of them an edit changes.
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import type { PreviewReport } from "../../../automation/preview/report";
+import { isMapping } from "../../../core/base/json";
 import { clusterSchema } from "../../../core/config/cluster/cluster-schema";
 import { composeKeys } from "../../../core/config/compose/request";
 import { alternativesOf } from "../../../core/validation/schema-walk";
@@ -21,6 +23,41 @@ export function changedKeys(before: unknown, after: unknown, place = ""): string
     return changedKeys(old.get(key), now.get(key), path);
   });
   return paths.has(place) ? [nameOf(place), ...below] : below;
+}
+
+/**
+ * Lists the keys that a preview's rows name, although the user has not edited them.
+ * @param earlier the settings of the last update that finished, and of any that failed since
+ */
+export function uneditedKeys({ cluster }: PreviewReport, after: object, ...earlier: object[]): string[] {
+  const reasons = cluster?.changes.flatMap((change) => change.reasons) ?? [];
+  const named = reasons.flatMap(({ key, edit }) => ((edit?.settings ?? []).length > 0 ? key : []));
+  // A section's version and image may be written under `mesos`, and the other way round.
+  const spellings = (key: string): string[] =>
+    ["$&", "mesos", "masters", "agents[0]"].map((section) =>
+      key.replace(/^(?:mesos|masters|agents\[\d+\])(?=\.(?:version|commit|image)$)/, section),
+    );
+  return [...new Set(named)].filter(
+    (key) =>
+      !earlier.some((before) =>
+        spellings(key).some((one) => mayBeEdited(before, after, one.split(/[.[\]]+/))),
+      ),
+  );
+}
+
+/** A value that names a file counts as edited, and so does all that is below a shorthand such as `mesos: "1.11.0"`. */
+function mayBeEdited(before: unknown, after: unknown, [step = "", ...rest]: readonly string[]): boolean {
+  const sides = [before, after];
+  const isWhole = sides.some(
+    (one) => isMapping(one) && ("file" in one || "secret" in one || ("build" in one && step === "image")),
+  );
+  if (isWhole) return true;
+  if (step === "" || sides.some((one) => one !== undefined && typeof one !== "object"))
+    return !isDeepStrictEqual(before, after);
+  const [old, now] = sides.map(
+    (one) => (one as Readonly<Record<string, unknown>> | null | undefined)?.[step],
+  );
+  return mayBeEdited(old, now, rest);
 }
 
 /** Images and secrets are written in the same way in many places, so their own keys count once. */

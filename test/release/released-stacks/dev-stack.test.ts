@@ -37,10 +37,12 @@ for (const { release, tag } of releases)
       try {
         await pulumi(old, ...up);
         const before = await outputs();
-        // Only the Docker provider changes, in place, so that it ignores Docker's variables. The stack's guards are new.
+        // The Docker provider changes in place, so that it ignores Docker's variables, and the plan gets its settings.
+        // The stack's guards are new.
         const events = await pulumi(root, ...up, "--json");
-        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 1, create: 2 });
+        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 2, create: 2 });
         assert.match(events, /"op":"update","urn":"[^"]*pulumi:providers:docker::/);
+        assert.match(events, /"op":"update","urn":"[^"]*applied-plan"/);
         await pulumi(root, ...up, "--expect-no-changes");
         const connect = `mesos-matrix connect ${name} --open`;
         assert.deepEqual(JSON.parse(await outputs()), { ...(JSON.parse(before) as object), connect });

@@ -11,8 +11,7 @@ import { loadClusterFile, loadMatrixFile } from "../../../core/config/files/load
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import type { SshLink } from "../../../core/ssh/link";
 import { planCluster } from "../../../core/plan/cluster";
-import { reasonsOf } from "../../../core/update/changes/reasons";
-import { ownersOf } from "../../../core/update/changes/owners";
+import { changesBetween } from "../../../core/update/changes/changes";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 
@@ -173,10 +172,8 @@ describe("host mount config", () => {
         clusterSpec({ agents: [agentGroup({ mounts: [{ source: "/a", target, readOnly: true }] })] }),
         planInputs(),
       );
-    const owner = ownersOf(plan("/a"), plan("/b"), []).find(({ name }) => name === "agents[0]");
-    assert.ok(owner !== undefined);
     assert.deepEqual(
-      reasonsOf(owner).map(({ key }) => key),
+      changesBetween(plan("/a"), plan("/b")).changes.flatMap(({ reasons }) => reasons.map(({ key }) => key)),
       ["agents[0].mounts"],
     );
   });

@@ -69,7 +69,7 @@ describe("the certificates of masters with Mesos-DNS", () => {
           subject,
           plainReasons(reasons),
         ]),
-        [["masters", [{ what: "other names in its certificate", key: "tls" }]]],
+        [["masters", [{ what: "it differs in cert.pem", key: "masters" }]]],
       );
     });
 

@@ -83,7 +83,7 @@ export const servicesScenes: readonly ChangeScene[] = [
     (c) => ({ ...c, mesos: { version: "1.8.0", image: "simulator" } }),
     [
       /1\.7\.3 -> 1\.8\.0/,
-      /Mesos-DNS with the patch for Mesos 1\.8 \(mesos\.version\)/,
+      /it differs in its program \(mesos\.version\)/,
       /^\/state\.json.* are gone from masters$/,
     ],
     ["quorum-loss", "tasks-lost"],

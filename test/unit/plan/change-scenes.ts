@@ -156,7 +156,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "replaces agents when their isolation changes",
     (c) => group(c, 1, { flags: { isolation: "posix/cpu,posix/mem,filesystem/posix" } }),
-    [/--isolation posix\/cpu,posix\/mem -> posix\/cpu,posix\/mem,filesystem\/posix/],
+    [/--isolation set to posix\/cpu,posix\/mem,filesystem\/posix/],
     ["tasks-lost"],
     { replace: ["agent-2-1"] },
   ),
@@ -257,7 +257,7 @@ export const smallScenes: readonly ChangeScene[] = [
       masters(c, {
         flags: { max_completed_frameworks: 5, credentials: { secret: { env: secretVariable } } },
       }),
-    [/--credentials set to .*\(masters\.flags\.credentials\)/, /a file for credentials/],
+    [/--credentials added \(masters\.flags\.credentials\)/],
     ["quorum-loss"],
     { replace: ["master-1"] },
   ),
@@ -281,7 +281,7 @@ export const smallScenes: readonly ChangeScene[] = [
     [
       /ZooKeeper's quorum 1 -> 2/,
       /zookeeper-2 and zookeeper-3 join one after another, and get the data from the others/,
-      /another list of ZooKeeper servers \(zookeeper\.count\)/,
+      /ZooKeeper count 1 -> 3 \(zookeeper\.count\)/,
     ],
     ["quorum-loss", "tasks-lost"],
     { replace: [...everyNode], create: ["zookeeper-2", "zookeeper-3"] },
@@ -289,7 +289,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "touches no container when the readiness timeout changes",
     (c) => ({ ...c, readyTimeout: "5m" }),
-    [/deadline \d+ s -> 300 s \(readyTimeout\)/],
+    [/readyTimeout \d+ s -> 300 s \(readyTimeout\)/],
     [],
     {},
   ),

@@ -91,7 +91,10 @@ describe("changesBetween", () => {
   it("names the Mesos version of a first deployment", () => {
     const spec = specOf(small);
     const lines = explanationLines(changesBetween(emptyPlan(samplePlan(spec)), samplePlan(spec)));
-    assert.ok(lines.includes(`Mesos ${spec.masters.version} (mesos.version)`), lines.join("\n"));
+    assert.ok(
+      lines.includes(`masters added with version ${spec.masters.version} (masters)`),
+      lines.join("\n"),
+    );
   });
 
   it("ignores key order, which Pulumi's state does not preserve", () => {

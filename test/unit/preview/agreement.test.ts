@@ -155,6 +155,17 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     assert.equal(beside({ kind: "readiness", key: "ready", operation: "create" }), "h2,h2-host-key");
   });
 
+  it("accepts that Pulumi neither deletes nor replaces what was removed by hand", () => {
+    const explained = [
+      { kind: "container", key: "db", operation: "delete" },
+      { kind: "volume", key: "volume-rows", operation: "replace" },
+    ] as const;
+    const type = "docker:index/volume:Volume";
+    const found = { kind: "volume", type, name: "volume-rows", operation: "create", properties: [] } as const;
+    const facts = { after: [], unknown: [], running: new Map() };
+    assert.deepEqual(compareWithPulumi(explained, [found], facts).disagreements, []);
+  });
+
   it("reports a predicted change that Pulumi would not make", () => {
     const circumstances = { after: [], unknown: [], running: new Map() };
     const { disagreements } = compareWithPulumi(

@@ -8,6 +8,7 @@ import { rowLines } from "../../../core/update/rows/text";
 import { type Chain, type Settings, type Step, stepsOf } from "../../helpers/losses/chain";
 import { chains } from "../../helpers/losses/chains";
 import { db } from "../../helpers/losses/edits/small-cluster";
+import { uneditedKeys } from "../../helpers/losses/keys";
 import { Repository } from "./repository";
 
 const values: Readonly<Record<string, string>> = {
@@ -47,13 +48,14 @@ async function previewOf({ tool, files = {} }: Chain, { before, after }: Step): 
   return await repository.preview(file);
 }
 
-describe("a preview at 80 columns is short and plain", () => {
+describe("a preview at 80 columns is short and plain, and names only edited keys", () => {
   for (const chain of chains)
     for (const step of stepsOf(chain))
       it(`if ${step.title}`, async () => {
         const report = await previewOf(chain, step);
         const text = textPreview(report);
         assert.deepEqual(report.problems, []);
+        assert.deepEqual(uneditedKeys(report, step.after, step.before), []);
         const rows = previewRows(report);
         const lines = wrapped(text, 80).trimEnd().split("\n");
         assert.ok(lines.length <= (rows.length > 1 ? 16 : 8), lines.join("\n"));
@@ -63,7 +65,7 @@ describe("a preview at 80 columns is short and plain", () => {
         }
         assert.doesNotMatch(
           rowLines(rows).join("\n"),
-          /[{}]|\["|-applied|prox(?:y|ies)|resolver|work_dir|\/(?:etc|tmp|var|run)\/|--(?!ttl)\w|generated/,
+          /[{}]|\["|-applied|\bprox(?:y|ies)|resolver|work_dir|\/(?:etc|tmp|var|run)\/|--(?!ttl)\w|generated/,
         );
         const losses = report.cluster?.changes.flatMap((change) => change.losses) ?? [];
         assert.equal(rows.flatMap((row) => row.losses).length, losses.length);

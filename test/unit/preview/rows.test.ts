@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
 import { wrapped } from "../../../automation/terminal/wrap";
 import { emptyPlan, changesBetween } from "../../../core/update/changes/changes";
-import { differingParts } from "../../../core/update/rows/edits/values";
+import { differingParts } from "../../../core/update/rows/values";
 import { harmSummary, type Harm, harms } from "../../../core/update/rows/harm";
 import { type Row, rowsOf } from "../../../core/update/rows/rows";
 import { rowLines } from "../../../core/update/rows/text";
+import { migrate } from "../../../legacy/data/migrate";
 import { edited, type Settings } from "../../helpers/losses/chain";
-import { planOf, specOf } from "../plan/edits";
+import { planAfter, planOf, specOf } from "../plan/edits";
 
 const web = { id: "/shop/web", cmd: "serve", instances: 2, cpus: 0.1, mem: 64 };
 const group = (kind: string) => ({ resources: "cpus:1;mem:512", attributes: { kind } });
@@ -83,6 +84,16 @@ describe("the rows of an update", () => {
     assert.deepEqual(second?.effects, ['Its effects are listed under "Turn on TLS".']);
   });
 
+  it("blame the agents' own edit for their tasks, and not a new ZooKeeper server", () => {
+    const rows = rowsAfter({ zookeeper: { count: 3 }, agents: [{ containerizers: "docker,mesos" }] }, {});
+    assert.deepEqual(rowLines(rows), [
+      "! Update the agents (agents[0].containerizers: docker,mesos)",
+      "    Ends the tasks of agent-1.",
+      "* Add zookeeper-2 and zookeeper-3 (zookeeper.count 1 -> 3)",
+      "    The masters have no leader for about 12 s.",
+    ]);
+  });
+
   it("say that a value has changed if they cannot show how", () => {
     const of = (path: string, secret: string) => ({
       agents: [{ flags: { executor_environment_variables: JSON.stringify({ KEY: secret }) } }],
@@ -117,6 +128,66 @@ describe("the rows of an update", () => {
     const actions = (...clusters: string[]) => rowsOf(clusters.flatMap(of)).map(({ action }) => action);
     assert.deepEqual(actions("a"), ["Update the masters"]);
     assert.deepEqual(actions("a", "b"), ["a: Update the masters", "b: Update the masters"]);
+  });
+});
+
+describe("the keys in a row", () => {
+  const custom = (tag: string) => ({ custom: { repository: "my/mesos", tag } });
+  const rowsOnly = (lines: readonly string[]): string[] => lines.filter((line) => /^[*!] /.test(line));
+
+  it("leave out our default flags, which differ between images", () => {
+    assert.deepEqual(rowsOnly(shown({ mesos: { version: "1.12.0-rc1", image: custom("rc1") } }, {})), [
+      "! Upgrade Mesos (mesos.version 1.11.0 -> 1.12.0-rc1, mesos.image apache -> my/mesos:rc1)",
+    ]);
+  });
+
+  it("leave out an image whose name follows the version", () => {
+    const of = (version: string) => ({
+      mesos: { version, image: custom("{version}") },
+      containers: { scheduler: { image: "scheduler:{version}" } },
+    });
+    assert.deepEqual(rowsOnly(shown(of("1.11.0"), of("1.10.0"))), [
+      "! Upgrade Mesos (mesos.version 1.10.0 -> 1.11.0)",
+    ]);
+  });
+
+  it("leave out the fields of an app that only has other addresses", () => {
+    const before = edited(shop, { "apps.0.cmd": "serve ${MESOS_MATRIX_ZK}" });
+    const rows = rowsAfter({ "zookeeper.count": 3 }, before);
+    assert.deepEqual(
+      rows.map(({ settings }) => settings),
+      [[{ key: "zookeeper.count", from: "1", to: "3" }]],
+    );
+    assert.ok(rows[0]?.losses.some(({ what }) => what === "app-tasks"));
+  });
+
+  it("are the user's, even if a flag has the value that fast timings would give it", () => {
+    const [row] = rowsAfter({ masters: { flags: { allocation_interval: "200ms" } } }, {});
+    assert.deepEqual(row?.settings, [{ key: "masters.flags.allocation_interval", to: "200ms" }]);
+  });
+
+  it("are only the certain ones if the stack has no settings", () => {
+    const { format: _, settings: __, ...released } = planOf({ agents: [{ env: { A: "1" } }] });
+    const before = migrate(released);
+    const after = planAfter(before, {
+      agents: [{ count: 2, env: { A: "2" } }],
+      containers: { db: { image: "a" } },
+    });
+    assert.deepEqual(rowLines(rowsOf(changesBetween(before, after).changes)), [
+      "! Update the agents",
+      "    Ends the tasks of agent-1. The stack lacks the earlier settings, so the edit cannot be named: it differs in A.",
+      "* Add agent-2 (agents[0].count 1 -> 2)",
+      "* Add the container db",
+    ]);
+  });
+
+  it("are none for a container that the stack has lost", () => {
+    const plan = planOf({ agents: [{ count: 2 }] });
+    const left = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-2") };
+    assert.deepEqual(rowLines(rowsOf(changesBetween(left, plan).changes)), [
+      "* Create agent-2 again",
+      "    No edit causes this: the stack has lost it.",
+    ]);
   });
 });
 

@@ -2,6 +2,9 @@
 // stacks with the real Pulumi engine, to check that nothing is replaced.
 import assert from "node:assert/strict";
 import { cpSync, readFileSync } from "node:fs";
+import { migrate } from "../../../legacy/data/migrate";
+import { editsBetween, changedFields } from "../../../core/update/changes/edits";
+import { SecretFilter } from "../../../core/redaction/filter";
 import { lacksResolver } from "../../../core/kept/withheld-features";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/records/cluster-record";
@@ -44,6 +47,14 @@ for (const stored of storedStacks) {
       assert.deepEqual(changesBetween(applied!, planAgain(stored.spec(), applied!).plan).operations, []);
     });
 
+    it("gets only settings that its config has", () => {
+      const { settings } = planAgain(stored.spec(), applied!).plan;
+      const { before, after } = editsBetween(applied!.settings, settings, new SecretFilter());
+      assert.equal(before.isPartial, true);
+      assert.deepEqual(changedFields(before.cluster, after.cluster), []);
+      assert.deepEqual(changedFields(before.sections, after.sections), []);
+    });
+
     it("has resources that agree with its plan, so that a failed update makes none seem changed", () => {
       const { plan } = planAgain(stored.spec(), applied!);
       const snapshot = snapshotInState(stateOf(stored).deployment as object, plan.cluster)!;
@@ -78,7 +89,7 @@ describe("a stack whose hosts were changed at commit 2c877740", () => {
   it("contains no unknown or ambiguous resources, and has the plan of its record", () => {
     assert.deepEqual([doubts, unknown], [[], []]);
     const { plan } = read("cluster.json") as { plan: ClusterPlan };
-    assert.deepEqual(applied, JSON.parse(JSON.stringify(portablePlan(plan, stack))));
+    assert.deepEqual(applied, JSON.parse(JSON.stringify(portablePlan(migrate(plan), stack))));
   });
 
   it("keeps its nodes on their hosts, although a new cluster would place them differently", () => {

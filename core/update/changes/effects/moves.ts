@@ -1,9 +1,8 @@
 import { majorityOf } from "../../../mesos/majority";
-import { hostName } from "../../../model/host-moves";
-import { moveEdit } from "../../rows/edits/nodes";
+import { hostName, type Move } from "../../../model/host-moves";
 import type { Owner } from "../owners";
 import type { Effect, Reason } from "../../../model/changes";
-import { list, plural } from "../../../base/text";
+import { count, list, plural } from "../../../base/text";
 
 /** @param owners all sections, because one edit moves the nodes of several */
 export function moveReasons({ moves, succession }: Owner, owners: readonly Owner[]): Reason[] {
@@ -12,10 +11,18 @@ export function moveReasons({ moves, succession }: Owner, owners: readonly Owner
     what: `${key} moves from ${hostName(from)} to ${hostName(to)}`,
     key: "target",
     edit: {
-      ...moveEdit(all),
+      action: moveAction(all),
       ...(succession.kind === "refused" && { note: `An existing cluster refuses this: ${succession.why}.` }),
     },
   }));
+}
+
+function moveAction(moves: readonly Move[]): string {
+  const nodes = moves.map(({ key }) => key);
+  const hosts = (side: "from" | "to"): string =>
+    list([...new Set(moves.map((move) => hostName(move[side])))], 3);
+  const moved = nodes.length > 3 ? count(nodes.length, "node") : `${list(nodes)} from ${hosts("from")}`;
+  return `Move ${moved} to ${hosts("to")}`;
 }
 
 /** Describes how ZooKeeper servers or masters get successors, unless none does. */

@@ -1,9 +1,9 @@
 // Puts changed values into the short, plain form that a row shows: no JSON, and only the part of a long value that differs.
-import { isMapping, parseJson } from "../../../base/json";
-import { clip } from "../../../base/text";
-import { same } from "../../../base/same";
-import { howChanged } from "../../changes/changed-values";
-import type { ChangedKey } from "../../../model/changes";
+import { isMapping, parseJson } from "../../base/json";
+import { clip } from "../../base/text";
+import { same } from "../../base/same";
+import { howChanged } from "../changes/changed-values";
+import type { ChangedKey } from "../../model/changes";
 
 const longest = 32;
 

@@ -1,5 +1,6 @@
 const names: Readonly<Record<string, string>> = {
   zookeeper: "ZooKeeper",
+  mesos: "the masters and agents",
   masters: "the masters",
   marathon: "Marathon",
   mesosDns: "Mesos-DNS",
@@ -10,7 +11,6 @@ const names: Readonly<Record<string, string>> = {
   hosts: "the hosts",
   network: "the network",
   readiness: "the readiness check",
-  containers: "your containers",
 };
 
 /** Names the subject of a change as a sentence would. */

@@ -1,23 +1,24 @@
 // A group of agents is known by its position. One that is inserted, removed or moved gives its neighbours' agents other
 // settings, although the user has edited none of theirs.
-import { same } from "../../../base/same";
-import { byNumbers, list, plural } from "../../../base/text";
-import { flagOf } from "../../../model/node-settings";
-import type { ContainerPlan } from "../../../model/plan";
-import type { Owner } from "../../changes/owners";
-import type { Described, Edit } from "../../../model/changes";
-import { groupSettings } from "./nodes";
+import { same } from "../../base/same";
+import { byNumbers, list, plural } from "../../base/text";
+import type { Described, Edit } from "../../model/changes";
+import type { StoredSettings } from "../../model/plan";
+import { type Edits, groupSettings } from "./edits";
+import type { Owner } from "./owners";
 
 /** Attributes the changes of all shifted groups to the one edit that has shifted them. */
-export function withShiftedGroups(changes: readonly Described[], owners: readonly Owner[]): Described[] {
+export function withShiftedGroups(
+  changes: readonly Described[],
+  owners: readonly Owner[],
+  edits: Edits,
+): Described[] {
   const groups = owners.filter(({ role }) => role === "agent").toSorted((a, b) => byNumbers(a.name, b.name));
-  const shift = shiftIn(groups);
+  const shift = shiftIn(groups, edits);
   return changes.map((change) => {
     if (shift?.groups.includes(change.subject) !== true) return change;
-    const group = groups.find(({ name }) => name === change.subject);
-    const isNew = group?.before.length === 0;
     const reasons = change.reasons.map((reason) =>
-      isNew || isPositional(reason.key, change.subject) ? { ...reason, edit: shift.edit } : reason,
+      isPositional(reason.key, change.subject) ? { ...reason, edit: shift.edit } : reason,
     );
     return { ...change, reasons };
   });
@@ -28,9 +29,9 @@ function isPositional(key: string, group: string): boolean {
   return ["count", "attributes", "resources"].some((name) => key === `${group}.${name}`);
 }
 
-function shiftIn(groups: readonly Owner[]): { groups: string[]; edit: Edit } | undefined {
-  const was = groups.flatMap(({ before }) => signatureOf(before));
-  const is = groups.flatMap(({ after }) => signatureOf(after));
+function shiftIn(groups: readonly Owner[], edits: Edits): { groups: string[]; edit: Edit } | undefined {
+  const was = signaturesOf(groups, edits.before);
+  const is = signaturesOf(groups, edits.after);
   const at = was.findIndex((signature, i) => i < is.length && signature !== is[i]);
   const first = groups[at];
   if (first === undefined) return undefined;
@@ -41,31 +42,30 @@ function shiftIn(groups: readonly Owner[]): { groups: string[]; edit: Edit } | u
   const fact = `Groups are known by their position, so ${list(agents, 3)} ${plural(agents.length, "gets", "get")} another group's settings on top of the old data.`;
   const found = (
     action: string,
-    agent: ContainerPlan | undefined,
+    side: StoredSettings | undefined,
     remedy: string,
   ): { groups: string[]; edit: Edit } => ({
     groups: shifted.map(({ name }) => name),
     edit: {
       action,
-      settings: agent ? groupSettings(first.name, agent).slice(0, 1) : [],
+      settings: groupSettings(first.name, side?.sections[first.name]).slice(0, 1),
       note: `${fact} ${remedy}`,
     },
   });
   if (is.length > was.length && isWithin(was, is))
-    return found("Insert a group of agents", first.after[0], "Add it at the end to avoid that.");
+    return found("Insert a group of agents", edits.after, "Add it at the end to avoid that.");
   if (is.length < was.length && isWithin(is, was))
-    return found("Remove a group of agents", first.before[0], "The last group's agents are removed instead.");
+    return found("Remove a group of agents", edits.before, "The last group's agents are removed instead.");
   return same(was.toSorted(), is.toSorted())
     ? found("Reorder the groups of agents", undefined, "Keep their order to avoid that.")
     : undefined;
 }
 
-/** The ports are left out, because each agent on an ssh host gets its own. */
-function signatureOf(agents: readonly ContainerPlan[]): string[] {
-  const [agent] = agents;
-  if (agent === undefined) return [];
-  const resources = flagOf(agent, "resources")?.replace(/;?ports:[^;]*/, "");
-  return [JSON.stringify([agents.length, flagOf(agent, "attributes"), resources])];
+function signaturesOf(groups: readonly Owner[], { sections }: StoredSettings): string[] {
+  return groups.flatMap(({ name }) => {
+    const group = sections[name];
+    return group === undefined ? [] : JSON.stringify([group.count, group.attributes, group.resources]);
+  });
 }
 
 /** Whether a list has all items of another, in their order. */
