@@ -15,7 +15,7 @@ import type { ClusterPlan } from "../../core/model/plan";
 import { planCluster } from "../../core/plan/cluster";
 import { editedPlan } from "../../core/update/edited-plan";
 import { unresolvedInputs } from "../../core/plan/sample-inputs";
-import { withEarlierUploads } from "../../core/kept/stored-contents";
+import { withEarlierUploads } from "../../core/update/existing/stored-contents";
 import { withRuleDangers } from "../../core/update/changes/dangers";
 import { overlaps } from "../../core/model/subnet-choice";
 import type { ClusterComparison } from "./against-deployed";

@@ -34,7 +34,7 @@ import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "..
 import { localHost, sshHostPlan } from "../placement/host-choice";
 import { barredHosts } from "../placement/host-setups";
 import { imageOf, type PlanInputs } from "../model/inputs";
-import { keptImages, lacksResolver } from "../kept/withheld-features";
+import { keptImages, lacksResolver } from "../update/keep/withheld-features";
 import { LABEL } from "../model/labels";
 import { changingPrograms } from "../plan/living-containers";
 import {
@@ -175,7 +175,7 @@ async function decidePlan(
     reused === undefined ? new Set<string>() : await failingNodes(reused, changingPrograms(reused, draft));
   if (outgrown.length > 0 || failing.size > 0)
     draft = draftPlan(request, inputs, { lost, outgrown, failing });
-  for (const note of keptNotes(spec, inputs, draft)) work.onProgress(note);
+  if (running !== undefined) for (const note of keptNotes(spec, inputs, draft)) work.onProgress(note);
 
   const plan = finishPlan(request, reused === undefined ? draft : keepingLibmesos(spec, draft, reused, work));
   return {

@@ -15,7 +15,7 @@ import { type Existing, existingCluster, mayDiffer, withRunningPrograms } from "
 import { earlierCredentials } from "../security/earlier-credentials";
 import { logicalName } from "../model/logical-names";
 import type { ChangeRequest } from "../update/request";
-import type { InStack } from "../kept/stored-contents";
+import type { InStack } from "../update/existing/stored-contents";
 import type { ClusterPlan } from "../model/plan";
 import { readContents } from "../system/secrets";
 

@@ -17,11 +17,9 @@ import { needsCgroupView } from "../plan/containers/cgroup-view";
 import { editedPlan } from "../update/edited-plan";
 import { unresolvedInputs } from "../plan/sample-inputs";
 import { noteLine } from "../model/spec/rule";
-import { earlierAgentNotes } from "../kept/agent-rights";
-import { taskNetworkNotes, unwrappedAgentNotes, zookeeperCrashNotes } from "../kept/container-settings";
 import type { PlanInputs } from "../model/inputs";
 import type { ClusterPlan } from "../model/plan";
-import { certificateNotes } from "../kept/certificate-names";
+import { agentNotes, certificateNotes, taskNetworkNotes } from "../update/keep/notes";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
@@ -154,10 +152,8 @@ function upgradeWarnings(cell: CellSpec): string[] {
 /** Warns about what a planned cluster lacks because it keeps its containers, and says how to renew them. */
 export function keptNotes(spec: ClusterSpec, inputs: PlanInputs, plan: ClusterPlan): string[] {
   return [
-    ...earlierAgentNotes({ spec, plan }, inputs),
-    ...unwrappedAgentNotes(plan),
+    ...agentNotes(plan, planCluster(spec, inputs)),
     ...taskNetworkNotes(plan),
     ...certificateNotes(plan),
-    ...zookeeperCrashNotes(plan),
   ];
 }

@@ -1,7 +1,7 @@
 import { LABEL } from "../model/labels";
 import type { ClusterSpec } from "../model/spec/spec";
 import { inspectContainers, listContainers } from "../engine/docker-queries";
-import { renewalRemedy } from "../kept/withheld-features";
+import { renewalRemedy } from "../update/keep/notes";
 import { engineSocket, proxyFolder } from "../model/node-paths";
 import { wantsDockerProxy } from "../model/spec/nodes";
 
@@ -24,7 +24,7 @@ export async function keepsEngineSocket(
   if (keeps) {
     onProgress(
       `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
-        renewalRemedy("it recreates the agents, which ends their tasks"),
+        renewalRemedy(),
     );
   }
   return keeps;

@@ -39,6 +39,7 @@ const coveredElsewhere: ReadonlySet<string> = new Set([
   "labels",
   "madeWith",
   "nextLogging",
+  "inheritedFlags",
   "privateImage",
   "privateNames",
 ]);

@@ -58,22 +58,6 @@ export interface PlanInputs {
   readonly docker?: DockerInputs | undefined;
   /** Whether the cluster's ZooKeeper servers already exist with a static member list. Defaults to false. */
   readonly fixedEnsemble?: boolean;
-  /** Whether agents get the flags that earlier mesos-matrix releases set by default. Defaults to false. */
-  readonly earlierDefaults?: boolean;
-  /**
-   * The keys of running containers whose mounts must stay under /var/run. Moving the mounts to /run would make Pulumi
-   * replace the containers (see core/plan/var-run.ts). Defaults to none.
-   */
-  readonly keepVarRun?: readonly string[];
-  /**
-   * The keys of running agents that keep their privileges from an earlier mesos-matrix release. If this is not set,
-   * core/kept/agent-rights.ts determines them.
-   */
-  readonly earlierAgents?: readonly string[];
-  /** Whether running agents get the current Docker client wrapper and cgroup namespace, even if that replaces them. */
-  readonly renewAgents?: boolean;
-  /** Whether running masters get certificates with the current names of Mesos-DNS, even if that replaces them. */
-  readonly renewCertificates?: boolean;
   /** Keys of the hosts that have only cgroup v2. Defaults to none. */
   readonly cgroupV2Hosts?: readonly string[];
   /** Container privileges that this machine's engine cannot grant. Defaults to none. */

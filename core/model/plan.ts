@@ -46,11 +46,6 @@ export interface ClusterPlan {
   readonly crowded?: readonly ("zookeeper" | "master")[];
   /** The Mesos release whose libmesos is provided to tests, if any. It does not affect any Pulumi resource. */
   readonly libmesos?: string;
-  /**
-   * Absent if an earlier mesos-matrix release created the cluster. Its agents then keep the flags that we no longer set,
-   * which cannot be told apart from the user's own in their arguments.
-   */
-  readonly mesosDefaults?: true;
 }
 
 /** A cluster's settings as its stack stores them, with placeholders for secrets and files. */
@@ -199,6 +194,8 @@ export interface ContainerPlan {
   readonly logging?: LogLimits;
   /** The limits that a container of such a release gets when it is next created. */
   readonly nextLogging?: LogLimits;
+  /** Those of its arguments that may be former defaults of ours, or the user's. They stay as long as the container. */
+  readonly inheritedFlags?: readonly string[];
   /** The user to run as, if not the image's. */
   readonly user?: string;
   readonly healthcheck?: HealthcheckSpec;

@@ -101,7 +101,6 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     apps: appPlans(spec, users.variables, inputs.images.apps?.reference),
     ...(crowded.length > 0 && { crowded }),
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),
-    ...(inputs.earlierDefaults === true ? {} : { mesosDefaults: true }),
   };
 }
 
@@ -164,7 +163,7 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
         entrypoint: kept(image, masterProgram),
         argv: masterArgv(spec, flags.values, place, zkOf(spec, places), image),
         env: { ...image.env, ...env },
-        hostMounts: avoidingVarRun(hostMounts(spec.masters), key, inputs),
+        hostMounts: avoidingVarRun(hostMounts(spec.masters)),
         publish: published(place),
         mounts: [{ volume: volume.key, path: workDir }],
         uploads: [...uploads, ...flags.uploads],
@@ -196,7 +195,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
         docker?.proxied === true && subnet !== undefined
           ? planDockerProxy(spec, key, place, { ...inputs, subnet }, labels)
           : undefined;
-      const access = agentAccess(spec, group, { key, host: place.host, volume: work }, inputs);
+      const access = agentAccess(spec, group, { host: place.host, volume: work }, inputs);
       const entrypoint = kept(image, agentProgram(group.version));
       const agent: Planned = {
         volume,
@@ -209,15 +208,13 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
             ...(docker === undefined ? [] : [docker.socket]),
             ...access.hostMounts,
             ...(docker?.hostMounts ?? []),
-            ...avoidingVarRun(hostMounts(group), key, inputs),
+            ...avoidingVarRun(hostMounts(group)),
           ],
           entrypoint,
           argv: agentArgv(spec, group, flags.values, place, zkOf(spec, places), {
             image,
             docker,
             ownNames: access.flags,
-            kept: entrypoint.length > 1,
-            earlierDefaults: inputs.earlierDefaults === true,
           }),
           env: { ...image.env, ...env },
           ...(proxy === undefined

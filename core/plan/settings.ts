@@ -60,7 +60,8 @@ export function storedSettings(spec: ClusterSpec): StoredSettings {
 
 /** A login's files are left out, because each colleague has their own. */
 function targetOf(target: TargetSpec): Mapping {
-  if (target.kind !== "ssh") return nonEmpty({ ...target, isDefaultTtl: undefined });
+  if (target.kind !== "ssh")
+    return nonEmpty({ ...target, isDefaultTtl: undefined, limitedMachines: undefined });
   const hosts = target.hosts.map(({ login: { address }, privateAddress, roles }) =>
     nonEmpty({ address, privateAddress, roles }),
   );

@@ -14,7 +14,7 @@ import { contentsOf } from "../plan/contents";
 import { type Existing, existingCluster } from "./existing/existing";
 import { portablePlan } from "../model/logins";
 import type { ChangeRequest } from "./request";
-import { outdatedSource } from "../kept/stored-contents";
+import { outdatedSource } from "./existing/stored-contents";
 import type { ClusterPlan } from "../model/plan";
 
 /** Compares a plan with what the stack has. */

@@ -1,11 +1,11 @@
 // Decides the plan for a request. A draft comes first, because only the running cluster can tell whether the draft's
 // agents fit their reservations, and whether the containers that it keeps still work.
 import { withoutIdResets } from "../plan/agent-identity";
-import { withAppRevisions } from "../kept/app-revisions";
+import { withAppRevisions } from "./app-revisions";
 import { type HeldBack, holdingBack } from "./changes/stages";
 import { planCluster } from "../plan/cluster";
 import type { Deployed } from "../model/cluster-change";
-import { hasFixedPorts, withFixedPorts } from "../placement/fixed-ports";
+import { withFixedPorts } from "../placement/fixed-ports";
 import { hostIdOf, moveRefusal, movesBetween, successionOf } from "../model/host-moves";
 import type { PlanInputs, RemoteInputs } from "../model/inputs";
 import { planUpdate } from "./plan-update";
@@ -27,19 +27,15 @@ export interface Obstacles {
 
 /** Plans the cluster, and keeps as many of its containers and volumes as the obstacles allow. */
 export function draftPlan(request: ChangeRequest, inputs: PlanInputs, obstacles: Obstacles): ClusterPlan {
-  const { spec, deployed, running, refresh, fixedPorts } = request;
+  const { spec, deployed, running, fixedPorts } = request;
   const { lost, outgrown = [], failing } = obstacles;
   if (deployed?.plan === undefined) {
     const plan = planCluster(spec, inputs);
     return fixedPorts === true ? withFixedPorts(plan) : plan;
   }
   const before = withoutIdResets(deployed.plan);
-  const updated = planUpdate(before, spec, {
-    ...inputs,
-    ...(running && { workDirs: withEmptyWorkDirs(existingWorkDirs(running), outgrown) }),
-    ...(refresh === true && { earlierAgents: [], renewAgents: true, renewCertificates: true }),
-  });
-  const plan = (fixedPorts ?? hasFixedPorts(before)) ? withFixedPorts(updated) : updated;
+  const workDirs = running && { workDirs: withEmptyWorkDirs(existingWorkDirs(running), outgrown) };
+  const plan = planUpdate(before, spec, { ...inputs, ...workDirs }, request);
   if (reusablePlan(request, plan) !== undefined) {
     const containers = before.containers.filter(({ key }) => failing?.has(key) !== true);
     return withSurvivingContainers(plan, { ...before, containers }, lost);

@@ -1,36 +1,29 @@
 import { usesDocker } from "../model/spec/nodes";
 import type { ClusterSpec } from "../model/spec/spec";
-import { keepingEarlierLogs } from "../kept/defaults";
 import { planCluster } from "../plan/cluster";
-import { earlierAgents } from "../kept/agent-rights";
-import { keepingEarlierSettings, keepingVarRun, withEarlierSettings } from "../kept/container-settings";
+import { keepUnedited } from "./keep/keep-unedited";
 import { hasFixedEnsemble } from "../plan/living-containers";
 import type { PlanInputs } from "../model/inputs";
 import type { ClusterPlan } from "../model/plan";
+import { hasFixedPorts, withFixedPorts } from "../placement/fixed-ports";
 import { userAddressesIn } from "../placement/user-container-addresses";
+import type { RequestOptions } from "./request";
 import { workDirsOf } from "./work-dirs";
 
-/**
- * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would
- * replace a container.
- */
-export function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
-  const fixedEnsemble = hasFixedEnsemble(deployed);
-  const earlierDefaults = deployed.mesosDefaults !== true;
-  const workDirs = inputs.workDirs ?? workDirsOf(deployed);
-  const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed), workDirs };
-  const planWith = (earlier: readonly string[]): ClusterPlan => {
-    const planned = (keepVarRun: readonly string[]): ClusterPlan =>
-      keepingEarlierLogs(
-        planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier }),
-        deployed,
-      );
-    const keepVarRun = keepingVarRun(deployed, (keys) =>
-      withEarlierSettings(planned(keys), deployed, inputs),
-    );
-    return keepingEarlierSettings(planned(keepVarRun), deployed, inputs);
-  };
-  const plan = planWith(inputs.earlierAgents ?? earlierAgents(deployed, planWith));
+/** Plans the update of a running cluster, which keeps its addresses, its work_dirs and its unedited containers. */
+export function planUpdate(
+  deployed: ClusterPlan,
+  spec: ClusterSpec,
+  inputs: PlanInputs,
+  { refresh, fixedPorts = hasFixedPorts(deployed) }: Pick<RequestOptions, "refresh" | "fixedPorts"> = {},
+): ClusterPlan {
+  const wanted = planCluster(spec, {
+    ...inputs,
+    fixedEnsemble: hasFixedEnsemble(deployed),
+    userAddresses: userAddressesIn(deployed),
+    workDirs: inputs.workDirs ?? workDirsOf(deployed),
+  });
+  const plan = keepUnedited(deployed, fixedPorts ? withFixedPorts(wanted) : wanted, refresh);
   if (!spec.agents.some((group) => usesDocker(spec, group))) return plan;
   // Earlier mesos-matrix releases required cgroup v1 for Docker tasks. Keep that requirement, since dropping it would
   // rerun the host setup scripts.

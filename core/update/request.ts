@@ -10,8 +10,8 @@ import { withDeployedHosts } from "../placement/placed-nodes";
 import { type OwnIds, ownIdsWith, withIdentity } from "../model/identity";
 import type { Ownership } from "../model/inputs";
 import { composeMesosRefusal } from "./compose-mesos";
-import { keepingWithoutLeader, keepingWithoutNames } from "../kept/withheld-features";
-import { type InStack, withStoredContents } from "../kept/stored-contents";
+import { keepingWithoutLeader, keepingWithoutNames } from "./keep/withheld-features";
+import { type InStack, withStoredContents } from "./existing/stored-contents";
 import { pathChangeRefusal } from "./changes/zookeeper-path";
 
 /** The choices of the caller that affect the plan. */

@@ -8,8 +8,19 @@ import { certificateFile } from "../../core/model/tls-settings";
 import { planFormat } from "../../core/plan/settings";
 
 /** Returns a stored plan in the present format. */
-export function migrate(plan: ClusterPlan): ClusterPlan {
-  return plan.format === undefined ? { ...plan, format: planFormat, settings: settingsIn(plan) } : plan;
+export function migrate(stored: ClusterPlan & { readonly mesosDefaults?: true }): ClusterPlan {
+  if (stored.format !== undefined) return stored;
+  const { mesosDefaults, ...plan } = stored;
+  const containers = mesosDefaults ? plan.containers : plan.containers.map(withInheritedFlags);
+  return { ...plan, format: planFormat, settings: settingsIn(plan), containers };
+}
+
+/** The flags that releases up to 0.3 gave their agents. The plans of later ones have `mesosDefaults`. */
+const formerDefaults = ["--executor_reregistration_timeout=5secs", "--systemd_enable_support=false"];
+
+function withInheritedFlags(container: ContainerPlan): ContainerPlan {
+  const inheritedFlags = container.argv.filter((word) => formerDefaults.includes(word));
+  return container.role === "agent" ? { ...container, ...nonEmpty({ inheritedFlags }) } : container;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { migrate } from "../../legacy/data/migrate";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { planCluster } from "../../core/plan/cluster";
 import type { PlanInputs } from "../../core/model/inputs";
@@ -10,7 +11,11 @@ export function preparedCluster(
   spec: ClusterSpec,
   inputs: PlanInputs,
   deployed?: ClusterPlan,
+  refresh = false,
 ): PreparedCluster {
-  const plan = deployed === undefined ? planCluster(spec, inputs) : planUpdate(deployed, spec, inputs);
+  const plan =
+    deployed === undefined
+      ? planCluster(spec, inputs)
+      : planUpdate(migrate(deployed), spec, inputs, { refresh });
   return { spec, ownership: inputs.ownership, plan };
 }

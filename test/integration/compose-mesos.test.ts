@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import { keepingWithoutNames } from "../../core/kept/withheld-features";
+import { keepingWithoutNames } from "../../core/update/keep/withheld-features";
 import { planned } from "../../automation/cli/info/plan";
 import { composeMesosRefusal } from "../../core/update/compose-mesos";
 import { loadMatrixFile } from "../../core/config/files/load";

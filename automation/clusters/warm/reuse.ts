@@ -1,7 +1,7 @@
 import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
 import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/model/inputs";
-import { withEarlierZookeepers } from "../../../core/kept/container-settings";
+import { keepUnedited } from "../../../core/update/keep/keep-unedited";
 import type { UpProgress } from "../update/prove-again";
 import { readRecord } from "../../../core/records/cluster-record";
 import { localPlan } from "../../../core/inventory/deployed";
@@ -31,8 +31,12 @@ export async function matchingChange(
     const change = await planAs(name, ownership);
     const existing = localPlan(name);
     if (existing === undefined) return undefined;
-    // Other settings may give the same cluster.
-    const plan = { ...withEarlierZookeepers(change.after.plan, existing), settings: existing.settings };
+    // A test does not notice how ZooKeeper is tuned, and other settings may give the same cluster.
+    const servers = {
+      ...existing,
+      containers: existing.containers.filter(({ role }) => role === "zookeeper"),
+    };
+    const plan = { ...keepUnedited(servers, change.after.plan), settings: existing.settings };
     return same(plan, existing) ? { ...change, after: { ...change.after, plan } } : undefined;
   } catch (error) {
     // Treat a precondition error as a mismatch, such as a change to the configured subnet. A real problem is not

@@ -18,8 +18,8 @@ export interface AgentAccess {
   readonly flags: readonly Flag[];
 }
 
-/** The privileges that earlier mesos-matrix releases granted to agents with Docker tasks. Other agents got none. */
-const earlierRights: readonly Right[] = ["engine", "cgroups", "namespaces", "inspect"];
+/** The privileges that a simulated agent needs for Docker tasks. */
+const basicRights: readonly Right[] = ["engine", "cgroups", "namespaces", "inspect"];
 
 /**
  * Returns an agent's `cgroups_root`, given its work_dir volume. The cgroup root and the volume are created and removed
@@ -33,26 +33,24 @@ export function cgroupRootOf(volume: string): string {
 export function neededRights(spec: ClusterSpec, group: AgentGroupSpec): Map<Right, string[]> {
   const needed = rightsOf(agentFlags(spec, group));
   // The simulator has no isolators and mounts nothing, so it gets only the basic privileges for Docker tasks.
-  return group.image.kind === "simulator" ? legacyRights(needed) : needed;
+  if (group.image.kind !== "simulator") return needed;
+  return new Map([...needed].filter(([right]) => needed.has("engine") && basicRights.includes(right)));
 }
 
 /**
  * Plans the extra privileges, mounts and flags for one agent.
- * @param place the agent's key, such as `agent-1`, its host, and the name of its work_dir volume
+ * @param place the agent's host, and the name of its work_dir volume
  */
 export function agentAccess(
   spec: ClusterSpec,
   group: AgentGroupSpec,
-  place: Readonly<Record<"key" | "host" | "volume", string>>,
-  { earlierAgents = [], unavailableRights = [], cgroupV2Hosts = [] }: PlanInputs,
+  place: Readonly<Record<"host" | "volume", string>>,
+  { unavailableRights = [], cgroupV2Hosts = [] }: PlanInputs,
 ): AgentAccess {
-  const earlier = earlierAgents.includes(place.key) || group.image.kind === "simulator";
-  const needed = neededRights(spec, group);
-  const granted = [...(earlier ? legacyRights(needed) : needed).keys()].filter(
-    (right) => !unavailableRights.includes(right),
-  );
+  const isSimulated = group.image.kind === "simulator";
+  const granted = [...neededRights(spec, group).keys()].filter((right) => !unavailableRights.includes(right));
   const rows = granted.map((right): RightRow => rights[right]);
-  const options = earlier ? [] : rows.flatMap(({ securityOption }) => securityOption ?? []);
+  const options = isSimulated ? [] : rows.flatMap(({ securityOption }) => securityOption ?? []);
   const mountsCgroups = granted.includes("cgroups") && cgroupMountOf(group) === undefined;
   // Mesos appends the path in /proc/PID/cgroup to the host's mount, and that path is relative to the reader's namespace.
   const managesCgroupV2 =
@@ -66,12 +64,12 @@ export function agentAccess(
       // would report a difference.
       ...(options.length === 0 ? {} : { securityOptions: [...options, "label=disable"] }),
       hostProcesses: granted.includes("engine"),
-      ...(managesCgroupV2 && !earlier ? { hostCgroups: true } : {}),
+      ...(managesCgroupV2 && !isSimulated ? { hostCgroups: true } : {}),
       ...(granted.includes("shared-mounts") ? { sharesMounts: true } : {}),
     },
     hostMounts: mountsCgroups ? [{ source: cgroupFolder, path: cgroupFolder, readOnly: false }] : [],
     flags:
-      !earlier && usesCgroupRoot(agentFlags(spec, group))
+      !isSimulated && usesCgroupRoot(agentFlags(spec, group))
         ? [["cgroups_root", cgroupRootOf(place.volume)]]
         : [],
   };
@@ -80,10 +78,6 @@ export function agentAccess(
 /** Reads an agent's flags from its planned container. `version` matters only for Mesos before 0.25 and for Clusterd. */
 export function plannedFlags(agent: ContainerPlan, version: string): AgentFlags {
   return { version, value: (flag) => flagOf(agent, flag) };
-}
-
-function legacyRights(needed: ReadonlyMap<Right, string[]>): Map<Right, string[]> {
-  return new Map([...needed].filter(([right]) => needed.has("engine") && earlierRights.includes(right)));
 }
 
 /**

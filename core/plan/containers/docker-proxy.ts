@@ -23,7 +23,7 @@ export function planDockerProxy(
 ): Planned {
   const key = nodeKey.dockerProxy(agent);
   const volume = volumePlan(key, `${spec.name}-${key}`, "docker-proxy", place);
-  const engine = engineSocketMount(key, inputs);
+  const engine = engineSocketMount(inputs);
   // The proxy reads these settings in `images/docker-tasks/docker-proxy/settings.ts`.
   const settings = {
     agent: `${spec.name}-${agent}`,

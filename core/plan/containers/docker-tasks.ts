@@ -38,10 +38,9 @@ const proxySocket = `${proxyFolder}/docker.sock`;
 /** Docker's default data directory, which Debian's package and most other installations use. */
 const defaultDataRoot = "/var/lib/docker";
 
-/** Builds the mount of the Docker engine's socket for the container named by `key`. */
-export function engineSocketMount(key: string, { docker, keepVarRun = [] }: PlanInputs): HostMountPlan {
-  const path = keepVarRun.includes(key) ? engineSocket : "/run/docker.sock";
-  return { source: docker?.socket ?? engineSocket, path, readOnly: false };
+/** Builds the mount of the Docker engine's socket. */
+export function engineSocketMount({ docker }: PlanInputs): HostMountPlan {
+  return { source: docker?.socket ?? engineSocket, path: "/run/docker.sock", readOnly: false };
 }
 
 /** Returns the host path of the Docker proxy's volume, which the agent sees as `proxyFolder`. */
@@ -69,9 +68,9 @@ export function dockerTasks(
   const { roots = {}, clients = {}, cgroupViews = {} } = inputs.docker ?? {};
   const mounted = clients[place.owner];
   const proxied = inputs.images.dockerProxy !== undefined && wantsDockerProxy(spec, group);
-  const engine = engineSocketMount(place.key, inputs);
+  const engine = engineSocketMount(inputs);
   // Pass the socket's path explicitly, because some images do not link /var/run to /run.
-  const socket = proxied ? proxySocket : engine.path === engineSocket ? undefined : engine.path;
+  const socket = proxied ? proxySocket : engine.path;
   const passesSocket = passesDockerSocket(group.version);
   const isCarried = inputs.images[place.owner]?.carries !== undefined;
   // A proxy does the wrapper's work too, but only for a recent client. Other people's images may have an older one.
@@ -116,7 +115,7 @@ export function dockerTasks(
             ["network_cni_config_dir", `${isCarried ? releaseLink : ""}${cniConfigFolder}`],
           ] as const)
         : []),
-      ...(socket !== undefined && passesSocket ? [["docker_socket", socket] as const] : []),
+      ...(passesSocket ? [["docker_socket", socket] as const] : []),
       ...(wrapped ? [["docker", dockerWrapper] as const] : []),
       ...(mounted !== undefined && !wrapped ? [["docker", mountedClient] as const] : []),
     ],

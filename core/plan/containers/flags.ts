@@ -21,9 +21,6 @@ interface UserSettings {
   readonly env: Readonly<Record<string, EnvValue>>;
 }
 
-/** Earlier mesos-matrix releases set this for agents that are upgraded in place, except with `timings: fast`. */
-const patientAgent: readonly Flag[] = [["executor_reregistration_timeout", "5secs"]];
-
 /**
  * Builds a master's arguments. Only flags that the Mesos version accepts are included, and none is repeated. The user's
  * flags override our defaults.
@@ -71,10 +68,6 @@ interface AgentOptions {
    * collisions with other agents on the same host.
    */
   readonly ownNames: readonly Flag[];
-  /** Whether the agent is upgraded in place, without replacing its container. */
-  readonly kept: boolean;
-  /** Whether the cluster keeps the defaults of the earlier mesos-matrix release that created it. */
-  readonly earlierDefaults: boolean;
 }
 
 /**
@@ -87,11 +80,11 @@ export function agentArgv(
   user: UserFlags["values"],
   { address, ports, tasks }: NodePlace,
   zk: string,
-  { image, docker, ownNames, kept, earlierDefaults }: AgentOptions,
+  { image, docker, ownNames }: AgentOptions,
 ): string[] {
   const resources = withTaskPorts(group.resources, tasks);
   const attributes = Object.entries(group.attributes).map(([name, value]) => `${name}:${value}`);
-  const lacksSystemd = group.image.kind === "apache" && !earlierDefaults;
+  const lacksSystemd = group.image.kind === "apache";
   const security = agentSecurityFlags(spec, group, user);
   return argv("agent", group.version, image, { flags: security.user, env: group.env }, [
     ["master", zk],
@@ -107,7 +100,7 @@ export function agentArgv(
     ...security.ours,
     ...(resources === undefined ? [] : [["resources", resources] as const]),
     ...(attributes.length === 0 ? [] : [["attributes", attributes.join(";")] as const]),
-    ...(spec.timings === "fast" ? fastAgent : kept && earlierDefaults ? patientAgent : []),
+    ...(spec.timings === "fast" ? fastAgent : []),
   ]);
 }
 

@@ -169,7 +169,7 @@ function planContainer(
       })),
       ...uncovered(image.volumes ?? [], own).map((path) => ({ volume: imageVolumeKey(name, path), path })),
     ],
-    hostMounts: avoidingVarRun(mounts, name, inputs),
+    hostMounts: avoidingVarRun(mounts),
     restart,
     ...(healthcheck === undefined
       ? {}

@@ -2,7 +2,7 @@
 import { isMapping } from "../../base/json";
 import { list } from "../../base/text";
 import { majorityOf } from "../../mesos/majority";
-import { outdatedSource } from "../../kept/stored-contents";
+import { outdatedSource } from "../existing/stored-contents";
 import type { Edit, Reason } from "../../model/changes";
 import { type Difference, differences } from "../../model/differences";
 import type { ContainerPlan, Role, SectionSettings } from "../../model/plan";

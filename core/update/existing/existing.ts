@@ -3,7 +3,7 @@
 import { same } from "../../base/same";
 import { emptyPlan } from "../changes/changes";
 import type { Deployed, Snapshot } from "../../model/cluster-change";
-import { type InStack, withStoredContents } from "../../kept/stored-contents";
+import { type InStack, withStoredContents } from "./stored-contents";
 import { onlyOn } from "../../model/host-moves";
 import { byResource, findLeftovers, withLeftovers, withStoredSettings } from "./leftovers";
 import { asCreated, changingPrograms, creationSettings } from "../../plan/living-containers";

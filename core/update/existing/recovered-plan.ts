@@ -1,4 +1,4 @@
-import { withEarlierLog, hasEarlierDefaults } from "../../kept/defaults";
+import { withoutLogLimits } from "../keep/own-choices";
 import { isIdReset } from "../../plan/agent-identity";
 import { same } from "../../base/same";
 import { LABEL } from "../../model/labels";
@@ -21,7 +21,7 @@ export function recoveredPlan(wanted: ClusterPlan, snapshot: Snapshot): ClusterP
     const node = snapshot.readiness?.nodes.find(({ key }) => key === container.key);
     // The releases that ignored `logging` gave a cluster no identity.
     const hasEarlierLog = snapshot.wasReady && stored.labels[LABEL.id] === undefined;
-    const planned = hasEarlierLog ? withEarlierLog(container) : container;
+    const planned = hasEarlierLog ? withoutLogLimits(container) : container;
     const mounts = planned.mounts.filter(({ volume }) => !absentDisks.includes(volume));
     return [withRunningProgram(asStored({ ...planned, mounts }, stored), node, container)];
   });
@@ -31,12 +31,8 @@ export function recoveredPlan(wanted: ClusterPlan, snapshot: Snapshot): ClusterP
   });
   const exists = ({ key }: ReadinessNode): boolean => containers.some((container) => container.key === key);
   const nodes = (snapshot.readiness ?? wanted.readiness).nodes.filter(exists);
-  const { mesosDefaults: _, ...earlier } = wanted;
-  const isEarlier = containers.some(({ key, argv }) =>
-    hasEarlierDefaults(argv, wanted.containers.find((one) => one.key === key)?.argv ?? []),
-  );
   return {
-    ...(isEarlier ? earlier : wanted),
+    ...wanted,
     labels: snapshot.labels,
     containers,
     volumes,

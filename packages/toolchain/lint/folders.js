@@ -37,11 +37,10 @@ const folders = {
   "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/cgroup-view
     containers/preload containers/presets containers/user-containers containers/user-flags
     containers/zookeeper-members contents generated living-containers removal-plans sample-inputs settings var-run`,
-  "core/kept": `agent-rights app-revisions certificate-names container-settings defaults stored-contents
-    withheld-features`,
   "core/update": `assessment changes/changed-values changes/changes changes/cluster-removal changes/dangers
     changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
-    existing/recovered-plan losses/consent losses/deletions losses/findings losses/impacts losses/live-apps
+    existing/recovered-plan existing/stored-contents keep/keep-unedited keep/notes keep/withheld-features
+    losses/consent losses/deletions losses/findings losses/impacts losses/live-apps
     losses/nodes losses/text losses/unseen request rows/values rows/harm rows/rows rows/text work-dirs`,
   "core/launch": open,
   "core/system": open,

@@ -154,7 +154,6 @@ const subjects = {
     ...stored,
     named("accidents housekeeping namesakes owner pulumi-cloud shared-backend program-expiry"),
   ],
-  "core/kept/": [...stored, "explore"],
   "core/lifetime/": [named("housekeeping owner program-expiry")],
   "core/launch/": [
     ...basics,
@@ -170,6 +169,7 @@ const subjects = {
   "core/observation/": [named("agents closed-endpoints failover services"), "releases"],
   "core/plan/": [...basics, ...stored, "explore"],
   "core/plan/agent-": [named("true-previews"), "previews"],
+  "core/update/keep/": [...stored, "explore"],
   "core/update/": [
     named("preview true-previews accepted-losses changed-files upgrade\\."),
     ...stored,

@@ -3,7 +3,7 @@ import { updateApps } from "../../../core/apps/update";
 import type { SentApps } from "../../../core/apps/input";
 import type { AppClient } from "../../../core/apps/requests";
 import type { JsonObject } from "../../../core/model/spec/spec";
-import { withAppRevisions } from "../../../core/kept/app-revisions";
+import { withAppRevisions } from "../../../core/update/app-revisions";
 import { planCluster } from "../../../core/plan/cluster";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, marathon as marathonSpec, planInputs } from "../fixtures";

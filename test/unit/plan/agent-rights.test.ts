@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import type { AgentGroupSpec, ClusterSpec } from "../../../core/model/spec/spec";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { earlierAgentNotes } from "../../../core/kept/agent-rights";
+import { same } from "../../../core/base/same";
+import { keptNotes } from "../../../core/change/notes";
 import type { PlanInputs } from "../../../core/model/inputs";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
@@ -119,23 +120,52 @@ describe("agent cgroup root planning", () => {
 
 describe("planning for agents created by an earlier mesos-matrix release", () => {
   const flags = { ...docker, ...linux };
-  const deployed = planCluster(spec({ flags }), inputs("agent0", { earlierAgents: ["agent-1", "agent-2"] }));
-  const again = (group: Partial<AgentGroupSpec>, given = inputs(), before = deployed): ClusterPlan =>
-    withSurvivingContainers(preparedCluster(spec({ flags, ...group }), given, before).plan, before);
+  /** Plans agents as releases up to 0.2 did: with the basic privileges, and on Mesos' own cgroup root. */
+  function released(count: number): ClusterPlan {
+    const plan = planCluster(spec({ flags, count }), inputs());
+    const { capabilities } = agent({ flags, image: { kind: "simulator" } });
+    const containers = plan.containers.map((one) => {
+      const { securityOptions: _, sharesMounts: __, ...rest } = one;
+      const argv = one.argv.filter((word) => !word.startsWith("--cgroups_root="));
+      return one.role === "agent" ? { ...rest, capabilities, argv } : one;
+    });
+    return { ...plan, containers };
+  }
+  const again = (
+    group: Partial<AgentGroupSpec>,
+    given = inputs(),
+    before = deployed,
+    refresh = false,
+  ): ClusterPlan =>
+    withSurvivingContainers(
+      preparedCluster(spec({ flags, count: 1, ...group }), given, before, refresh).plan,
+      before,
+    );
+  const deployed = preparedCluster(spec({ flags, count: 1 }), inputs(), released(1)).plan;
   const renewed = (plan: ClusterPlan): boolean[] =>
     agents(plan).map((one) => rootOf(one) !== undefined && one.sharesMounts === true);
 
   it("tells the user how to update the agents instead of replacing them automatically", () => {
     const plan = again({});
+    const [note = ""] = keptNotes(spec({ flags, count: 1 }), inputs(), plan);
+    assert.ok(same(agents(plan), agents(released(1))));
     assert.deepEqual(changesBetween(deployed, plan).operations, []);
-    const [note = ""] = earlierAgentNotes({ spec: spec({ flags }), plan }, inputs());
-    assert.match(note, /kills the tasks of the others.*persistent volumes.*\nup --refresh-images/);
+    assert.match(note, /agent-1 in test are outdated: .*persistent volumes.*\nup --refresh-images/);
+  });
+
+  it("replaces agents that would kill each other's tasks, as a change that must be confirmed", () => {
+    const plan = again({ count: 2 }, inputs(), released(2));
+    assert.deepEqual(renewed(plan), [true, true]);
+    assert.deepEqual(
+      changesBetween(released(2), plan).changes.flatMap(({ dangers }) => dangers),
+      ["tasks-lost"],
+    );
   });
 
   it("keeps the agents' containers and cgroup root unchanged when Mesos is upgraded", () => {
     const upgraded = again({ version: "1.10.0" }, inputs("newer"));
     for (const plan of [upgraded, again({ version: "1.10.0" }, inputs("newer"), upgraded)]) {
-      assert.deepEqual(agents(plan).map(rootOf), [undefined, undefined]);
+      assert.deepEqual(agents(plan).map(rootOf), [undefined]);
       const { operations } = changesBetween(deployed, plan);
       assert.deepEqual(
         operations.filter(({ kind }) => kind !== "readiness"),
@@ -145,18 +175,27 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
   });
 
   it("recreates an agent only if its configuration changes or the user requests it", () => {
-    assert.deepEqual(renewed(again({ count: 3 })), [false, false, true]);
-    assert.deepEqual(renewed(again({ env: { A: "b" } })), [true, true]);
-    assert.deepEqual(renewed(again({ flags: { ...flags, isolation: "posix/rlimits" } })), [true, true]);
-    assert.deepEqual(renewed(again({}, inputs("agent0", { earlierAgents: [] }))), [true, true]);
+    assert.deepEqual(renewed(again({ count: 2 })), [false, true]);
+    assert.deepEqual(renewed(again({ env: { A: "b" } })), [true]);
+    assert.deepEqual(renewed(again({ flags: { ...flags, isolation: "posix/rlimits" } })), [true]);
+    assert.deepEqual(renewed(again({}, inputs(), deployed, true)), [true]);
+  });
+
+  it("takes a privilege from an agent that no longer needs it", () => {
+    const withImages = { ...flags, isolation: "filesystem/linux,docker/runtime", image_providers: "docker" };
+    const current = planCluster(spec({ flags: withImages, count: 1 }), inputs());
+    const [before, after] = [current, again({}, inputs(), current)].map((plan) =>
+      agents(plan)[0]!.securityOptions?.includes("seccomp=unconfined"),
+    );
+    assert.deepEqual([before, after], [true, false]);
   });
 
   it("does not treat agents created by the current release as old", () => {
     for (const own of [flags, linux, { isolation: "cgroups/mem" }, { isolation: "posix/rlimits" }]) {
       const current = planCluster(spec({ flags: own }), inputs());
-      const plan = again({ flags: own }, inputs(), current);
+      const plan = again({ flags: own, count: 2 }, inputs(), current);
       assert.deepEqual(changesBetween(current, plan).operations, []);
-      assert.deepEqual(earlierAgentNotes({ spec: spec({ flags: own }), plan }, inputs()), []);
+      assert.deepEqual(keptNotes(spec({ flags: own }), inputs(), plan), []);
     }
   });
 });
@@ -181,11 +220,15 @@ describe("an agent that manages cgroup v2", () => {
   it("stays in the namespace that an earlier release gave it, until the user asks for new agents", () => {
     const cluster = spec({ version, flags: docker });
     const deployed = planCluster(cluster, inputs());
-    const next = (given: PlanInputs) =>
-      agents(preparedCluster(cluster, given, deployed).plan)[0]!.hostCgroups;
-    assert.deepEqual([next(onV2), next({ ...onV2, renewAgents: true })], [undefined, true]);
-    const notes = (given: PlanInputs) => earlierAgentNotes(preparedCluster(cluster, given, deployed), given);
-    assert.match(notes(onV2).join(), /cannot find the tasks' cgroups.*\nup --refresh-images/);
-    assert.deepEqual(notes({ ...onV2, renewAgents: true }), []);
+    const next = (refresh: boolean): ClusterPlan => preparedCluster(cluster, onV2, deployed, refresh).plan;
+    assert.deepEqual(
+      [false, true].map((refresh) => agents(next(refresh))[0]!.hostCgroups),
+      [undefined, true],
+    );
+    assert.match(
+      keptNotes(cluster, onV2, next(false)).join(),
+      /cannot find the tasks' cgroups.*\nup --refresh-images/,
+    );
+    assert.deepEqual(keptNotes(cluster, onV2, next(true)), []);
   });
 });

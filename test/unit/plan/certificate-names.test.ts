@@ -6,7 +6,7 @@ import type { PlanInputs } from "../../../core/model/inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
-import { certificateNotes } from "../../../core/kept/certificate-names";
+import { certificateNotes } from "../../../core/update/keep/notes";
 import { cluster, clusterFile } from "../config/problems";
 import { plainReasons } from "./edits";
 
@@ -61,7 +61,7 @@ describe("the certificates of masters with Mesos-DNS", () => {
         /master-1, master-2, master-3 .* such as \w+\.mesos\nup --refresh-images .*MESOS_MATRIX_REFRESH_IMAGES=true/,
       );
 
-      const renewed = planOf(spec, updated, { renewCertificates: true });
+      const renewed = preparedCluster(spec, unresolvedInputs(spec), updated, true).plan;
       assert.deepEqual(namesOf(renewed), namesOf(planOf(spec)));
       assert.deepEqual(certificateNotes(renewed), []);
       assert.deepEqual(

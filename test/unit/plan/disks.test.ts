@@ -28,9 +28,14 @@ const rootsIn = (plan: ClusterPlan) => disksIn(plan).map((volume) => volume.disk
 const agentIn = ({ containers }: ClusterPlan) => containers.find(({ key }) => key === "agent-1")!;
 
 /** Plans an update as `up` does, with the rules for what earlier releases created. */
-function updated(before: ClusterPlan, settings: object, more: object = {}): ClusterPlan {
+function updated(before: ClusterPlan, settings: object, more: object = {}, refresh = false): ClusterPlan {
   const spec = specOf(settings);
-  const { plan } = preparedCluster(spec, { ...unresolvedInputs(spec, undefined, before), ...more }, before);
+  const { plan } = preparedCluster(
+    spec,
+    { ...unresolvedInputs(spec, undefined, before), ...more },
+    before,
+    refresh,
+  );
   return withSurvivingContainers(plan, before);
 }
 
@@ -153,7 +158,7 @@ describe("a disk that an earlier release left in the agent's container", () => {
 
   it("stays there while the container can, also through an upgrade and --refresh-images", () => {
     const downgraded = { ...agents([b]), mesos: { version: "1.10.0", image: "apache" } };
-    for (const after of [updated(before, agents([b]), { renewAgents: true }), updated(before, downgraded)]) {
+    for (const after of [updated(before, agents([b]), {}, true), updated(before, downgraded)]) {
       const { operations } = changesBetween(before, after);
       assert.deepEqual(
         operations.filter(({ kind }) => kind !== "readiness"),

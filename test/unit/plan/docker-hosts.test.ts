@@ -9,7 +9,7 @@ import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { needsCgroupView } from "../../../core/plan/containers/cgroup-view";
 import { deployedLibrary } from "../../../core/plan/containers/preload";
-import { unwrappedAgentNotes } from "../../../core/kept/container-settings";
+import { agentNotes } from "../../../core/update/keep/notes";
 import type { DockerInputs, PlanInputs } from "../../../core/model/inputs";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
@@ -144,16 +144,15 @@ for (const release of ["51ae3a4", "24683eb"]) {
       const deployed = JSON.parse(text) as ClusterPlan;
 
       /** Plans the cluster again. Like `up`, it reuses the images and ports that are already deployed. */
-      const planAgain = (wanted: ClusterSpec, more: Partial<PlanInputs> = {}): ClusterPlan => {
+      const planAgain = (wanted: ClusterSpec, refresh = false): ClusterPlan => {
         const { remote, ...rest } = unresolvedInputs(wanted);
         const ports = deployed.containers.map(({ key, listen, tasks }) => [key, { listen, tasks }] as const);
         const inputs = {
           ...rest,
-          ...more,
           images: deployed.images,
           remote: remote && { ...remote, ports: { ...remote.ports, ...Object.fromEntries(ports) } },
         } as PlanInputs;
-        return withSurvivingContainers(preparedCluster(wanted, inputs, deployed).plan, deployed);
+        return withSurvivingContainers(preparedCluster(wanted, inputs, deployed, refresh).plan, deployed);
       };
       const withAgents = (change: Partial<AgentGroupSpec>): ClusterPlan =>
         planAgain({ ...spec, agents: [{ ...spec.agents[0]!, ...change }] });
@@ -174,13 +173,14 @@ for (const release of ["51ae3a4", "24683eb"]) {
           assert.deepEqual(isWrapped(container(grown)), [false, false]);
           assert.deepEqual(isWrapped(container(grown, "agent-2")), [true, true]);
           assert.deepEqual(isWrapped(container(withAgents({ env: { A: "b" } }))), [true, true]);
-          assert.deepEqual(isWrapped(container(planAgain(spec, { renewAgents: true }))), [true, true]);
+          assert.deepEqual(isWrapped(container(planAgain(spec, true))), [true, true]);
         });
 
         it("gets a warning until its agents have the wrapper", () => {
-          const [note = ""] = unwrappedAgentNotes(planAgain(spec));
-          assert.match(note, /created agent-1 of .*Engine 26 or later\nup --refresh-images/);
-          assert.deepEqual(unwrappedAgentNotes(planAgain(spec, { renewAgents: true })), []);
+          const [note = ""] = agentNotes(planAgain(spec), planAgain(spec, true));
+          assert.match(note, /containers of agent-1 in .*Engine 26 or later\nup --refresh-images/);
+          const renewed = planAgain(spec, true);
+          assert.deepEqual(agentNotes(renewed, renewed), []);
         });
       }
 

@@ -14,11 +14,9 @@ import { agentGroup, clusterSpec, containerIn, image, planInputs } from "../fixt
 const before: PlanInputs = {
   ...planInputs(),
   docker: { roots: { local: "/data/docker" }, clients: { "agents[0]": "/opt/docker" } },
-  keepVarRun: ["agent-1"],
 };
 const inputs: PlanInputs = {
   ...before,
-  keepVarRun: [],
   images: { ...before.images, dockerProxy: image("docker-proxy") },
 };
 
@@ -75,7 +73,7 @@ describe("planning agents that run Docker tasks", () => {
 
   it("wraps the Docker client of every agent that has no proxy", () => {
     const ownSocket = agent({ flags: { docker_socket: "/run/docker.sock" } });
-    const direct = agent({}, { ...before, keepVarRun: [] });
+    const direct = agent({}, before);
     for (const found of [ownSocket, direct]) {
       assert.deepEqual(
         found.uploads.map(({ path }) => path),
@@ -153,10 +151,10 @@ describe("planning agents that run Docker tasks", () => {
       false,
     );
     const found = containerIn(old, "agent-1");
-    assert.equal(flag(found, "docker_socket"), undefined);
+    assert.equal(flag(found, "docker_socket"), "/run/docker.sock");
     assert.deepEqual(
       found.hostMounts.map(({ path }) => path),
-      ["/var/run/docker.sock", "/sys/fs/cgroup", "/usr/bin/docker"],
+      ["/run/docker.sock", "/sys/fs/cgroup", "/usr/bin/docker"],
     );
   });
 

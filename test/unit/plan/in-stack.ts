@@ -6,7 +6,7 @@ import { existingCluster } from "../../../core/update/existing/existing";
 import { asCreated } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/model/logical-names";
 import { withStackContents } from "../../../core/update/request";
-import type { InStack } from "../../../core/kept/stored-contents";
+import type { InStack } from "../../../core/update/existing/stored-contents";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { planAfter, planOf } from "./edits";
 import { ownership, requestOf } from "./requests";

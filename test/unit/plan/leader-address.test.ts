@@ -1,7 +1,7 @@
 import { hasLeaderAddress, withLeaderDecided } from "../../../core/model/spec/leader-address";
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { keepingWithoutLeader } from "../../../core/kept/withheld-features";
+import { keepingWithoutLeader } from "../../../core/update/keep/withheld-features";
 import { leaderAmong } from "../../../images/leader/proxy/election";
 import { planCluster } from "../../../core/plan/cluster";
 import type { ClusterPlan } from "../../../core/model/plan";

@@ -9,7 +9,7 @@ import { presets } from "../../../core/plan/containers/presets";
 import type { PlanInputs } from "../../../core/model/inputs";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import type { ClusterPlan } from "../../../core/model/plan";
+import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 
 const read = (file: string): string => readFileSync(path.join(packageRoot, file), "utf8");
@@ -116,15 +116,31 @@ describe("a default that is no longer set", () => {
   const update = (deployed: ClusterPlan, spec: ClusterSpec): ClusterPlan =>
     preparedCluster(spec, inputs, deployed).plan;
 
+  function released(): ClusterPlan {
+    const { format: _, ...plan } = planCluster(specOf(), inputs);
+    const withFlag = ({ argv, ...agent }: ContainerPlan): ContainerPlan => ({
+      ...agent,
+      argv: argv.toSpliced(3, 0, patient),
+    });
+    return {
+      ...plan,
+      containers: plan.containers.map((one) => (one.role === "agent" ? withFlag(one) : one)),
+    };
+  }
+
+  it("goes away when its agent is replaced anyway", () => {
+    assert.ok(!agentArguments(update(released(), specOf({ env: { A: "b" } }))).includes(patient));
+  });
+
   it("stays in a cluster of an earlier release, through any number of updates", () => {
-    const earlier = planCluster(specOf(), { ...inputs, earlierDefaults: true });
+    const earlier = released();
     assert.deepEqual(agentArguments(update(earlier, specOf())), agentArguments(earlier));
     const upgraded = update(update(earlier, specOf({ version: "1.10.0" })), specOf());
     assert.ok(agentArguments(upgraded).includes(patient));
   });
 
   it("can still be overridden in such a cluster", () => {
-    const earlier = planCluster(specOf(), { ...inputs, earlierDefaults: true });
+    const earlier = released();
     const next = update(earlier, specOf({ flags: { executor_reregistration_timeout: "2secs" } }));
     const given = agentArguments(next).filter((flag) => flag.includes("reregistration"));
     assert.deepEqual(given, ["--executor_reregistration_timeout=2secs"]);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { lacksResolver } from "../../../core/kept/withheld-features";
+import { lacksResolver } from "../../../core/update/keep/withheld-features";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { taskNetworkNotes } from "../../../core/kept/container-settings";
+import { taskNetworkNotes } from "../../../core/update/keep/notes";
 import { hostNetworks } from "../../../core/placement/host-networks";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -71,7 +71,7 @@ describe("the resolver of tasks", () => {
         /do not resolve the names of Mesos-DNS\nup --refresh-images/,
       );
 
-      const renewed = preparedCluster(spec, { ...current, renewAgents: true }, earlier).plan;
+      const renewed = preparedCluster(spec, current, earlier, true).plan;
       assert.deepEqual(changesBetween(renewed, samplePlan(spec)).operations, []);
       assert.deepEqual(taskNetworkNotes(renewed), []);
     });

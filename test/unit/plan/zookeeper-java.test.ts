@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { keptNotes } from "../../../core/change/notes";
-import { withEarlierZookeepers } from "../../../core/kept/container-settings";
 import { cgroupCrashFlags } from "../../../core/mesos/services/zookeeper-java";
 import type { PlanInputs } from "../../../core/model/inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { changesBetween } from "../../../core/update/changes/changes";
+import { keepUnedited } from "../../../core/update/keep/keep-unedited";
 import { planUpdate } from "../../../core/update/plan-update";
 import { clusterSpec, containerIn } from "../fixtures";
 
@@ -25,13 +24,12 @@ const hasFlag = (plan: ClusterPlan, key = "zookeeper-1"): boolean =>
   (containerIn(plan, key).env.JVMFLAGS ?? "").split(" ").includes("-XX:-UseContainerSupport");
 
 describe("the flags against the crash of ZooKeeper's Java", () => {
-  const inputs = inputsWith("zookeeper:3.8.0");
+  const inputs = inputsWith("zookeeper:3.8.1");
   const earlier = earlierPlan(inputs);
 
-  it("are given to a new server, which keeps them and gets no warning", () => {
+  it("are given to a new server, which keeps them", () => {
     const plan = planUpdate(planCluster(spec, inputs), spec, inputs);
     assert.ok(hasFlag(plan));
-    assert.deepEqual(keptNotes(spec, inputs, plan), []);
   });
 
   it("replace no server of an earlier release", () => {
@@ -53,24 +51,25 @@ describe("the flags against the crash of ZooKeeper's Java", () => {
   });
 
   it("do not stop the reuse of an earlier release's warm cluster", () => {
-    const plan = withEarlierZookeepers(planCluster(spec, inputs), earlier);
+    const plan = keepUnedited(earlier, planCluster(spec, inputs));
     assert.deepEqual(JSON.parse(JSON.stringify(plan)), earlier);
   });
 
-  for (const [reference, line] of Object.entries({
-    "zookeeper:3.5.9": "3.5",
-    "zookeeper:3.6.3-openjdk": "3.6",
-    "127.0.0.1:5000/library/zookeeper:3.7.1": "3.7",
-    "zookeeper:3.8.0@sha256:0123": "3.8",
-    "zookeeper:3.8.0-temurin": undefined,
-    "zookeeper:3.8": undefined,
-    "mesos-matrix/zookeeper:35e34c84c1da": undefined,
+  for (const [reference, crashes] of Object.entries({
+    "zookeeper:3.5.9": true,
+    "zookeeper:3.6.3-openjdk": true,
+    "127.0.0.1:5000/library/zookeeper:3.7.1": true,
+    "zookeeper:3.8.0@sha256:0123": true,
+    "zookeeper:3.8.0-temurin": false,
+    "zookeeper:3.8": false,
+    "mesos-matrix/zookeeper:35e34c84c1da": false,
   }))
-    it(`${line === undefined ? "cause no" : "cause a"} warning if a server on ${reference} lacks them`, () => {
+    it(`${crashes ? "replace a" : "replace no"} server on ${reference} that lacks them, and lose no data`, () => {
       const own = inputsWith(reference);
-      const notes = keptNotes(spec, own, planUpdate(earlierPlan(own), spec, own)).join();
-      if (line === undefined) assert.equal(notes, "");
-      else
-        assert.match(notes, new RegExp(`^warning: .* zookeeper-1 of .* may crash .*\n.*version: "${line}"`));
+      const { changes } = changesBetween(earlierPlan(own), planUpdate(earlierPlan(own), spec, own));
+      assert.deepEqual(
+        changes.map(({ subject, reasons, losses }) => [subject, reasons[0]?.what, losses]),
+        crashes ? [["zookeeper", "it differs in JVMFLAGS", []]] : [],
+      );
     });
 });

@@ -5,7 +5,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { migrate } from "../../../legacy/data/migrate";
 import { editsBetween, changedFields } from "../../../core/update/changes/edits";
 import { SecretFilter } from "../../../core/redaction/filter";
-import { lacksResolver } from "../../../core/kept/withheld-features";
+import { lacksResolver } from "../../../core/update/keep/withheld-features";
 import { imageRequestKeys } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/records/cluster-record";
 import { deployedPlan } from "../../../core/inventory/deployed";

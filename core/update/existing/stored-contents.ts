@@ -1,9 +1,9 @@
 // A plan names its secrets and files, but does not have their contents. Giving an earlier content another name turns its
 // change into a difference between two plans, which then goes through the same rules as any other.
-import { withRenamedSecrets } from "../plan/containers/app-secrets";
-import { logicalName } from "../model/logical-names";
-import type { ClusterPlan, ContainerPlan, UploadPlan } from "../model/plan";
-import type { Snapshot } from "../model/cluster-change";
+import { withRenamedSecrets } from "../../plan/containers/app-secrets";
+import { logicalName } from "../../model/logical-names";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../model/plan";
+import type { Snapshot } from "../../model/cluster-change";
 
 /** A cluster's resources in its stack, and the contents to compare them with. */
 export interface InStack {

@@ -1,16 +1,10 @@
 // Features that a running cluster does not get by itself, because adding them would replace its containers.
-import { advise } from "../base/advice";
-import type { ClusterSpec } from "../model/spec/spec";
-import type { ClusterPlan } from "../model/plan";
-import { leaderAddressUse, leaderName } from "../model/spec/leader-address";
-import { tlsMode } from "../mesos/flags/ssl";
-import type { PlanInputs } from "../model/inputs";
-import { leaderProxyOf } from "../model/node-settings";
-
-/** Says how to ask for such a feature, both with the CLI and with a program's stack. */
-export function renewalRemedy(effect: string): string {
-  return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true ${advise("pulumi", "up")}; ${effect}`;
-}
+import type { ClusterSpec } from "../../model/spec/spec";
+import type { ClusterPlan } from "../../model/plan";
+import { leaderAddressUse, leaderName } from "../../model/spec/leader-address";
+import { tlsMode } from "../../mesos/flags/ssl";
+import type { PlanInputs } from "../../model/inputs";
+import { leaderProxyOf } from "../../model/node-settings";
 
 /** A new name replaces a node, so a cluster of an earlier release gets none until the user writes the roles. */
 export function keepingWithoutNames(spec: ClusterSpec, deployed: ClusterPlan | undefined): ClusterSpec {
