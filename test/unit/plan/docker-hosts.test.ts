@@ -160,7 +160,12 @@ for (const release of ["51ae3a4", "24683eb"]) {
       it("is left unchanged if the config has not changed", () => {
         const next = planAgain(spec);
         assert.deepEqual(changesBetween(deployed, next).operations, []);
-        assert.deepEqual(JSON.parse(JSON.stringify(next.setups)), deployed.setups);
+        // Only the firewall gains a rule, which closes Docker's default bridge.
+        const setups = deployed.setups.map((one) => ({
+          ...one,
+          firewall: { ...one.firewall, closesBridge: true },
+        }));
+        assert.deepEqual(JSON.parse(JSON.stringify(next.setups)), setups);
       });
 
       if (!deployed.containers.some(({ role }) => role === "docker-proxy")) {
