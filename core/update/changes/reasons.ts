@@ -53,7 +53,8 @@ function membership({ name, role, before, after, versions }: Owner, edits: Edits
   );
   if (from === to) {
     const what = grows ? "the stack has lost it" : "an update that did not finish has left it";
-    const action = grows ? `Create ${list(nodes, 4)} again` : `Remove ${list(nodes, 4)}`;
+    const named = role === "user" ? partName(name) : list(nodes, 4);
+    const action = grows ? `Create ${named} again` : `Remove ${named}`;
     return [
       { what, key: "nothing: no edit", edit: { action, nodes, note: `No edit causes this: ${what}.` } },
     ];
