@@ -1,5 +1,3 @@
-import { advisedCluster } from "../../../core/inventory/advised-cluster";
-import { advise } from "../../../core/base/advice";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { sshRanges } from "../../../core/gcp/ports";
 import { admitSsh, sshRuleIn } from "../../../core/gcp/ssh-rule";
@@ -25,10 +23,4 @@ export async function applySshFrom(
   await requireOwnProject(spec, stored.plan?.origin);
   await installPlugins(["gcp"], work);
   await admitSsh(openProject, rule, await sshRanges(target), work.onProgress);
-}
-
-/** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */
-export function unreachableMachinesRemedy(cluster: string, { sshFrom }: GcpTargetSpec): string {
-  const from = sshFrom === undefined ? "this machine's address" : `${sshFrom.join(", ")} (sshFrom)`;
-  return `the machines of ${cluster} accept ssh only from ${from}\nset sshFrom to your public address, or remove them with ${advise("down", advisedCluster(cluster))}`;
 }

@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
+import { advise } from "../../../core/base/advice";
 import { errorMessage } from "../../../core/base/errors";
-import type { ClusterSpec } from "../../../core/model/spec/spec";
+import type { ClusterSpec, GcpTargetSpec } from "../../../core/model/spec/spec";
 import { engineVersion } from "../../../core/engine/docker-queries";
 import { isPrecondition } from "../../../core/connection/failure";
 import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { NotReady } from "../../../core/readiness/prove";
-import { unreachableMachinesRemedy } from "./ssh-access";
+import { advisedCluster } from "../../../core/inventory/advised-cluster";
 import { onHosts } from "../../../core/inventory/all-engines";
 import { UncaughtError } from "../../../core/pulumi/lost-program";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
@@ -53,4 +54,10 @@ export function failure(error: unknown, name: string, errors: readonly string[],
   }
   const own = errors.length === 0 || error instanceof UncaughtError ? [errorMessage(error)] : [];
   return { kind: "error", message: [...new Set([...own, ...errors])].join("\n") };
+}
+
+/** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */
+function unreachableMachinesRemedy(cluster: string, { sshFrom }: GcpTargetSpec): string {
+  const from = sshFrom === undefined ? "this machine's address" : `${sshFrom.join(", ")} (sshFrom)`;
+  return `the machines of ${cluster} accept ssh only from ${from}\nset sshFrom to your public address, or remove them with ${advise("down", advisedCluster(cluster))}`;
 }

@@ -21,8 +21,10 @@ describe('the "libmesos" key', () => {
   });
 
   it("changes nothing in the cluster's plan except the libmesos version", () => {
+    const plain = planOf('mesos: "1.8.1"');
     assert.deepEqual(planOf('mesos: "1.8.1", libmesos: true'), {
-      ...planOf('mesos: "1.8.1"'),
+      ...plain,
+      settings: { ...plain.settings, cluster: { ...plain.settings?.cluster, libmesos: true } },
       libmesos: "1.8.1",
     });
   });

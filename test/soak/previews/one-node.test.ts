@@ -1,4 +1,4 @@
-// Run this test with `npm run test:release released-stacks`. It needs the git history.
+// This test needs the git history.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -9,14 +9,8 @@ import { clusterText, root, start, succeeds, uniqueName } from "../../helpers/ha
 import { checkOut } from "../../helpers/released-tree";
 import { useScratch } from "../../helpers/scratch";
 
-const releases = [
-  { release: "12696d20", tag: " @soak" },
-  { release: "817ba83a", tag: " @soak" },
-  { release: "6c02ebd3", tag: "" },
-];
-
-for (const { release, tag } of releases)
-  describe(`a cluster that ${release} created without storing its settings${tag}`, function () {
+for (const release of ["12696d20", "817ba83a", "6c02ebd3"])
+  describe(`a cluster that ${release} created without storing its settings`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("one-node");
     const scratch = useScratch("suite");
