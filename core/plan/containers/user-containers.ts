@@ -142,7 +142,7 @@ function planContainer(
   const environment = environmentOf(own, given, filled);
   const settings = mapScalars(own.settings, (value) => (typeof value === "string" ? filled(value) : value));
   const names = [
-    ...Object.keys({ ...own.env, ...own.labels }),
+    ...Object.keys({ ...own.env, ...own.privateEnv, ...own.labels }),
     ...(own.files ?? []).map(({ target }) => target),
     ...own.volumes.map((volume) => volumeKey(name, volume)),
   ];
