@@ -207,7 +207,7 @@ describe("resolveImages with a registry", function () {
           new RegExp(`no registry answers for ${registry.address}/mesosphere/mesos-master:${version}`),
         );
         assert.match(text, /refused/);
-        assert.match(text, /other sources: custom/);
+        assert.match(text, /other sources: image: REPOSITORY:TAG/);
       }
     } finally {
       await registry.start();
