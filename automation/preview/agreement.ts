@@ -49,7 +49,7 @@ export function compareWithPulumi(
   for (const [id, found] of theirs) {
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
-    // What was removed by hand is no longer in the refreshed state, so Pulumi creates it instead of replacing it.
+    // A refresh drops a manually removed resource from the state, so Pulumi creates it instead of replacing it.
     if (our?.operation === "replace" && found.operation === "create") continue;
     if (onlyScriptChanged(found) || onlyTransportChanged(found, pulumi)) continue;
     if (circumstances.hasPlannedChanges === true && servesPlan(found, pulumi, ours, circumstances)) continue;

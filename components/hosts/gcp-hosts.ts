@@ -12,7 +12,7 @@ import { isMocked } from "../program/mocked-cluster";
 import type { GcpMachinesArgs } from "../settings/inputs";
 import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "../../core/hosts/script";
-import { COMMAND } from "../../core/model/logical-names";
+import { COMMAND, poolType } from "../../core/model/logical-names";
 import { Account, PrivateKey } from "../../core/gcp/google-sdk";
 
 /** Describes a created machine, using the same fields as a host of the `ssh` target. */
@@ -69,7 +69,7 @@ export class GcpHosts extends pulumi.ComponentResource {
    */
   constructor(name: string, args: GcpMachinesArgs | GcpHostsArgs, opts?: pulumi.ComponentResourceOptions) {
     const planned = plannedHosts(name, args);
-    super("mesos:cluster:GcpHosts", name, {}, opts);
+    super(poolType, name, {}, opts);
     const { plan } = planned;
     const value: GcpValue = planned.value ?? ((_, pick) => pick(plan));
     const names = new ChildNames(plan.network, planned.adoptUnprefixed);

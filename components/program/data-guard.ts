@@ -1,6 +1,6 @@
 // Keeps `pulumi up` from removing a cluster or machines that the program no longer declares, and that no plan would mention.
 // At its end, the program compares what it has declared with its stack. A program that declares nothing of ours runs none
-// of our code, so the stack also has guards: commands that Pulumi deletes first, and whose deletion fails.
+// of our code, so the stack also has guard resources. Pulumi deletes them first, and their delete command fails.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";

@@ -1,6 +1,6 @@
 // Finds the volumes and machines in a stack that its program no longer declares.
 import { groupBy } from "../base/collections";
-import { resourceName } from "../model/logical-names";
+import { poolType, resourceName } from "../model/logical-names";
 import type { ClusterPlan } from "../model/plan";
 import type { StateResource } from "../pulumi/state";
 import { clusterIn } from "./stored-identity";
@@ -37,5 +37,3 @@ export function undeclaredData(state: readonly Resource[], declared: DeclaredDat
   };
   return groupBy(state.filter(isLeftOut), (one) => poolOf(one) ?? clusterIn([one]) ?? "");
 }
-
-const poolType = "mesos:cluster:GcpHosts";

@@ -38,6 +38,8 @@ export function workDirKey(agent: string): string {
 /** The Pulumi type of `Cluster`. It is part of the URN of each of a cluster's resources. */
 export const clusterType = "mesos:cluster:MesosCluster";
 
+export const poolType = "mesos:cluster:GcpHosts";
+
 const kinds: Readonly<Record<string, ResourceKind>> = {
   "docker:index/container:Container": "container",
   "docker:index/volume:Volume": "volume",

@@ -267,8 +267,6 @@ function libmesosOnce(
     if (selectedMachine() !== undefined && image === undefined && !("LIBPROCESS_IP" in test.env))
       return undefined;
     const key = `${cluster.libmesos} ${image ?? ""}`;
-    const prepared = known.get(key) ?? prepare(cluster, image);
-    known.set(key, prepared);
-    return prepared;
+    return known.getOrInsertComputed(key, () => prepare(cluster, image));
   };
 }

@@ -13,7 +13,7 @@ export function renewalRemedy(effect = endsTasks): string {
   return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true ${advise("pulumi", "up")}; ${effect}`;
 }
 
-/** What an agent may lack, and the part of a container that shows it. */
+/** Maps each limitation of an outdated agent to the container settings that reveal it. */
 const agentLacks: Readonly<Record<string, (agent: ContainerPlan) => unknown>> = {
   "isolators may lack rights": ({ capabilities, securityOptions }) => [capabilities, securityOptions],
   "persistent volumes do not reach Docker tasks": ({ sharesMounts }) => sharesMounts,

@@ -51,9 +51,8 @@ function editsByReason(changes: readonly Change[]): Map<Reason, Attributed> {
     const part = subject.slice(cluster === undefined ? 0 : `${cluster}: `.length);
     for (const reason of reasons) {
       const { action = `Update ${partName(part)}` } = reason.edit ?? {};
-      const edit = edits.get(action) ?? newEdit(action);
+      const edit = edits.getOrInsertComputed(action, newEdit);
       edit.reasons.push(reason);
-      edits.set(action, edit);
       editOf.set(reason, edit);
     }
   }

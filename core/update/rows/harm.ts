@@ -4,7 +4,7 @@ import type { DangerId } from "../../mesos/dangers";
 import { whyOfApp } from "../losses/apps";
 import type { Holding, Loss } from "../../model/losses";
 
-/** What one edit does, and what several do, from the worst to the mildest. Among the grave harms, the certain ones come first. */
+/** The singular and plural wording of each harm, most severe first. Certain harms rank above possible ones. */
 export const harms = {
   deletesData: ["deletes data", "delete data"],
   endsTasks: ["ends tasks", "end tasks"],
