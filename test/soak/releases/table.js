@@ -1,5 +1,5 @@
 // @ts-check
-// Runs every scenario on every release of `image: apache`, and prints the table that docs/contributing/trials.md sums up.
+// Runs every scenario on every release of `image: apache`, and prints a table of the results.
 // Usage: node test/soak/releases/table.js [--only mesos=1.11.0 ...]; arguments are passed to `mesos-matrix run`
 "use strict";
 const fs = require("node:fs");
