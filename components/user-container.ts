@@ -8,6 +8,7 @@ import type { ContainerPlan } from "../core/model/plan";
 export function userArguments(plan: ContainerPlan): Partial<docker.ContainerArgs> {
   const { healthcheck, user } = plan;
   const check = healthcheck && {
+    // A health check without a test keeps the image's test (Docker's Engine API, `HealthConfig`).
     ...(healthcheck.test.length === 0 ? {} : { tests: [...healthcheck.test] }),
     interval: `${healthcheck.interval}ms`,
     timeout: `${healthcheck.timeout}ms`,

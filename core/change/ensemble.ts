@@ -1,5 +1,6 @@
 // A ZooKeeper server keeps its member list on its volume, where no container's settings reach it. This brings the lists in
-// line with a plan before Pulumi starts, so that each server can start and then join.
+// line with a plan before Pulumi starts, so that each server can start and then join. A server adopts another's list only
+// if that has a higher version, and does not start if it is missing from its own.
 import { docker, runAsRoot } from "../engine/docker";
 import { listContainers, listVolumes } from "../engine/docker-queries";
 import { type HostLinks, linkOf } from "../connection/host-links";

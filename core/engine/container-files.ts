@@ -13,6 +13,7 @@ const missingPath = /Could not find the file|could not be found on container/i;
 
 /**
  * Finds the first file or folder that is `depth` levels below a folder. The rest of the folder is not read.
+ * `docker cp` also reads the volumes of a stopped container, whose contents `docker diff` never lists.
  * @returns undefined if there is none, or the folder is missing
  * @throws DockerError if the container cannot be read
  */

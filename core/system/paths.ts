@@ -14,7 +14,7 @@ export function cacheDir(): string {
   return path.join(path.isAbsolute(base) ? base : path.join(os.homedir(), ".cache"), "mesos-matrix");
 }
 
-/** The default folder for run reports. */
+/** The default folder for run reports. It is hidden, because setuptools would take a visible one for a package. */
 export const defaultOut = path.join(".mesos-matrix", "runs");
 
 /** The folder for the lock files with which processes hold clusters. */

@@ -1,5 +1,6 @@
 // Decrypts a stack's config as Pulumi's passphrase provider does. Asking Pulumi would need the stack itself, and so
-// its backend. Source: docs/contributing/outside-services.md.
+// its backend. The key is derived with PBKDF2-SHA256, `encryptionsalt` is `v1:SALT:` and a check value, and values are
+// encrypted with AES-256-GCM. Seen with Pulumi 3.259.0.
 import { createDecipheriv, pbkdf2Sync } from "node:crypto";
 import { advise } from "../../base/advice";
 import { orUndefined } from "../../base/errors";

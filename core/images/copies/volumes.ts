@@ -1,5 +1,6 @@
 // Another machine cannot mount this one's files, so its engine keeps copies of them in volumes. A container mounts a
-// copy by its path there, because a volume cannot stand for a single file.
+// copy by its path there, because a volume cannot stand for a single file. Docker does not count such a mount as a use
+// of the volume (seen with 20.10).
 import * as os from "node:os";
 import { isError, PreconditionError } from "../../base/errors";
 import { shortDigest } from "../../base/short-digest";

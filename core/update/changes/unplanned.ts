@@ -120,6 +120,7 @@ function labelsOf(
   return engines.get(host)?.volumes.get(name);
 }
 
+/** After a refresh, the Docker provider replaces a volume whose labels differ (seen with @pulumi/docker 5.2.0). */
 function isForeign(volume: VolumePlan, engines: ReadonlyMap<string, OnEngine>): boolean {
   const labels = labelsOf(volume, engines);
   return labels !== undefined && !labels[LABEL.cluster];

@@ -87,8 +87,16 @@ describe("the documentation", () => {
   it("mentions only source files and examples that exist", () => {
     const ours =
       /^(?:automation|bench|components|config|core|docs|engine|examples|images|launch|legacy|mesos|packages|plan|readiness|test)\/[\w./-]*$/;
-    const missing = onAllPages((text) =>
-      inlineCode(text).filter((code) => ours.test(code) && !exists(code) && !exists(`${code}.ts`)),
+    // A folder's README may name a file relative to itself.
+    const places = (code: string, page: string) =>
+      page.endsWith("/README.md") ? [code, path.join(path.dirname(page), code)] : [code];
+    const missing = onAllPages(
+      (text, page) =>
+        inlineCode(text).filter(
+          (code) =>
+            ours.test(code) && !places(code, page).some((file) => exists(file) || exists(`${file}.ts`)),
+        ),
+      [...new Set([...pages, "CHANGELOG.md", ...filesContaining("`", "*/README.md")])],
     );
     assert.deepEqual(missing, []);
   });
