@@ -12,7 +12,12 @@ jobs:
           - .ci/official-pulumi
           - .ci/docker-hub
           - .ci/full-stack
-          - npm run test:mutation
+          - npm run test:mutation -- --shard 1/6
+          - npm run test:mutation -- --shard 2/6
+          - npm run test:mutation -- --shard 3/6
+          - npm run test:mutation -- --shard 4/6
+          - npm run test:mutation -- --shard 5/6
+          - npm run test:mutation -- --shard 6/6
           - .ci/on-debian .ci/run --allow-skips
           - .ci/on-debian npm run test:release
           - SEED=$GITHUB_RUN_NUMBER .ci/on-debian npm run test:soak -- --shard 1/6

@@ -1,9 +1,12 @@
 // @ts-check
-// `npm run test:mutation`: changes the listed modules in one small way at a time, and reports the changes that the unit
+// `npm run test:mutation`: changes modules in one small way at a time, and reports the changes that the unit
 // tests miss. Stryker creates the mutants. Its own runner would start a new process, and load Pulumi again, for each mutant
 // that runs while a test file loads, as the rows of our table tests do.
 "use strict";
+const path = require("node:path");
+const { parseArgs } = require("node:util");
 const { root } = require("../../../core/launch/layout");
+const { parseShard } = require("../test-runner/request");
 const { enterSandbox } = require("../test-runner/sandbox");
 const { instrument } = require("./instrument");
 const { report } = require("./report");
@@ -13,19 +16,31 @@ const { Tester } = require("./tester");
 /** @typedef {import("./instrument").Mutant} Mutant */
 /** @typedef {import("./report").Status} Status */
 
-const usage = `usage: npm run test:mutation [-- PATH...]
+const usage = `usage: npm run test:mutation [-- [--shard K/N] PATH...]
 
-A source file or folder selects modules; the default is all of test/mutated-modules.txt.
-A file or folder in test/unit adds tests to those that import a module or follow it in that list.`;
+A source file or folder selects modules; the default is every module that changed since the last release.
+A file or folder in test/unit adds tests to the ones nearest to each module.
+--shard takes the Kth of N equal parts of the modules.`;
 
 /** @param {string[]} args @returns {Promise<number>} the exit code */
 async function main(args) {
-  if (args.includes("--help")) {
+  const { values, positionals } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: { help: { type: "boolean" }, shard: { type: "string", default: "1/1" } },
+  });
+  if (values.help === true) {
     console.log(usage);
     return 0;
   }
   process.chdir(root);
-  const modules = selectModules(args);
+  const [own, count] = parseShard(values.shard);
+  const selected = selectModules(positionals.map((place) => path.relative(".", place)));
+  const modules = new Map([...selected].filter((_, i) => i % count === own - 1));
+  if (modules.size === 0) {
+    console.log("no module to mutate");
+    return 0;
+  }
   const { mutants, compiled } = await instrument([...modules.keys()]);
   enterSandbox(false);
 
@@ -56,12 +71,10 @@ async function main(args) {
 async function tryMutants(tester, file, mutants, statuses) {
   const reload = [...new Set(mutants.map(({ module }) => module))];
   const baseline = await tester.run({ file, reload, isBaseline: true }, 600);
-  if (baseline.end === "timed out") {
-    console.error(`${file} timed out without a mutant, so it kills none`);
+  if (baseline.end !== "passed") {
+    console.error(`${file} ${baseline.end} without a mutant, so it kills none\n${baseline.failure ?? ""}`);
     return;
   }
-  if (baseline.end !== "passed")
-    throw new Error(`${file} ${baseline.end} without a mutant\n${baseline.failure ?? ""}`);
   const covered = mutants.filter(({ id }) => id in baseline.coverage);
   console.error(`${file}: trying ${covered.length} of ${mutants.length} mutants`);
 

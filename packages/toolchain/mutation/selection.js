@@ -1,67 +1,67 @@
 // @ts-check
 // Chooses the modules to mutate, and the unit tests of each. Paths are relative to the repository's root.
 "use strict";
+const { execFileSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
+const { root } = require("../../../core/launch/layout");
+const { changedFiles, filesAt, isModule } = require("../test-runner/selection");
 
-const listFile = "test/mutated-modules.txt";
+/** A module with fewer test files than this also gets those of the modules that import it. */
+const fewestTests = 5;
 
-/** @param {string[]} args source files, folders and unit tests @returns {Map<string, string[]>} module -> test files */
-function selectModules(args) {
-  const listed = readList();
-  const paths = args.map((arg) => path.relative(".", arg));
-  const addedTests = paths.filter((one) => one.startsWith("test/"));
-  const sources = paths.filter((one) => !addedTests.includes(one));
-  const modules =
-    sources.length === 0 ? [...listed.keys()] : sources.flatMap((one) => modulesAt(one, [...listed.keys()]));
-
-  const unitTests = testsAt("test/unit").map((file) => ({ file, imports: importsOf(file) }));
-  return new Map(
-    modules.map((module) => {
-      requireFile(module);
-      const importers = unitTests.filter(({ imports }) => imports.includes(module)).map(({ file }) => file);
-      const line = listed.get(module) ?? [];
-      const named = line.filter((place) => !place.startsWith("-"));
-      const first = named.filter((place) => place.endsWith(".ts"));
-      const all = new Set([...first, ...importers, ...named, ...addedTests].flatMap(testsAt));
-      return [module, [...all].filter((file) => !line.includes(`-${file}`))];
-    }),
-  );
+/**
+ * @param {string[]} places source files, folders and unit tests. Without a source, the modules are those that have changed
+ *   since the last release.
+ * @returns {Map<string, string[]>} module -> test files, the nearest first
+ */
+function selectModules(places, cwd = root) {
+  const missing = places.find((place) => !fs.existsSync(path.join(cwd, place)));
+  if (missing !== undefined) throw new Error(`${missing} does not exist\nname a file or folder of the repository`);
+  const named = places.flatMap((place) => filesAt(place, cwd));
+  const isSourceNamed = places.some((place) => !place.startsWith("test/"));
+  const candidates = isSourceNamed ? named : changedFiles(lastRelease(cwd), cwd);
+  const modules = candidates.filter((file) => isModule(file, cwd));
+  if (isSourceNamed && modules.length === 0)
+    throw new Error(`there is no module in ${places.join(" or ")}\nname a TypeScript file or folder of the product`);
+  const importers = importersIn(cwd);
+  const added = named.filter(isUnitTest);
+  return new Map(modules.map((module) => [module, [...new Set([...testsOf(module, importers), ...added])]]));
 }
 
-/** @returns {Map<string, string[]>} module -> the tests that follow it on its line */
-function readList() {
-  const lines = fs.readFileSync(listFile, "utf8").match(/^[^#\s].*/gm) ?? [];
-  return new Map(
-    lines.map((line) => {
-      const [module = "", ...tests] = line.trim().split(/\s+/);
-      return [module, tests];
-    }),
-  );
+/** Finds the commit that gave the package its version. A clone may lack the tags. @param {string} cwd */
+function lastRelease(cwd) {
+  const args = ["log", "-1", "--format=%H", '-G^  "version":', "--", "package.json"];
+  return execFileSync("git", args, { cwd, encoding: "utf8" }).trim();
 }
 
-/** A file need not be listed; a folder selects the listed modules in it. @param {string} place @param {string[]} listed */
-function modulesAt(place, listed) {
-  const found = place.endsWith(".ts") ? [place] : listed.filter((module) => module.startsWith(`${place}/`));
-  if (found.length === 0) throw new Error(`${listFile} has no module in ${place}`);
-  return found;
+/** Follows the imports backwards, so that a private file gets the tests of its folder's entry files. @param {string} module @param {Map<string, string[]>} importers */
+function testsOf(module, importers) {
+  const seen = new Set([module]);
+  /** @type {string[]} */
+  const tests = [];
+  for (let level = [module]; level.length > 0 && tests.length < fewestTests; ) {
+    level = [...new Set(level.flatMap((file) => importers.get(file) ?? [])).difference(seen)].toSorted();
+    for (const file of level) seen.add(file);
+    tests.push(...level.filter(isUnitTest));
+  }
+  return tests;
 }
 
-/** @param {string} place a file or folder @returns {string[]} */
-function testsAt(place) {
-  requireFile(place);
-  return place.endsWith(".ts") ? [place] : fs.globSync(`${place}/**/*.test.ts`).toSorted();
-}
-
-/** @param {string} file @returns {string[]} */
-function importsOf(file) {
-  const imports = fs.readFileSync(file, "utf8").matchAll(/^(?!import type).*from "(\.[^"]+)";$/gm);
-  return [...imports].map(([, target]) => path.join(path.dirname(file), `${target}.ts`));
+/** @param {string} cwd @returns {Map<string, string[]>} file -> the files that import a value from it */
+function importersIn(cwd) {
+  const pattern = /^(?:import|export) (?!type )[^;]*? from "(\.[^"]+)";$|\bimport\("(\.[^"]+)\.js"\)/gm;
+  /** @type {Map<string, string[]>} */
+  const importers = new Map();
+  for (const file of filesAt("", cwd).filter((one) => one.endsWith(".ts")))
+    for (const [, eager, lazy] of fs.readFileSync(path.join(cwd, file), "utf8").matchAll(pattern))
+      importers.getOrInsert(path.join(path.dirname(file), `${eager ?? lazy}.ts`), []).push(file);
+  return importers;
 }
 
 /** @param {string} file */
-function requireFile(file) {
-  if (!fs.existsSync(file)) throw new Error(`${file} does not exist\ncheck the arguments and ${listFile}`);
+function isUnitTest(file) {
+  return /^test\/unit\/.*\.test\.ts$/.test(file);
 }
 
 module.exports = { selectModules };

@@ -7,7 +7,7 @@ const { suiteNamed } = require("./suites");
 /** @typedef {import("./selection").Choice} Choice */
 
 /** @param {import("./request").Request} request @returns {string} */
-function suiteList({ command, choices, later }) {
+function suiteList({ command, choices, later, modules }) {
   const width = Math.max(...[...choices, ...later].map(({ name }) => name.length));
   const time = (/** @type {Choice[]} */ some) => `${Math.max(1, Math.round(minutesFor(some)))} min`;
   const row = (/** @type {Choice} */ choice) =>
@@ -18,6 +18,8 @@ function suiteList({ command, choices, later }) {
       ? []
       : [[`${heading}: about ${time(members)} on two cores`, ...members.map(row)].join("\n")];
   const groups = [...group(command, choices), ...group("left to the later tiers, or to --all", later)];
+  if (modules.length > 0)
+    groups.push(`to find the wrong lines that the unit tests would miss:\n  npm run test:mutation -- ${modules.join(" ")}`);
   return groups.join("\n\n") || (command === "test:changed" ? "nothing has changed" : "no suite is selected");
 }
 

@@ -5,7 +5,7 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
 const { root } = require("../../../core/launch/layout");
-const { isIn, filesOf, suitesAt, minutesFor, choicesFor, changedFiles, filesAt } = require("./selection");
+const { isIn, filesOf, suitesAt, minutesFor, choicesFor, changedFiles, filesAt, isModule } = require("./selection");
 const { commands, suiteNamed } = require("./suites");
 
 /** @typedef {import("./selection").Choice} Choice */
@@ -67,10 +67,10 @@ function readRequest(all) {
   const { all: withLater = false, shard = "1/1", "save-times": saveTimes = false } = values;
   if (saveTimes && (filtered || words.some((word) => word.includes("/"))))
     throw new Error("--save-times needs whole suites\nleave out the paths, --file and --grep");
-  const { now, later } =
+  const { now, later, modules } =
     command === "test:changed"
       ? forChanges(words, since, withLater)
-      : { now: forCommand(command, words, filtered, withLater), later: [] };
+      : { now: forCommand(command, words, filtered, withLater), later: [], modules: [] };
   const choices = shardOf(now, shard)
     .filter(({ name }) => !filtered || suiteNamed(name).mocha)
     .map((choice) => (file === undefined ? choice : narrowed(choice, (one) => new RegExp(file).test(one))));
@@ -78,6 +78,7 @@ function readRequest(all) {
     command,
     choices: grep === undefined ? choices : eachFileOnce(choices),
     later,
+    modules,
     help,
     list,
     grep,
@@ -105,10 +106,16 @@ function eachFileOnce(choices) {
   });
 }
 
-/** Assigns each suite, slowest first, to the shard with the fewest minutes. @param {Choice[]} choices @param {string} shard */
-function shardOf(choices, shard) {
+/** @param {string} shard @returns {[own: number, count: number]} */
+function parseShard(shard) {
   const [own = 0, count = 0] = /^\d{1,2}\/\d{1,2}$/.test(shard) ? shard.split("/").map(Number) : [];
   if (own < 1 || own > count) throw new Error(`--shard ${shard} is not K/N with K from 1 to N, such as 2/5`);
+  return [own, count];
+}
+
+/** Assigns each suite, slowest first, to the shard with the fewest minutes. @param {Choice[]} choices @param {string} shard */
+function shardOf(choices, shard) {
+  const [own, count] = parseShard(shard);
   const loads = Array.from({ length: count }, () => 0);
   const ours = new Set();
   for (const choice of choices.toSorted((a, b) => minutesFor([b]) - minutesFor([a]))) {
@@ -125,9 +132,10 @@ function forChanges(words, since, withLater) {
   const missing = words.filter((word) => !exists(word));
   if (missing.length > 0)
     throw new Error(`there is no path ${missing.join(" or ")}\nto compare with a revision, use --since`);
-  const files = words.length > 0 ? words.map(fromRoot).flatMap(filesAt) : changedFiles(since);
+  const files = words.length > 0 ? words.map(fromRoot).flatMap((place) => filesAt(place)) : changedFiles(since);
   const { all, now, later } = choicesFor(files);
-  return withLater ? { now: all, later: [] } : { now, later };
+  const modules = files.filter((file) => isModule(file));
+  return withLater ? { now: all, later: [], modules } : { now, later, modules };
 }
 
 /**
@@ -183,4 +191,4 @@ function fromRoot(word) {
 /** @param {string} word */
 const exists = (word) => fs.existsSync(path.join(root, fromRoot(word)));
 
-module.exports = { readRequest, usage };
+module.exports = { parseShard, readRequest, usage };

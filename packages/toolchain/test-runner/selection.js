@@ -186,13 +186,19 @@ function changedFiles(since, cwd = root) {
 }
 
 /** Lists a file, or the files in a folder that git does not ignore. @param {string} place @returns {string[]} */
-function filesAt(place) {
-  if (exists(place) && fs.statSync(path.join(root, place)).isFile()) return [place];
+function filesAt(place, cwd = root) {
+  const isPresent = (/** @type {string} */ file) => fs.existsSync(path.join(cwd, file));
+  if (isPresent(place) && fs.statSync(path.join(cwd, place)).isFile()) return [place];
   const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", place || "."];
-  return spawnSync("git", args, { cwd: root, encoding: "utf8" })
+  return spawnSync("git", args, { cwd, encoding: "utf8" })
     .stdout.split("\0")
     .filter(Boolean)
-    .filter(exists);
+    .filter(isPresent);
+}
+
+/** Whether a file is a module of the product, which the mutation tests can change. @param {string} file */
+function isModule(file, cwd = root) {
+  return /^(?:automation|components|core|legacy)\/.*(?<!\.d)\.ts$/.test(file) && fs.existsSync(path.join(cwd, file));
 }
 
 module.exports = {
@@ -205,5 +211,6 @@ module.exports = {
   testsFor,
   choicesFor,
   changedFiles,
+  isModule,
   filesAt,
 };

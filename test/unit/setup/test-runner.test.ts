@@ -92,7 +92,7 @@ describe("the test suites", () => {
   it("of the soak tier each run in one job of the weekly workflow, within half of its time limit", () => {
     const workflow = readFileSync(path.join(root, ".github/workflows/weekly.yml"), "utf8");
     const limit = Number(/timeout-minutes: (\d+)/.exec(workflow)?.[1]);
-    const names = [...workflow.matchAll(/--shard (\S+)/g)].flatMap(([, shard]) => {
+    const names = [...workflow.matchAll(/test:soak -- --shard (\S+)/g)].flatMap(([, shard]) => {
       const { stderr } = runner("test:soak", "--list", "--shard", shard!);
       assert.ok(Number(/about (\d+) min/.exec(stderr)?.[1]) <= limit / 2, stderr);
       return stderr.match(/(?<=^ {2})\S+/gm) ?? [];
