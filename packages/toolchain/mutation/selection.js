@@ -17,13 +17,16 @@ const fewestTests = 5;
  */
 function selectModules(places, cwd = root) {
   const missing = places.find((place) => !fs.existsSync(path.join(cwd, place)));
-  if (missing !== undefined) throw new Error(`${missing} does not exist\nname a file or folder of the repository`);
+  if (missing !== undefined)
+    throw new Error(`${missing} does not exist\nname a file or folder of the repository`);
   const named = places.flatMap((place) => filesAt(place, cwd));
   const isSourceNamed = places.some((place) => !place.startsWith("test/"));
   const candidates = isSourceNamed ? named : changedFiles(lastRelease(cwd), cwd);
   const modules = candidates.filter((file) => isModule(file, cwd));
   if (isSourceNamed && modules.length === 0)
-    throw new Error(`there is no module in ${places.join(" or ")}\nname a TypeScript file or folder of the product`);
+    throw new Error(
+      `there is no module in ${places.join(" or ")}\nname a TypeScript file or folder of the product`,
+    );
   const importers = importersIn(cwd);
   const added = named.filter(isUnitTest);
   return new Map(modules.map((module) => [module, [...new Set([...testsOf(module, importers), ...added])]]));
@@ -40,7 +43,7 @@ function testsOf(module, importers) {
   const seen = new Set([module]);
   /** @type {string[]} */
   const tests = [];
-  for (let level = [module]; level.length > 0 && tests.length < fewestTests; ) {
+  for (let level = [module]; level.length > 0 && tests.length < fewestTests;) {
     level = [...new Set(level.flatMap((file) => importers.get(file) ?? [])).difference(seen)].toSorted();
     for (const file of level) seen.add(file);
     tests.push(...level.filter(isUnitTest));

@@ -19,7 +19,9 @@ function suiteList({ command, choices, later, modules }) {
       : [[`${heading}: about ${time(members)} on two cores`, ...members.map(row)].join("\n")];
   const groups = [...group(command, choices), ...group("left to the later tiers, or to --all", later)];
   if (modules.length > 0)
-    groups.push(`to find the wrong lines that the unit tests would miss:\n  npm run test:mutation -- ${modules.join(" ")}`);
+    groups.push(
+      `to find the wrong lines that the unit tests would miss:\n  npm run test:mutation -- ${modules.join(" ")}`,
+    );
   return groups.join("\n\n") || (command === "test:changed" ? "nothing has changed" : "no suite is selected");
 }
 

@@ -5,7 +5,16 @@ const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
 const { root } = require("../../../core/launch/layout");
-const { isIn, filesOf, suitesAt, minutesFor, choicesFor, changedFiles, filesAt, isModule } = require("./selection");
+const {
+  isIn,
+  filesOf,
+  suitesAt,
+  minutesFor,
+  choicesFor,
+  changedFiles,
+  filesAt,
+  isModule,
+} = require("./selection");
 const { commands, suiteNamed } = require("./suites");
 
 /** @typedef {import("./selection").Choice} Choice */
@@ -132,7 +141,8 @@ function forChanges(words, since, withLater) {
   const missing = words.filter((word) => !exists(word));
   if (missing.length > 0)
     throw new Error(`there is no path ${missing.join(" or ")}\nto compare with a revision, use --since`);
-  const files = words.length > 0 ? words.map(fromRoot).flatMap((place) => filesAt(place)) : changedFiles(since);
+  const files =
+    words.length > 0 ? words.map(fromRoot).flatMap((place) => filesAt(place)) : changedFiles(since);
   const { all, now, later } = choicesFor(files);
   const modules = files.filter((file) => isModule(file));
   return withLater ? { now: all, later: [], modules } : { now, later, modules };

@@ -22,8 +22,6 @@ const { minutesOf } = require("./times");
 /** Builds no string, because selecting tests compares every file with every place. @param {string} file @param {string} place */
 const isIn = (file, place) => file === place || (file[place.length] === "/" && file.startsWith(place));
 
-const exists = (/** @type {string} */ file) => fs.existsSync(path.join(root, file));
-
 /** Listed from the sources, because dist may still contain deleted ones. */
 const testSources = ["test", "packages/simulator/test"]
   .flatMap((folder) =>
@@ -198,7 +196,10 @@ function filesAt(place, cwd = root) {
 
 /** Whether a file is a module of the product, which the mutation tests can change. @param {string} file */
 function isModule(file, cwd = root) {
-  return /^(?:automation|components|core|legacy)\/.*(?<!\.d)\.ts$/.test(file) && fs.existsSync(path.join(cwd, file));
+  return (
+    /^(?:automation|components|core|legacy)\/.*(?<!\.d)\.ts$/.test(file) &&
+    fs.existsSync(path.join(cwd, file))
+  );
 }
 
 module.exports = {

@@ -8,7 +8,9 @@ const { selectModules } = load("packages/toolchain/mutation/selection.js") as {
 const { readRequest } = load("packages/toolchain/test-runner/request.js") as {
   readRequest: (args: string[]) => object;
 };
-const { suiteList } = load("packages/toolchain/test-runner/list.js") as { suiteList: (request: object) => string };
+const { suiteList } = load("packages/toolchain/test-runner/list.js") as {
+  suiteList: (request: object) => string;
+};
 
 describe("the mutation tests", () => {
   const scratch = useScratch();
@@ -38,7 +40,12 @@ describe("the mutation tests", () => {
   it("take every module that was edited or added since the last release, committed or not", () => {
     commit({ "core/b/old.ts": "// before the release" });
     commit(release("0.2.0"));
-    commit({ "core/a/inner.ts": "// edited", "core/a/types.d.ts": "", "docs/page.md": "", "bench/run.ts": "" });
+    commit({
+      "core/a/inner.ts": "// edited",
+      "core/a/types.d.ts": "",
+      "docs/page.md": "",
+      "bench/run.ts": "",
+    });
     scratch.git("rm", "core/a/lazy.ts");
     scratch.file("components/new.ts", "");
     assert.deepEqual(Object.keys(selected()), ["core/a/inner.ts", "components/new.ts"]);
