@@ -25,6 +25,6 @@ axes:
     - connection-cut
 
 test:
-  # To see a drill catch a mistake, add an argument such as --mistake=new-framework-id. See docs/frameworks.md for a list.
+  # To see a drill catch a mistake, add an argument such as --mistake=new-framework-id. See examples/README.md for a list.
   command: [node, examples/node-framework/main.js]
   timeout: 5m

@@ -21,7 +21,7 @@ cluster:
       # java: true
   # Gives the test the native library that MesosSchedulerDriver needs. A framework that only uses HTTP does not need it.
   # libmesos: true
-  # Turns on HTTPS, and makes frameworks log in (see docs/secured-clusters.md).
+  # Turns on HTTPS, and makes frameworks log in (see docs/security.md).
   # tls: true
   # authentication: true
   timings: default

@@ -30,7 +30,7 @@ export interface StartClusterOptions extends ProgressOptions {
   readonly signal?: AbortSignal;
   /**
    * Whether to reset the cluster afterwards, and keep it for the next call with the same settings from the same folder
-   * (docs/reuse.md). Give different clusters of one version different names. Only for local clusters.
+   * (docs/matrix.md#warm-clusters). Give different clusters of one version different names. Only for local clusters.
    * @default false
    */
   readonly reuse?: boolean;

@@ -22,7 +22,7 @@ cluster:
         PGHOST: ${MESOS_MATRIX_DB_HOST}
         PGPORT: ${MESOS_MATRIX_DB_PORT}
         PGUSER: postgres
-        # To see the sweep catch a mistake, write one such as launch-before-save here. See docs/drills.md for a list.
+        # To see the sweep catch a mistake, write one such as launch-before-save here. See examples/README.md for a list.
         MISTAKE: ""
       depends_on: [db]
       healthcheck:

@@ -1,5 +1,5 @@
 // @ts-check
-// Sends requests to a master, over TLS and with credentials if the cluster needs them (docs/secured-clusters.md).
+// Sends requests to a master, over TLS and with credentials if the cluster needs them (docs/security.md).
 "use strict";
 const fs = require("node:fs");
 const http = require("node:http");

@@ -1,5 +1,5 @@
 // Creates private machines in an existing subnet, and passes them to a cluster as ssh hosts. The same approach works
-// with any cloud. The set-up is in docs/hosts.md, under "Bring your own machines".
+// with any cloud. README.md has the set-up.
 const { readFileSync } = require("node:fs");
 const command = require("@pulumi/command");
 const { Firewall } = require("@pulumi/gcp/compute/firewall");

@@ -9,7 +9,7 @@ import {
   startCluster,
   upCluster,
 } from "../../automation/library/automation";
-import { codeBlocks, read } from "../helpers/docs/pages";
+import { codeBlocks, read, section } from "../helpers/docs/pages";
 import { until } from "../helpers/until";
 import {
   cli,
@@ -40,7 +40,7 @@ async function stateOf(address = ""): Promise<{ pid: string; activated_slaves: n
 }
 
 describe("the manual's script for a matrix", () => {
-  const [script = ""] = codeBlocks(read("docs/scripts.md"), "js");
+  const [script = ""] = codeBlocks(section(read("docs/library.md"), "Script a matrix"), "js");
 
   it("shows a failed cell, and exits with 5", async () => {
     using project = new Scratch();
@@ -89,7 +89,7 @@ describe("startCluster", () => {
       assert.deepEqual([state.version, state.activated_slaves], ["1.4.3", 1]);`;
     const command = ["node", project.file("test.mjs", test)];
     project.file("matrix.yaml", matrixFile({ command, versions: ["1.4.3"], test: { framework: false } }));
-    const [script = ""] = codeBlocks(read("docs/scripts.md"), "js");
+    const [script = ""] = codeBlocks(section(read("docs/library.md"), "Script a matrix"), "js");
     await succeeds(runScript(project, script).ended);
   });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readRunReport } from "../../automation/runs/results/run-folder";
-import { codeBlocks, read, withoutCodeBlocks } from "../helpers/docs/pages";
+import { codeBlocks, read, section, withoutCodeBlocks } from "../helpers/docs/pages";
 import { load } from "../helpers/load";
 import { useScratch } from "../helpers/scratch";
 import { githubLines } from "../helpers/ci-examples";
@@ -219,7 +219,7 @@ describe("the npm package installed in an empty project", function () {
   async function compileLikeTemplate(...flags: string[]): Promise<void> {
     const folder = path.join(project, "template");
     mkdirSync(folder, { recursive: true });
-    const [hooks = ""] = codeBlocks(read("docs/scripts.md"), "ts");
+    const [hooks = ""] = codeBlocks(section(read("docs/library.md"), "Start a cluster for a test"), "ts");
     const program = readFileSync(example("library", "index.ts"), "utf8");
     writeFileSync(
       path.join(folder, "index.ts"),

@@ -72,7 +72,7 @@ export const mesosBuildSchema = z.strictObject({
   }),
   commit: optional(withRule(z.string(), commitRule), {
     about: "The commit of your own `image`. Give its hash instead of `version`.",
-    see: "images.md#a-build-between-two-releases",
+    see: "candidates.md#test-a-fix-or-an-upgrade",
     wanted: "a commit of Mesos in quotes, 7 to 40 digits of its hash",
     example: '"c1b42f79d157"',
   }),
@@ -252,7 +252,7 @@ export const clusterSchema = field(
                 about:
                   "Shell commands that install your software. They run as root, once for each of the agents' images.",
                 otherwise: "none",
-                see: "configuration.md#your-own-software-on-agents",
+                see: "agents.md#your-own-software-on-agents",
                 wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
               }),
@@ -291,14 +291,14 @@ export const clusterSchema = field(
       about:
         "Whether to use TLS. Masters and agents then speak it, with a certificate authority of the cluster's own.",
       default: false,
-      see: "secured-clusters.md#tls",
+      see: "security.md#tls",
       wanted: "true for TLS on masters and agents, with a certificate authority of the cluster's own",
       example: "true",
     }),
     authentication: optional(z.boolean(), {
       about: "Whether to require generated credentials. This applies to frameworks, agents and HTTP clients.",
       default: false,
-      see: "secured-clusters.md#authentication",
+      see: "security.md#authentication",
       wanted: "true if frameworks, agents and HTTP clients must authenticate, with generated credentials",
       example: "true",
     }),

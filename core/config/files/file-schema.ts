@@ -147,7 +147,7 @@ const testSchema = field(
         {
           about: "Variables and labels not to hide. Their values may then appear in records and reports.",
           otherwise: "none",
-          see: "secured-clusters.md#what-is-hidden",
+          see: "reports.md#what-is-hidden",
           wanted: "a list of the variables and labels whose values may appear in records and reports",
           example: "[LOG_LEVEL]",
         },

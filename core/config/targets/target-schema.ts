@@ -154,7 +154,7 @@ export const targetSchema = field(
           about:
             "Whether an update may move masters and ZooKeeper servers off a host that has a majority of them.",
           default: false,
-          see: "maintenance.md#one-host-has-a-majority",
+          see: "hosts.md#one-host-has-a-majority",
           wanted: "true or false",
           example: "true",
         }),

@@ -18,7 +18,7 @@ from mesos import Subscription
 
 LIVE = ("TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING")
 NEEDS = {"cpus": 0.1, "mem": 32}
-# Mistakes that can be switched on to see a sweep catch them. docs/drills.md lists them.
+# Mistakes that can be switched on to see a sweep catch them. examples/README.md lists them.
 MISTAKES = os.environ.get("MISTAKE", "").split()
 
 # libpq reads the address from PGHOST and PGPORT.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
 # Runs a service built on the npm package mesos-framework through every failure drill.
-# It passes only agent-restarts and agent-lost: docs/frameworks.md says what the library lacks.
+# It passes only agent-restarts and agent-lost: docs/drills.md says what the library lacks.
 # In this folder, run `npm ci` and then `mesos-matrix run drills.yaml`.
 apiVersion: mesos-matrix/v1
 kind: Matrix

@@ -49,7 +49,7 @@ const pages = {
   "automation/library/automation": {
     name: "mesos-matrix/automation",
     intro: `Import this module in a test or a script. [\`startCluster\`](#startcluster) and [\`withCluster\`](#withcluster) give a test its own cluster,
-[\`upCluster\`](#upcluster) creates or updates a lasting cluster, and [\`runMatrix\`](#runmatrix) runs a matrix. [The guide](../scripts.md) has examples.`,
+[\`upCluster\`](#upcluster) creates or updates a lasting cluster, and [\`runMatrix\`](#runmatrix) runs a matrix. [The guide](../library.md#script-a-matrix) has examples.`,
     sections: [
       {
         title: "Clusters for tests",
@@ -73,7 +73,7 @@ const pages = {
 const planPage = {
   name: "plan types",
   intro: `A _spec_ is the validated form of your settings, and a _plan_ lists every container that a spec needs. You need these types only
-to inspect a spec, or to [declare the nodes yourself](../library-reference.md#planning-a-cluster-yourself).`,
+to inspect a spec, or to [declare the nodes yourself](mesos-matrix.md#declaring-the-nodes-yourself).`,
 };
 
 /**

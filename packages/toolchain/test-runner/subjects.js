@@ -198,7 +198,7 @@ const subjects = {
   "docs/api/": ["api"],
   "docs/ci.md": [named("ci-"), "install"],
   "docs/getting-started.md": [named("guide")],
-  "docs/scripts.md": [named("scripts package")],
+  "docs/library.md": [named("scripts package")],
   "docs/walkthrough.md": [named("walkthrough")],
   "examples/": [...mainUses, named("package fixtures")],
   "examples/ci/": [named("ci-"), "install"],

@@ -38,10 +38,16 @@ export function inlineCode(text: string): string[] {
   );
 }
 
+/** Returns the text under a second-level heading. */
+export function section(text: string, heading: string): string {
+  const [, rest] = text.split(`\n## ${heading}\n`);
+  if (rest === undefined) throw new Error(`the page has no section "${heading}"`);
+  return rest.split("\n## ")[0]!;
+}
+
 /** Returns the code spans in the first column of every table under the given second-level heading. */
 export function firstColumn(text: string, heading: string): string[] {
-  const section = text.split(`\n## ${heading}\n`)[1]?.split("\n## ")[0] ?? "";
-  return [...section.matchAll(/^\|([^|]*)\|/gm)].flatMap(([, cell = ""]) => inlineCode(cell));
+  return [...section(text, heading).matchAll(/^\|([^|]*)\|/gm)].flatMap(([, cell = ""]) => inlineCode(cell));
 }
 
 /** Returns the anchors that GitHub generates for a page's headings, and those that are written as HTML. */

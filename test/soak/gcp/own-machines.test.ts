@@ -35,7 +35,9 @@ describe("examples/own-machines", () => {
 
     using ssh = new UserSsh();
     ssh.configure(
-      codeBlocks(read("docs/hosts.md"), "").find((block) => block.includes("start-iap-tunnel")) ?? "",
+      codeBlocks(read("examples/own-machines/README.md"), "").find((block) =>
+        block.includes("start-iap-tunnel"),
+      ) ?? "",
     );
     writeFileSync(ssh.file("../bin/gcloud"), tunnel(vpc.router, user.folder), { mode: 0o755 });
     const cwd = path.join(user.folder, "program");

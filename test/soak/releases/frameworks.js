@@ -1,6 +1,6 @@
 // @ts-check
 // The soak suites that run the frameworks of examples/frameworks. Each prints a table of verdicts, and checks it
-// against what docs/frameworks.md says.
+// against what examples/frameworks/README.md says.
 // Usage: node test/soak/releases/frameworks.js SUITE [--only CELLS] [--concurrency N] [--out DIR] [FRAMEWORK ...]
 // The suite frameworks-twice also takes --mesos VERSION.
 "use strict";

@@ -71,10 +71,8 @@ describe("the example configuration", () => {
     }
   });
 
-  it("in docs/services.md is valid, as are the snippets in that guide's reference", () => {
-    const guide = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
-    const reference = readFileSync(join(packageRoot, "docs", "services-reference.md"), "utf8");
-    const page = guide + reference;
+  it("in docs/services.md is valid, as are that page's snippets", () => {
+    const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
     const [whole = "", dns = "", balancer = ""] = [...page.matchAll(/^```yaml\n([^]*?)^```$/gm)].map(
       ([, text = ""]) => text,
     );
