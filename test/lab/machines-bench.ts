@@ -22,7 +22,12 @@ async function main(rounds: number, longRounds: number): Promise<void> {
     const axes = { "masters.env.CELL": Array.from({ length: cells }, (_, i) => `${i + 1}`) };
     const file = project.file(
       "matrix.yaml",
-      text("Matrix", { cluster, axes, runOn: on, test: { command: ["sleep", `${seconds}`] } }),
+      text("Matrix", {
+        cluster,
+        axes,
+        runOn: on,
+        test: { command: ["sleep", `${seconds}`], untested: "warn" },
+      }),
     );
     // The hosts share this machine's processors, so only `times` can tell what the run itself costs.
     const script = '"$0" run "$1" >&2 && times';
