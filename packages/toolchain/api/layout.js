@@ -1,5 +1,5 @@
 // @ts-check
-// Arranges the reference by task: what users call comes first, and the plan's inner types get a page of their own.
+// Arranges the reference by task, and leaves out the inner types. API Extractor's reports still list those.
 "use strict";
 
 /** @import * as TypeDoc from "typedoc" with { "resolution-mode": "import" } */
@@ -13,67 +13,66 @@
 /** The files that declare a plan's types. A spec's types are recognised by their names. */
 const planFiles = /core\/model\/(?:plan|inputs)\./;
 
-/** The page of each entry point. @type {Record<string, Page>} */
-const pages = {
-  components: {
-    name: "mesos-matrix",
-    intro: `Import this module in a Pulumi program. Most programs need only [\`Cluster\`](#cluster) and its settings,
-[\`ClusterArgs\`](#clusterargs). [The guide](../library.md) has complete programs, and the [plan types](plan-types.md) have their own page.`,
-    sections: [
-      {
-        title: "Components",
-        names: ["Cluster", "ClusterArgs", "GcpHosts", "GcpHostsArgs", "SshHost", "SshHostArgs"],
-      },
-      {
-        title: "Reading settings",
-        names: ["readStackSettings", "StackSettings", "readClusterFile", "clusterSpec"],
-      },
-      { title: "Settings", names: ["ClusterSettings", "DangerId"], from: /components\/settings\// },
-      { title: "Outputs", names: ["Login", "ClientCertificate", "MadeHost", "PoolHost"] },
-      { title: "Policies", names: ["ClusterInputs"] },
-      { title: "Errors", names: ["ConfigError", "Problem", "PreconditionError"] },
-      {
-        title: "Declaring the nodes yourself",
-        names: [
-          "prepareCluster",
-          "planCluster",
-          "ClusterInfrastructure",
-          "ZookeeperEnsemble",
-          "MesosMaster",
-          "MesosAgent",
-        ],
-        from: /components\//,
-      },
-    ],
-  },
-  "automation/library/automation": {
-    name: "mesos-matrix/automation",
-    intro: `Import this module in a test or a script. [\`startCluster\`](#startcluster) and [\`withCluster\`](#withcluster) give a test its own cluster,
-[\`upCluster\`](#upcluster) creates or updates a lasting cluster, and [\`runMatrix\`](#runmatrix) runs a matrix. [The guide](../library.md#script-a-matrix) has examples.`,
-    sections: [
-      {
-        title: "Clusters for tests",
-        names: ["startCluster", "withCluster", "StartedCluster", "RunningCluster"],
-      },
-      {
-        title: "Lasting clusters",
-        names: ["upCluster", "previewCluster", "connectCluster", "destroyCluster"],
-      },
-      {
-        title: "Matrices",
-        names: ["runMatrix", "readMatrixFile", "matrixSpec", "readReport", "formatReport"],
-      },
-      { title: "Errors", names: ["ClusterError", "DangerError", "DrillError"] },
-      { title: "Matrix settings", from: /library\/matrix-settings/ },
-      { title: "Reports", from: /report\/report-types/ },
-    ],
-  },
+/** @type {Page} */
+const componentsPage = {
+  name: "mesos-matrix",
+  intro: `Import this module in a Pulumi program. Most programs need only [\`Cluster\`](#cluster) and its settings,
+[\`ClusterArgs\`](#clusterargs). [The guide](../library.md) has examples. To declare the nodes yourself, use the [building blocks](building-blocks.md).`,
+  sections: [
+    {
+      title: "Components",
+      names: ["Cluster", "ClusterArgs", "GcpHosts", "GcpHostsArgs"],
+    },
+    {
+      title: "Reading settings",
+      names: ["readStackSettings", "StackSettings", "readClusterFile", "clusterSpec"],
+    },
+    { title: "Settings", names: ["ClusterSettings", "DangerId"], from: /components\/settings\// },
+    { title: "Outputs", names: ["Login", "ClientCertificate", "MadeHost", "PoolHost"] },
+    { title: "Policies", names: ["ClusterInputs"] },
+    { title: "Errors", names: ["ConfigError", "Problem", "PreconditionError"] },
+  ],
 };
 
-const planPage = {
-  name: "plan types",
-  intro: `A _spec_ is the validated form of your settings, and a _plan_ lists every container that a spec needs. You need these types only
-to inspect a spec, or to [declare the nodes yourself](mesos-matrix.md#declaring-the-nodes-yourself).`,
+/** @type {Page} */
+const automationPage = {
+  name: "mesos-matrix/automation",
+  intro: `Import this module in a test or a script. [\`startCluster\`](#startcluster) and [\`withCluster\`](#withcluster) give a test its own cluster,
+[\`upCluster\`](#upcluster) creates or updates a lasting cluster, and [\`runMatrix\`](#runmatrix) runs a matrix. [The guide](../library.md#script-a-matrix) has examples.
+
+This module also exports the [settings' types](mesos-matrix.md#settings), the [errors](mesos-matrix.md#errors), \`readClusterFile\` and \`clusterSpec\`.`,
+  sections: [
+    {
+      title: "Clusters for tests",
+      names: ["startCluster", "withCluster", "StartedCluster", "RunningCluster"],
+    },
+    {
+      title: "Lasting clusters",
+      names: ["upCluster", "previewCluster", "connectCluster", "destroyCluster"],
+    },
+    {
+      title: "Matrices",
+      names: ["runMatrix", "readMatrixFile", "matrixSpec", "readReport", "formatReport"],
+    },
+    { title: "Errors", names: ["ClusterError", "DangerError", "DrillError"] },
+    { title: "Matrix settings", from: /library\/matrix-settings/ },
+    { title: "Reports", from: /report\/report-types/ },
+  ],
+};
+
+/** The page for the exports of `mesos-matrix` that its own page does not list. @type {Page} */
+const buildingBlocks = {
+  name: "building blocks",
+  intro: `\`mesos-matrix\` exports these for programs that declare the nodes themselves. [\`prepareCluster\`](#preparecluster) turns a _spec_, the
+validated form of your settings, into a _plan_ that lists every container. The components create the plan's containers, but do not wait for Mesos
+to be ready. Your editor shows the fields of specs and plans, which the package's declarations document.`,
+  sections: [
+    { title: "Planning", names: ["prepareCluster", "planCluster"] },
+    {
+      title: "Components",
+      names: ["ClusterInfrastructure", "SshHost", "ZookeeperEnsemble", "MesosMaster", "MesosAgent"],
+    },
+  ],
 };
 
 /**
@@ -85,61 +84,92 @@ function arrangePages(td, project) {
   const fileOf = (one) => project.getSymbolIdFromReflection(one)?.packagePath ?? "";
   /** @param {string} title @param {TypeDoc.ContainerReflection} owner @param {TypeDoc.DeclarationReflection[]} children */
   const group = (title, owner, children) => Object.assign(new td.ReflectionGroup(title, owner), { children });
+  /** @param {TypeDoc.DeclarationReflection} one */
+  const isInner = (one) =>
+    (planFiles.test(fileOf(one)) || one.name.endsWith("Spec")) && !one.kindOf(td.ReflectionKind.Function);
 
-  /** @param {TypeDoc.DeclarationReflection} module @param {Page} page */
+  /**
+   * Puts a module's exports into the page's sections, and returns those that belong to none.
+   * @param {TypeDoc.DeclarationReflection} module @param {Page} page
+   */
   function arrange(module, { name, intro, sections }) {
     const rest = new Set(module.children);
-    /** @param {string} wanted */
-    const named = (wanted) => {
-      const found = module.children?.find((one) => one.name === wanted);
-      if (found === undefined) throw new Error(`${name} does not export ${wanted}`);
-      return found;
-    };
     /** @param {TypeDoc.DeclarationReflection[]} some */
     const take = (some) => some.filter((one) => rest.delete(one));
-    const shared = take([...rest].filter((one) => one.isReference()));
-    const listed = sections.map(({ names = [] }) => take(names.map(named)));
+    const listed = sections.map(({ names = [] }) => take(names.map((wanted) => childOf(module, wanted))));
     module.name = name;
     module.comment = new td.Comment([{ kind: "text", text: intro }]);
-    module.groups = [
-      ...sections.map(({ title, from }, i) =>
-        group(title, module, [
-          ...(listed[i] ?? []),
-          ...take([...rest].filter((one) => from?.test(fileOf(one)))),
-        ]),
-      ),
-      group("Options and results", module, [...rest]),
-      group("Shared with mesos-matrix", module, shared),
-    ].filter(({ children }) => children.length > 0);
+    module.groups = sections.map(({ title, from }, i) =>
+      group(title, module, [
+        ...(listed[i] ?? []),
+        ...take([...rest].filter((one) => from?.test(fileOf(one)))),
+      ]),
+    );
+    return [...rest];
   }
 
-  const plan = new td.DeclarationReflection(planPage.name, td.ReflectionKind.Module, project);
-  plan.comment = new td.Comment([{ kind: "text", text: planPage.intro }]);
-  project.registerReflection(plan, undefined, undefined);
-  plan.groups = [];
-  const entries = Object.entries(pages).map(([entry, page]) => {
-    const module = project.children?.find(({ name }) => name === entry);
-    if (module === undefined) throw new Error(`TypeDoc did not find the module ${entry}`);
-    const inner =
-      module.children?.filter(
-        (one) =>
-          !one.isReference() &&
-          (planFiles.test(fileOf(one)) || one.name.endsWith("Spec")) &&
-          !one.kindOf(td.ReflectionKind.Function),
-      ) ?? [];
-    for (const one of inner) {
-      module.removeChild(one);
-      one.parent = plan;
-      plan.addChild(one);
-    }
-    plan.groups?.push(group(`Exported by ${page.name}`, plan, inner));
-    arrange(module, page);
-    return module;
-  });
+  /** @param {string} entry @param {Page} page */
+  function arrangeEntry(entry, page) {
+    const module = childOf(project, entry);
+    // A reference is an export that both modules have. Only the first page describes it.
+    for (const one of module.children?.filter((one) => one.isReference() || isInner(one)) ?? [])
+      project.removeReflection(one);
+    return { module, rest: arrange(module, page) };
+  }
 
-  const others = project.children?.filter((one) => !entries.includes(one)) ?? [];
-  project.addChild(plan);
-  project.groups = [group("Modules", project, entries), group("Inner types", project, [plan, ...others])];
+  const automation = arrangeEntry("automation/library/automation", automationPage);
+  automation.module.groups?.push(group("Options and results", automation.module, automation.rest));
+  const components = arrangeEntry("components", componentsPage);
+
+  const blocks = new td.DeclarationReflection(buildingBlocks.name, td.ReflectionKind.Module, project);
+  project.registerReflection(blocks, undefined, undefined);
+  for (const one of components.rest) {
+    components.module.removeChild(one);
+    one.parent = blocks;
+    blocks.addChild(one);
+  }
+  const argumentTypes = arrange(blocks, buildingBlocks);
+  blocks.groups?.push(group("Arguments", blocks, argumentTypes));
+  project.addChild(blocks);
+
+  const modules = [components.module, automation.module];
+  const others = childOf(project, "other types");
+  const mentioned = mentionedBy(td, modules, (one) => one.parent === others && !isInner(one));
+  for (const one of others.children?.filter((one) => !mentioned.has(one)) ?? [])
+    project.removeReflection(one);
+  others.groups = [group("Types", others, others.children ?? [])];
+  project.groups = [group("Modules", project, modules), group("Further pages", project, [others, blocks])];
+}
+
+/**
+ * Returns the wanted types that the modules mention, directly or through another wanted type.
+ * @param {typeof TypeDoc} td
+ * @param {TypeDoc.DeclarationReflection[]} modules
+ * @param {(one: TypeDoc.DeclarationReflection) => boolean} isWanted
+ */
+function mentionedBy(td, modules, isWanted) {
+  /** @type {Set<TypeDoc.Reflection>} */
+  const found = new Set(modules);
+  const visitor = td.makeRecursiveVisitor({
+    reference({ reflection }) {
+      if (reflection?.isDeclaration() && isWanted(reflection)) found.add(reflection);
+    },
+  });
+  /** @param {TypeDoc.Reflection} one */
+  const search = (one) => {
+    if (one.isDeclaration() || one.isSignature() || one.isParameter()) one.type?.visit(visitor);
+    one.traverse(search);
+  };
+  // The set grows during the loop, because these types mention others.
+  for (const one of found) search(one);
+  return found;
+}
+
+/** @param {TypeDoc.ContainerReflection} parent @param {string} name */
+function childOf(parent, name) {
+  const found = parent.children?.find((one) => one.name === name);
+  if (found === undefined) throw new Error(`TypeDoc found no ${name} in ${parent.name}`);
+  return found;
 }
 
 module.exports = { arrangePages };
