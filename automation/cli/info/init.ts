@@ -21,10 +21,7 @@ export interface InitCommandOptions {
   readonly json?: boolean;
 }
 
-/**
- * `mesos-matrix init [FILE]`: writes a commented config file that lists every default. It never overwrites an
- * existing file.
- */
+/** `mesos-matrix init [FILE]`: writes a commented config file. It never overwrites an existing file. */
 export function initCommand(file: string | undefined, options: InitCommandOptions): number {
   const {
     kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster",
