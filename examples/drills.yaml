@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/matrix.json
-# Runs the sample framework through all seven failure drills.
+# Runs the sample framework through the seven failure drills that strike the cluster.
 # Run from the repository root: bin/mesos-matrix run examples/drills.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix

@@ -1,6 +1,7 @@
 import type { Command, Option } from "commander";
 import { exampleOf } from "../../../automation/cli/help";
 import { program } from "../../../automation/cli/program";
+import { same } from "../../../core/base/same";
 
 const usualJson = "print the result as JSON";
 
@@ -27,7 +28,7 @@ export function commandReference(): string {
       `## ${group.replace(/:$/, "")}`,
       table(root.commands.filter((command) => command.helpGroup() === group)),
     ]),
-    ...root.commands.flatMap(optionsSection),
+    ...root.commands.flatMap((command, i) => optionsSection(command, root.commands.slice(0, i))),
     "## Global options",
     list([
       ...root.options.map(optionRow),
@@ -48,10 +49,18 @@ function table(commands: readonly Command[]): string {
   return ["| command | purpose | example |", "| --- | --- | --- |", ...rows].join("\n");
 }
 
-function optionsSection(command: Command): string[] {
+/** An option that an earlier command has too is described only there. */
+function optionsSection(command: Command, earlier: readonly Command[]): string[] {
   const options = command.options.filter((option) => !option.hidden && !isUsualJson(option));
   if (options.length === 0) return [];
-  return [`## Options of ${fullNameOf(command)}`, list(options.map(optionRow))];
+  const firstWith = (option: Option): Command | undefined =>
+    earlier.find((other) => other.options.some((one) => same(optionRow(one), optionRow(option))));
+  const rows = [...Map.groupBy(options, firstWith)].flatMap(([other, some]) =>
+    other === undefined
+      ? some.map(optionRow)
+      : [[some.map(({ long }) => `\`${long}\``).join(", "), `as for ${fullNameOf(other)}`]],
+  );
+  return [`## Options of ${fullNameOf(command)}`, list(rows)];
 }
 
 /** Nearly every command has this option, so the page lists it once. */
