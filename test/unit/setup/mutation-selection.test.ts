@@ -43,7 +43,7 @@ describe("the mutation tests", () => {
     commit({
       "core/a/inner.ts": "// edited",
       "core/a/types.d.ts": "",
-      "docs/page.md": "",
+      "docs/notes.txt": "",
       "bench/run.ts": "",
     });
     scratch.git("rm", "core/a/lazy.ts");
