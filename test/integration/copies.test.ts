@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { chmodSync, rmSync, symlinkSync } from "node:fs";
+import * as path from "node:path";
 import { RunSources } from "../../automation/runs/prepare/run-sources";
 import { bindMountArgs, docker } from "../../core/engine/docker";
 import { listContainers, listVolumes } from "../../core/engine/docker-queries";
@@ -97,6 +98,19 @@ describe("a cluster's copy of a folder", function () {
       assert.equal(await listing(second.path), expected);
     }
     assert.equal(await inode(), untouched);
+  });
+
+  it("shares its unchanged files with the next upload, which leaves its own files as they are", async () => {
+    for (const file of ["same", "edited"]) project.file(file, "1");
+    const original = path.join((await provide()).path, "..", "original");
+    const before = await listing(original);
+
+    chmodSync(project.file("edited", "2"), 0o700);
+    await using sources = new RunSources();
+    const sent = await sendFolder(project.path, sources.folder(project.path, []), senderFor(name), options);
+    const upload = path.join(sent.mountpoint, "copy");
+    assert.equal(await inContainer(upload, "cd /m; stat -c '%n %h' same edited"), "same 2\nedited 1\n");
+    assert.deepEqual([await listing(upload), await listing(original)], [await listing(project.path), before]);
   });
 
   it("shows what containers read through a read-only mount, and what they write", async () => {

@@ -1,9 +1,11 @@
 // A run sends each folder to a machine once, before its first cell. Its clusters get their copies from there.
 import { randomBytes } from "node:crypto";
+import { posix } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { constants, gzip, gzipSync } from "node:zlib";
 import { sum } from "../../base/collections";
+import { shellQuoted } from "../../base/shell";
 import { dockerStream } from "../../engine/docker";
 import { listVolumes } from "../../engine/docker-queries";
 import type { DockerVolume } from "../../engine/docker-types";
@@ -68,7 +70,7 @@ export async function sendFolder(
 ): Promise<SentFolder> {
   const prepare = async (): Promise<readonly [DockerVolume, Manifest]> => {
     const created = await createVolume(`${prefix}-${sourceId(top)}`, labels);
-    return [created, await startFromWarmCopy(top, created.Name, options)];
+    return [created, await startFromWarmCopy(top, created, options)];
   };
   try {
     const preparing = prepare();
@@ -85,15 +87,26 @@ export async function sendFolder(
   }
 }
 
-/** Copies a warm cluster's original into a volume, and returns its manifest. That is empty if there is none. */
-async function startFromWarmCopy(top: string, to: string, options: PullOptions): Promise<Manifest> {
+/**
+ * Gives a volume the files of a warm cluster's original, and returns their manifest. That is empty if there is none.
+ * They are hard links if the host allows it, which is safe because a file in either place is only ever replaced.
+ */
+async function startFromWarmCopy(top: string, to: DockerVolume, options: PullOptions): Promise<Manifest> {
   const ofSource = { label: [`${copyLabel.original}=${sourceId(top)}`] };
-  const [{ Name: from } = { Name: undefined }] = await listVolumes(ofSource);
-  if (from === undefined) return new Map();
+  const [warm] = await listVolumes(ofSource);
+  if (warm === undefined) return new Map();
+  const from = warm.Name;
+  // A link cannot lead from one mount to another, so this needs the folder that has both volumes.
+  const parent = posix.join(to.Mountpoint, "..", "..");
+  const inParent = ({ Mountpoint }: DockerVolume, name: string): string =>
+    shellQuoted(posix.join("/parent", posix.relative(parent, Mountpoint), name));
   // Another run may be updating that original, or may have been killed while it did.
   const script = `exec 9</from; flock --shared 9
-    if [ -e /from/manifest ]; then cp -a /from/original /to/${nameInVolume}; cat /from/manifest; else echo []; fi`;
-  const manifest = parseManifest(await runScript(script, { from, to }, options));
+    [ -e /from/manifest ] || { echo []; exit; }
+    cp -a --link ${inParent(warm, "original")} ${inParent(to, nameInVolume)} 2>/dev/null ||
+      { rm -rf /to/${nameInVolume}; cp -a /from/original /to/${nameInVolume}; }
+    cat /from/manifest`;
+  const manifest = parseManifest(await runScript(script, { from, to: to.Name, parent }, options));
   // If the cluster was removed just before, the engine has created an empty volume of that name.
   if (manifest.size === 0) {
     const recreated = (await listVolumes({ name: [from] })).filter(

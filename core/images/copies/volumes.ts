@@ -73,16 +73,21 @@ export async function removeVolumes(names: readonly string[]): Promise<void> {
   if (failure !== undefined) throw failure;
 }
 
-/** The arguments of a `docker run` that gives a shell script the volume `to` at `/to`, and `from` at `/from`. */
+/** The arguments of a `docker run` that gives a shell script the volumes `to` and `from` and the host's folder `parent`, each at `/NAME`. */
 export async function scriptOnVolumes(
   script: string,
-  { from, to }: { readonly from?: string | undefined; readonly to?: string },
+  {
+    from,
+    to,
+    parent,
+  }: { readonly from?: string | undefined; readonly to?: string; readonly parent?: string },
   options: PullOptions,
 ): Promise<string[]> {
   return [
     ...["run", "--rm", "--interactive", "--network", "none", "--log-driver", "none"],
     ...(from === undefined ? [] : ["--volume", `${from}:/from:ro`]),
     ...(to === undefined ? [] : ["--volume", `${to}:/to`]),
+    ...(parent === undefined ? [] : ["--volume", `${parent}:/parent`]),
     ...[await baseImage(options), "sh", "-ec", script],
   ];
 }
