@@ -10,7 +10,6 @@ import { findCluster, usable } from "../inventory/find-cluster";
 import { inventory, type KnownCluster, knownOf } from "../inventory/known-clusters";
 import { changeRecord, readRecord } from "../records/cluster-record";
 import { localPlan } from "../inventory/deployed";
-import { warnOf } from "../pulumi/backend-search";
 import { isPool } from "../records/record-kinds";
 
 /**
@@ -49,7 +48,8 @@ export async function keepCluster(name: string, testEnv: Readonly<Record<string,
 /**
  * Extends the cluster's lifetime until at least the requested time, `wished`.
  * @returns the new expiry, or undefined if the cluster never expires
- * @throws PreconditionError if there is no such cluster, or its machines expire earlier
+ * @throws PreconditionError if there is no such cluster, its machines expire earlier, or one of its hosts does not answer.
+ * In the last case, this machine and the other hosts have recorded the extension.
  */
 export async function extendCluster(name: string, wished: string): Promise<string | undefined> {
   using _hold = holdCluster(name, "extension");
@@ -69,14 +69,20 @@ export async function extendCluster(name: string, wished: string): Promise<strin
   changeRecord(name, { extended: expires });
   // A colleague's `gc` sees only the lease.
   const hosts = cluster.pool ? [] : recordedHosts(name);
-  const { found, unreachable } = await onHosts(
+  const { unreachable } = await onHosts(
     hosts,
     ({ engine }) => addLease(cluster, "extended", expires, engine),
     cluster.target === "local",
   );
-  if (found.length === 0 && unreachable[0] !== undefined)
-    warnOf(unreachable[0], "only this machine knows of the extension");
-  return expires;
+  const silent = unreachable.filter(({ host }) => isInPlan(name, host.key));
+  if (silent.length === 0) return expires;
+  throw new PreconditionError(
+    [
+      `the extension of ${name} did not reach every host, so a colleague's gc may still remove it`,
+      ...silent.map(({ why }) => why.split("\n")[0]),
+      "repeat the command when they answer",
+    ].join("\n"),
+  );
 }
 
 async function extensible(name: string): Promise<KnownCluster> {
@@ -103,11 +109,13 @@ function machinesExpiry(name: string): string | undefined {
   const stack = readRecord(name)?.hostsFrom ?? name;
   const record = readRecord(stack);
   if (isPool(record)) return record?.ownership.expires;
-  // Consider only the hosts in the current plan, because the local record also lists hosts that the cluster no
-  // longer uses.
-  const hosts = new Set(localPlan(stack)?.hosts.map(({ key }) => key));
   return recordedHosts(stack)
-    .filter(({ key }) => hosts.has(key))
+    .filter(({ key }) => isInPlan(stack, key))
     .flatMap(({ until = "never" }) => (until === "never" ? [] : until))
     .sort()[0];
+}
+
+/** The local record also lists hosts that the cluster no longer uses. */
+function isInPlan(cluster: string, host: string): boolean {
+  return localPlan(cluster)?.hosts.some(({ key }) => key === host) === true;
 }

@@ -422,15 +422,17 @@ describe("the clusters that this machine knows", () => {
     await assert.rejects(extendCluster("c", soon), /no engine shows when c expires\nh1 does not answer/);
   });
 
-  it("warn if no host learns of an extension, and leave no lease on this engine for hosts", async () => {
+  it("are extended only once every host has learnt of it, and get no lease on this engine for hosts", async () => {
     deploy(remote);
     await keepCluster("c", {});
     machines.silent = ["h1"];
-    await extendCluster("c", soon);
-    assert.deepEqual([machines.warnings, machines.namesOn("local")], [[], []]);
-    machines.silent = ["h1", "h2"];
-    await extendCluster("c", c.future);
-    assert.deepEqual(machines.warnings, ["h1 does not answer\nonly this machine knows of the extension"]);
+    await assert.rejects(extendCluster("c", c.future), /did not reach every host.*\nh1 does not answer\n/);
+    const hasLease = (host: string): boolean => machines.namesOn(host).some((one) => one.includes("-until-"));
+    assert.deepEqual([readRecord("c")?.extended, hasLease("h1"), hasLease("h2")], [c.future, false, true]);
+    recordMadeHost("c", { ...sshHostsOf(remote)[0]!, key: "former", ip: "192.0.2.9" }, "never");
+    machines.silent = ["former"];
+    assert.equal(await extendCluster("c", soon), c.future);
+    assert.deepEqual([hasLease("h1"), machines.namesOn("local")], [true, []]);
   });
 
   it("cannot outlive the first of their machines, or their pool, which is extended with them", async () => {
