@@ -26,6 +26,9 @@ matrix:
     # Add the lines that install what your tests need, such as npm ci.
     - '"$RUNNER_TEMP/mesos-matrix/bin/mesos-matrix" run matrix.yaml --retry 1'
     - node "$RUNNER_TEMP/mesos-matrix/packages/toolchain/cache.js" save .mesos-matrix/cache
+  after_script:
+    # A run that was killed has no report.md, and may not have hidden the secrets in its cells' folders.
+    - for run in .mesos-matrix/runs/*/; do [ -e "$run/report.md" ] || find "$run" -mindepth 1 -maxdepth 1 -type d -exec mv -t "$(mktemp -d -p .mesos-matrix)" {} +; done
   artifacts:
     when: always
     paths: [.mesos-matrix/runs]

@@ -13,6 +13,9 @@ cells:
   script:
     - npm ci
     - npx --no -- mesos-matrix run matrix.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --retry 1
+  after_script:
+    # A run that was killed has no report.md, and may not have hidden the secrets in its cells' folders.
+    - for run in .mesos-matrix/runs/*/; do [ -e "$run/report.md" ] || find "$run" -mindepth 1 -maxdepth 1 -type d -exec mv -t "$(mktemp -d -p .mesos-matrix)" {} +; done
   artifacts:
     when: always
     paths: [.mesos-matrix/runs]

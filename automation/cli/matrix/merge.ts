@@ -4,6 +4,7 @@ import {
   baselineFolder,
   beginReports,
   copyCell,
+  hasEnded,
   readRunReport,
   writeReports,
 } from "../../runs/results/run-folder";
@@ -32,7 +33,10 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
       if (evidence.length > 0) copyCell(path.join(folder, name), path.join(out, name));
   // Each shard's baselines are in a subfolder with the id of its run.
   for (const { folder } of shards)
-    copyCell(path.join(folder, baselineFolder), path.join(out, baselineFolder));
+    for (const { name } of tryReadFolder(path.join(folder, baselineFolder))) {
+      const baselines = path.join(folder, baselineFolder, name);
+      if (hasEnded(baselines)) copyCell(baselines, path.join(out, baselineFolder, name));
+    }
   // The nearest passing cell may have been in another shard.
   const report = withDifferences(merged);
   writeReports(report, out);

@@ -75,6 +75,11 @@ export function writeReports(report: RunReport, folder: string): void {
   replaceFile(path.join(folder, "report.html"), htmlReport(report, recordsIn(folder)));
 }
 
+/** A run that was killed has only `report.json`, and its cells' files may still have secrets. */
+export function hasEnded(folder: string): boolean {
+  return existsSync(path.join(folder, "report.md"));
+}
+
 /** Copies a cell's folder, if it has one. Leaves out the links, pipes and sockets that a test may have left behind. */
 export function copyCell(from: string, to: string): void {
   if (lstatSync(from, { throwIfNoEntry: false })?.isDirectory() !== true) return;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { mock } from "node:test";
 import { mergeCommand } from "../../../automation/cli/matrix/merge";
@@ -151,6 +151,8 @@ describe("a fault in the HTML report", () => {
       const own = open(run, failed, "web");
       const baselines = open(`${run}/without-fault/${run}`, passed, `usual-${run}`);
       baselines.add(passed);
+      baselines.end();
+      open(`${run}/without-fault/killed`, passed, "unfiltered");
       own.add(withBaseline(failed, cell, { record: own, records: [own, baselines] }));
       return own.out;
     });
@@ -161,6 +163,7 @@ describe("a fault in the HTML report", () => {
     } finally {
       write.mock.restore();
     }
+    assert.deepEqual(readdirSync(path.join(out, "without-fault")), ["a", "b"]);
     const page = readFileSync(path.join(out, "report.html"), "utf8");
     assert.match(page, /<b>baseline<.*LAUNCH usual-a.*"without-fault\/a\/report\.html".*LAUNCH usual-b/s);
     assert.match(page, /<li><span>baseline<.*class="time">17\.0 s/);
