@@ -33,7 +33,7 @@ import { mesosImage } from "./sources/mesos";
 import { copiesHash, sourceHash, withoutMachinePaths } from "./sources/source-files";
 import { hasFiles, pathOf, prefersTwin, type AnyImageSource } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
-import { nonEmpty } from "../base/json";
+import { isMapping, nonEmpty } from "../base/json";
 import { imageFor, withDeclaredVolumes } from "./sources/container-image";
 import { usesTaskImage } from "../model/spec/app-definition";
 import { wantsDockerProxy } from "../model/spec/nodes";
@@ -129,7 +129,13 @@ export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
 /** A program that makes its own plan may store any text as the request. */
 function storedKey(asked: string): string {
   const request = jsonIn(asked);
-  return request === undefined ? asked : JSON.stringify(request, withoutMachinePaths);
+  if (request === undefined) return asked;
+  return JSON.stringify(request, (key, value: unknown) =>
+    // A build argument may be a token from the shell. `madeFrom` or a new build shows whether it has changed.
+    key === "args" && isMapping(value)
+      ? Object.fromEntries(Object.keys(value).map((name) => [name, ""]))
+      : withoutMachinePaths(key, value),
+  );
 }
 
 /** Lists where a cluster's images would come from. */

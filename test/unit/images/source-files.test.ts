@@ -16,6 +16,12 @@ describe("what a stack stores of an image that is made from the user's files", (
     assert.notEqual(keyOf("/home/ann/mesos.tar"), keyOf("/home/ann/other.tar"));
   });
 
+  it("has the names of its build arguments, but not their values", () => {
+    const image = { kind: "build", context: ".", dockerfile: undefined, args: { TOKEN: "s3cret" } } as const;
+    const { masters = "" } = imageRequestKeys(clusterSpec({ masters: { ...clusterSpec().masters, image } }));
+    assert.match(masters, /"args":\{"TOKEN":""\}/);
+  });
+
   it("is the same for another checkout, until a file that reaches the image changes", async () => {
     using first = new Scratch();
     using second = new Scratch();
