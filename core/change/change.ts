@@ -34,7 +34,7 @@ import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "..
 import { localHost, sshHostPlan } from "../placement/host-choice";
 import { barredHosts } from "../placement/host-setups";
 import { imageOf, type PlanInputs } from "../model/inputs";
-import { keptImages, lacksResolver } from "../update/keep/withheld-features";
+import { keptImages, lacksResolver, losesTaskWrites } from "../update/keep/withheld-features";
 import { LABEL } from "../model/labels";
 import { changingPrograms } from "../plan/living-containers";
 import {
@@ -208,6 +208,10 @@ async function provideImages(
   { spec, running, refresh = false }: ChangeRequest,
   { onProgress, signal }: WorkOptions,
 ): Promise<PlanInputs["images"]> {
+  if (running?.plan !== undefined && losesTaskWrites(running.plan))
+    onProgress(
+      `the agents of ${spec.name} need a new Docker proxy: on this engine, their tasks lose what they write to a persistent volume`,
+    );
   return resolveImages(spec, {
     onProgress,
     signal,

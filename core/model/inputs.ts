@@ -27,6 +27,8 @@ export interface ResolvedImage {
   readonly carries?: string;
   /** Set for a Docker proxy that attaches BRIDGE tasks to the cluster's network, as those of earlier releases do not. */
   readonly attachesTasks?: true;
+  /** Set for a Docker proxy that gives tasks their persistent volumes even if the engine cannot share mounts. */
+  readonly bindsVolumes?: true;
   /** The Mesos tag that the image was built for. Set only if it differs from the requested tag (on the same commit). */
   readonly sameCommitAs?: string;
   /** The flags in the `--help` of an unlisted build's master or agent. Absent for other images, or if it printed none. */

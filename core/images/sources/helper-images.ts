@@ -47,7 +47,7 @@ export async function dockerProxyImage(options: ImageOptions): Promise<FoundImag
     },
     options,
   );
-  return { ...image, attachesTasks: true };
+  return { ...image, attachesTasks: true, bindsVolumes: true };
 }
 
 /** Builds the image that an app names with `${MESOS_MATRIX_TASK_IMAGE}`. */

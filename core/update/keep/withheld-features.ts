@@ -30,20 +30,35 @@ export function keepingWithoutLeader(spec: ClusterSpec, deployed: ClusterPlan | 
   return hadName ? { ...spec, leaderAddress: false } : spec;
 }
 
-/**
- * Returns the deployed images that may be reused. An `apache` image of an earlier mesos-matrix release has no TLS, so it
- * is dropped when TLS is turned on, which replaces its containers anyway.
- */
+/** Returns the deployed images that may be reused. */
 export function keptImages(
   spec: ClusterSpec,
   deployed: ClusterPlan | undefined,
 ): PlanInputs["images"] | undefined {
-  if (deployed === undefined || deployed.containers.some(({ env }) => tlsMode(env) !== "off"))
-    return deployed?.images;
-  const outdated = [spec.masters, ...spec.agents].flatMap(({ image, env }, i) =>
+  if (deployed === undefined) return undefined;
+  const outdated = [...lackingTls(spec, deployed), ...(losesTaskWrites(deployed) ? ["dockerProxy"] : [])];
+  return Object.fromEntries(Object.entries(deployed.images).filter(([owner]) => !outdated.includes(owner)));
+}
+
+/**
+ * Whether Docker tasks lose what they write to a persistent volume, because the engine has refused an agent's shared mounts,
+ * and its proxy is too old to make up for that. An agent without security options dates from before we asked for them.
+ */
+export function losesTaskWrites({ images, containers }: ClusterPlan): boolean {
+  const { dockerProxy: proxy } = images;
+  if (proxy === undefined || proxy.source === "unresolved" || proxy.bindsVolumes === true) return false;
+  return containers.some(
+    ({ networkOf, securityOptions, sharesMounts }) =>
+      networkOf !== undefined && securityOptions !== undefined && sharesMounts !== true,
+  );
+}
+
+/** An `apache` image of an earlier mesos-matrix release has no TLS. Turning TLS on replaces its containers anyway. */
+function lackingTls(spec: ClusterSpec, deployed: ClusterPlan): string[] {
+  if (deployed.containers.some(({ env }) => tlsMode(env) !== "off")) return [];
+  return [spec.masters, ...spec.agents].flatMap(({ image, env }, i) =>
     image.kind === "apache" && (spec.tls === true || tlsMode(env) !== "off")
       ? [i === 0 ? "masters" : `agents[${i - 1}]`]
       : [],
   );
-  return Object.fromEntries(Object.entries(deployed.images).filter(([owner]) => !outdated.includes(owner)));
 }

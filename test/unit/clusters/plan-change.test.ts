@@ -332,6 +332,23 @@ describe("planChange", () => {
     assert.doesNotMatch(said.join(), /cannot share mounts/);
   });
 
+  for (const [title, refusesSharing, bindsVolumes, dangers] of [
+    ["replaces a proxy that loses the writes to persistent volumes", true, undefined, ["tasks-lost"]],
+    ["keeps a proxy that binds persistent volumes", true, true, []],
+    ["keeps an old proxy if the engine shares mounts", false, undefined, []],
+  ] as const)
+    it(title, async () => {
+      if (refusesSharing) machine.fail(/^docker run .*--entrypoint true/, "not a shared mount");
+      const { images } = await planned(dockerTasks, { resolving: true });
+      const { bindsVolumes: _, ...proxy } = { ...images.dockerProxy!, id: "sha256:earlier" };
+      const dockerProxy = { ...proxy, ...(bindsVolumes && { bindsVolumes }) };
+      const running = await planned(dockerTasks, { images: { ...images, dockerProxy } });
+      await start(running);
+      const change = await plan(dockerTasks, { resolving: true, deployed: deployedWith(running) });
+      assert.deepEqual(dangerIds(change), dangers);
+      assert.equal(said.join().includes("need a new Docker proxy"), dangers.length > 0);
+    });
+
   it("gives a cluster that logs its TLS keys its own libraries, and any other the caller's", async () => {
     const logging = (library: string) => ({
       resolving: true,

@@ -175,7 +175,10 @@ ${instead}`),
       labels: { ...own, ...node, ...labels },
       ...more,
     };
-    this.engines[engine] = [...(this.engines[engine] ?? []).filter((one) => one.name !== name), object];
+    const others = (this.engines[engine] ?? []).filter(
+      (one) => one.name !== name || one.kind !== object.kind,
+    );
+    this.engines[engine] = [...others, object];
     return object;
   }
 
