@@ -1,7 +1,7 @@
 // Before version 28, Docker forwards a packet from any machine to a container, even if the container's ports are published
-// only on 127.0.0.1 (moby/moby#14041, #45610). So each of our networks on such an engine gets a rule that drops those
-// packets. A container keeps the rule in place: it needs no root, and Docker starts it again after a reboot, as it does
-// the nodes. It runs the host's own iptables, because only that is sure to suit the host's kernel.
+// only on 127.0.0.1 (moby/moby#14041, #45610). So does Podman as root (seen with 5.8). Each of our networks on such an
+// engine gets a rule that drops those packets. A container keeps the rule in place: it needs no root, and the engine starts
+// it again after a reboot, as it does the nodes. It runs the host's own programs, because only they are sure to suit its kernel.
 import { Readable } from "node:stream";
 import { errorMessage, PreconditionError } from "../base/errors";
 import { LABEL } from "../model/labels";
@@ -17,24 +17,35 @@ const labels = { cluster: "mesos-matrix.guard.cluster", network: "mesos-matrix.g
 
 const emptyImage = "mesos-matrix/empty:1";
 
-/** The host's programs, and iptables' lock in /run. */
-const hostFolders = ["/usr", "/bin", "/sbin", "/lib", "/lib64", "/etc/alternatives", "/run"];
+/** The host's programs. */
+const hostFolders = ["/usr", "/bin", "/sbin", "/lib", "/lib64", "/etc/alternatives"];
 
+// Docker's guard has the variable BRIDGE, and uses iptables as Docker does. Podman's API does not name the bridge, and its
+// host may have only nft, so its guard has SUBNET. A packet that forges a source in that subnet gets no answer.
 const functions = `PATH=/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin
-tool=iptables
-[ ! -e /dev/shm/legacy ] || tool=iptables-legacy
-rule() { $tool -w -t mangle "$1" FORWARD -o "$BRIDGE" ! -i "$BRIDGE" -m conntrack ! --ctstate "$ADMITTED" -j DROP; }
-apply() {
-  [ -e /dev/shm/removed ] || rule -C 2>/dev/null || rule -I ||
-    { tool=iptables-legacy && rule -I 2>/dev/null && : >/dev/shm/legacy; }
-}
+if [ -n "$BRIDGE" ]; then
+  tool=iptables
+  [ ! -e /dev/shm/legacy ] || tool=iptables-legacy
+  rule() { $tool -w -t mangle "$1" FORWARD -o "$BRIDGE" ! -i "$BRIDGE" -m conntrack ! --ctstate "$ADMITTED" -j DROP; }
+  load() { rule -C 2>/dev/null || rule -I || { tool=iptables-legacy && rule -I 2>/dev/null && : >/dev/shm/legacy; }; }
+  unload() { while rule -D 2>/dev/null; do :; done; }
+else
+  case $ADMITTED in *DNAT) published="ct status dnat accept;" ;; esac
+  load() {
+    nft list table ip "$TABLE" >/dev/null 2>&1 || nft "table ip $TABLE { chain forward {
+      type filter hook forward priority mangle;
+      ct state established,related accept; $published ip daddr $SUBNET ip saddr != $SUBNET drop; }; }"
+  }
+  unload() { nft delete table ip "$TABLE"; }
+fi
+apply() { [ -e /dev/shm/removed ] || load; }
 `;
 
 const scripts = {
   // A reload of the host's firewall may flush the rule.
   keep: `${functions}trap exit TERM; while :; do apply; sleep 10 & wait; done`,
   apply: `${functions}apply`,
-  remove: `${functions}: >/dev/shm/removed; while rule -D 2>/dev/null; do :; done`,
+  remove: `${functions}: >/dev/shm/removed; unload`,
 };
 
 export interface GuardedNetwork {
@@ -51,10 +62,12 @@ export interface GuardedNetwork {
 export async function guardNetwork(network: GuardedNetwork, engine?: string): Promise<void> {
   if (process.env[guardVariable] === "off") return;
   const version = await engineVersion({ engine });
-  if (isPodman(version) || Number.parseInt(version.Version) >= 28 || !(await isRoutable(engine))) return;
-  const found = await listNetworks({ name: [`^${network.name}$`] }, { engine });
-  const id = found.find(({ Name }) => Name === network.name)?.Id;
-  if (id === undefined) return;
+  const onPodman = isPodman(version);
+  if ((!onPodman && Number.parseInt(version.Version) >= 28) || !(await isRoutable(engine))) return;
+  const listed = await listNetworks({ name: [`^${network.name}$`] }, { engine });
+  const found = listed.find(({ Name }) => Name === network.name);
+  if (found === undefined) return;
+  const { Id: id, IPAM } = found;
   const bridge = `br-${id.slice(0, 12)}`;
   // Mesos' Docker containerizer kills unknown containers whose names begin with `mesos-`.
   const name = `firewall.${network.cluster}.${bridge}`;
@@ -65,18 +78,21 @@ export async function guardNetwork(network: GuardedNetwork, engine?: string): Pr
       const about = [`${labels.cluster}=${network.cluster}`, `${labels.network}=${id}`].map(
         (one) => `--label=${one}`,
       );
-      await start(
-        [`--name=${name}`, `--env=BRIDGE=${bridge}`, `--env=ADMITTED=${admitted}`, ...about],
-        engine,
-      );
+      const target = onPodman
+        ? [`--env=SUBNET=${IPAM.Config?.[0]?.Subnet ?? ""}`, `--env=TABLE=mesos-matrix-${bridge}`]
+        : [`--env=BRIDGE=${bridge}`];
+      // iptables has its lock in /run.
+      const folders = onPodman ? hostFolders : [...hostFolders, "/run"];
+      await start([`--name=${name}`, ...target, `--env=ADMITTED=${admitted}`, ...about], engine, folders);
     } else if (existing.state !== "running") await docker(["start", name], { engine });
     await docker(["exec", name, "/bin/sh", "-c", scripts.apply], { engine });
   } catch (error) {
     // An engine that is down or full would fail the nodes too, and needs another remedy.
     const isBroken = error instanceof NoEngineError || error instanceof DockerTimeoutError;
     if (!(error instanceof DockerError) || isBroken || error.message.includes("no space left")) throw error;
+    const [product, remedy] = onPodman ? ["Podman", "install nftables"] : ["Docker", "upgrade to Docker 28"];
     throw new PreconditionError(
-      `Docker ${version.Version} lets other machines reach the network ${network.name}, and the rule that stops them could not be loaded: ${errorMessage(error)}\nupgrade to Docker 28, or set ${guardVariable}=off if no other machine can reach this one`,
+      `${product} ${version.Version} lets other machines reach the network ${network.name}, and the rule that stops them could not be loaded: ${errorMessage(error)}\n${remedy}, or set ${guardVariable}=off if no other machine can reach this one`,
       { cause: error },
     );
   }
@@ -119,7 +135,7 @@ async function isRoutable(engine: string | undefined): Promise<boolean> {
 async function start(
   options: readonly string[],
   engine: string | undefined,
-  folders = hostFolders,
+  folders: readonly string[],
 ): Promise<void> {
   if ((await inspectImages([emptyImage], { engine })).length === 0) {
     const emptyTar = Readable.from([Buffer.alloc(1024)]);
@@ -134,7 +150,8 @@ async function start(
   ];
   await docker(args, { engine, timeout: 120 }).catch((error: unknown) => {
     // Only the engine knows which of the folders its host has.
-    const missing = /bind source path does not exist: ([\w/]+)/.exec(errorMessage(error))?.[1] ?? "";
+    const missing =
+      /(?:bind source path does not exist:|statfs) ([\w/]+)/.exec(errorMessage(error))?.[1] ?? "";
     if (!folders.includes(missing)) throw error;
     return start(
       options,

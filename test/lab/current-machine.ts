@@ -31,7 +31,7 @@ export class CurrentMachine {
   readonly home = `/home/${user}`;
   readonly host: LabHost;
 
-  private constructor(private readonly lab: Lab) {
+  private constructor(readonly lab: Lab) {
     this.host = lab.host(1);
   }
 

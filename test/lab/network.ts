@@ -80,6 +80,11 @@ export class LabNetwork {
     return out;
   }
 
+  /** Has the switch's router send the outsider's packets for an address to host `n`, as any neighbour of that host could. */
+  route(address: string, n: number): void {
+    this.#inSwitch("route", "add", `${address}/32`, "via", this.address(n));
+  }
+
   /** Removes the network, even if a crash has left only parts of it. */
   remove(hosts: number): void {
     for (let n = 1; n <= hosts; n++) tolerant("ip", "netns", "del", this.hostNamespace(n));

@@ -13,6 +13,7 @@ import type { CurrentMachine } from "../../lab/current-machine";
 import { podmanHosts } from "../../lab/podman";
 import { inProject, loadSlowImages, startWithClone } from "../../lab/project";
 import type { Finished } from "../../lab/run";
+import { closedPorts, listeners, openPorts } from "../../lab/ports";
 import { needsLab } from "../../helpers/needs";
 
 const version = "1.11.0";
@@ -144,6 +145,28 @@ needsLab.describe("Podman", function () {
           ["passed", "passed"],
         );
       });
+
+      if (!rootless)
+        it("keeps a neighbour from a cluster's nodes, and leaves no rule", async () => {
+          const { network } = machine.lab;
+          const neighbour = network.outsider();
+          await using _server = await listeners(neighbour, [80]);
+          const up = `mesos-matrix up --mesos ${version} --image apache --name closed`;
+          try {
+            await must(`MESOS_MATRIX_FIREWALL=off ${up}`);
+            const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
+            const master = await must(`docker inspect --format '${format}' closed-master-1`);
+            network.route(master, 1);
+            assert.deepEqual(await closedPorts(neighbour, master, [5050]), []);
+            await must(up);
+            assert.deepEqual(await closedPorts(network.hostNamespace(1), master, [5050]), []);
+            assert.deepEqual(await openPorts(neighbour, master, [5050]), []);
+            await must(`docker exec closed-master-1 bash -c 'exec 3<>/dev/tcp/10.78.${network.n}.2/80'`);
+          } finally {
+            await must("mesos-matrix down closed");
+          }
+          assert.doesNotMatch(await machine.host.must("nft", "list", "tables"), /mesos-matrix/);
+        });
 
       it("changes a stack in place with pulumi up", async () => {
         const resize = (count: number, flags: object): void =>
