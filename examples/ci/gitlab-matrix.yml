@@ -1,4 +1,5 @@
 # Splits a matrix across three GitLab CI jobs. It needs shell-executor runners with Docker and Node 26.
+# `--no` keeps npx from downloading another package of our name if mesos-matrix is not installed.
 stages: [cells, report]
 
 cells:

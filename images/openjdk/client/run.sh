@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs OpenJDK into /opt/openjdk, and packs that folder into out/.
 set -euo pipefail
+# py-rattler trusts the certificates in this file (seen with 0.30.2).
 export SSL_CERT_FILE=$PWD/trusted.pem
 python3 install.py
 # Only compilers, linkers and readers of manuals need these.
