@@ -86,6 +86,7 @@ export class Relay {
 
   static #start({ cluster, name }: ClusterNetwork, image: string, address: string): Relay {
     const args = [
+      // The engine closes the input of an interactive container when its client dies, so the relay ends with this process.
       ...["run", "--rm", "--interactive", "--name", `${cluster}-relay-${address.split(".")[3] ?? ""}`],
       ...["--network", name, "--ip", address],
       // The cluster label lets `down` remove the relay like any other container of the cluster.
