@@ -203,16 +203,16 @@ export default defineConfig({
       ],
       locking,
     ),
-    // The steps of `findCluster`, and what reads resource names and providers, which exist even without a plan.
-    allow("core/inventory/{find-stack,resource-history}.ts", ...reading),
+    // The steps of `findCluster`.
+    allow("core/inventory/find-stack.ts", ...reading),
     // The readers of stored data.
-    allow("core/inventory/{declarations,deployed,reconcile}.ts", oldCode, ...reading),
+    allow("core/inventory/{declarations,deployed,reconcile,resource-history}.ts", oldCode, ...reading),
     allow("core/records/holds/hold.ts", locking),
     allow(
       [
         "core/records/{cluster-record,warm-record}.ts",
         "core/inventory/stored-plans.ts",
-        "components/program/plan-recovery.ts",
+        "components/program/{gcp-settings,plan-recovery}.ts",
         "core/images/sources/build-inputs.ts",
         "core/images/sources/install-tree/install-tree.ts",
         "automation/report/warnings.ts",

@@ -77,6 +77,7 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const outcome = await bringUp(change, {
     signal,
     startsContainers: job.startsContainers,
+    refreshesApps: job.refreshesApps,
     found: job.found,
     onProgress: progress,
     onReplanned: (instead) => (change = instead),

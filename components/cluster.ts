@@ -29,7 +29,7 @@ import {
 } from "./nodes/mesos-node";
 import { ZookeeperEnsemble } from "./nodes/zookeeper-ensemble";
 import { Readiness } from "./readiness";
-import { beginUpdate } from "./update-start";
+import { countUpdate } from "./update-start";
 import { withPlanHidden } from "./stored-plan";
 
 /**
@@ -163,7 +163,7 @@ export function declareCluster(args: ResourceArgs, parent: pulumi.Resource): Dec
   const infrastructure = new ClusterInfrastructure(
     names.name("ground"),
     { ...args, hostSteps: update },
-    { ...child("ground"), dependsOn: beginUpdate(args, parent) },
+    { ...child("ground"), dependsOn: countUpdate(args, parent) },
   );
   const nodes = (role: NodeRole): KeyedNode[] => declareNodes(role, plan, infrastructure, parent);
 

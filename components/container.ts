@@ -77,9 +77,7 @@ export function declareContainer(
   // The cleanup after an agent runs in the image that its container was created with.
   const original = host.image(asCreated(planned).image, imageName(asCreated(planned)));
   const after = [
-    infrastructure.retired(plan.host),
     ...infrastructure.orphans(plan.host),
-    ...infrastructure.guarded(plan),
     ...turn,
     ...(plan.role === "resolver" ? infrastructure.networksOn(plan.host) : []),
     ...new Set([delivery, original].filter((image) => image !== undefined)),
@@ -202,8 +200,8 @@ function networkOf(
 ): Pick<docker.ContainerArgs, "networkMode" | "networksAdvanced"> {
   if (plan.network === "host") return { networkMode: "host" };
   const aliases = [plan.hostname ?? plan.key, ...(plan.aliases ?? [])];
-  if (plan.network === "bridge" && infrastructure.bridge !== undefined)
-    return { networksAdvanced: [{ name: infrastructure.bridge.name, aliases }] };
+  if (plan.network === "bridge" && infrastructure.bridgeName !== undefined)
+    return { networksAdvanced: [{ name: infrastructure.bridgeName, aliases }] };
   if (infrastructure.networkName === undefined)
     throw new Error(`${plan.key} is on a network that the plan does not have`);
   return {

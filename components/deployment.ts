@@ -21,7 +21,7 @@ export interface DeclaredCluster extends ClientAccess {
   readonly network: docker.Network | undefined;
   readonly ready: Readiness;
   /** Completes once all apps are deployed, and is never replaced. Undefined without Marathon. */
-  readonly apps: pulumi.Resource | undefined;
+  readonly apps: pulumi.CustomResource | undefined;
 }
 
 /** The source of a cluster that is planned inside Pulumi, once its settings are known. */

@@ -3,7 +3,7 @@ import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { clientScheme } from "../core/model/scheme";
-import { retirementPlan, taskRemovalPlan } from "../core/plan/removal-plans";
+import { taskRemovalPlan } from "../core/plan/removal-plans";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../core/model/plan";
 import { ChildNames } from "./child-names";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
@@ -12,13 +12,14 @@ import { GeneratedValues } from "./generated-values";
 import { knownValue } from "./known-value";
 import { SshHost } from "./hosts/ssh-host";
 import { noteVolume } from "./program/data-guard";
-import { disposable } from "./protection";
-import { orphanRemoval, retirement, taskRemoval } from "./removal-commands";
+import { disposable, isProtected } from "./protection";
+import { orphanRemoval, taskRemoval } from "./removal-commands";
 import type { HostSteps } from "./update-start";
-import { COMMAND, hostId } from "../core/model/logical-names";
+import { COMMAND, groundType, hostId } from "../core/model/logical-names";
 import { hostNetworks, type HostNetwork } from "../core/placement/host-networks";
 import { isPrecondition } from "../core/connection/failure";
 import { refusal } from "../core/pulumi/program-refusal";
+import { awaitNetwork } from "../core/engine/networks";
 import { hostTag } from "../core/model/identity";
 
 export interface ClusterInfrastructureArgs {
@@ -36,7 +37,7 @@ export interface ClusterInfrastructureArgs {
   /**
    * Whether the cluster is being created for the first time. Default: false. The Docker provider takes two extra
    * seconds to report a new network. To save that time, a new cluster's containers do not wait for the provider.
-   * They wait for the command returned by `retired()`, which polls the engine until the network exists.
+   * They wait only until the engine has the network.
    */
   readonly isNew?: boolean;
   /**
@@ -44,6 +45,8 @@ export interface ClusterInfrastructureArgs {
    * prefix. `prepareCluster` determines this from the Pulumi state. Default: true.
    */
   readonly adoptUnprefixed?: boolean;
+  /** Whether to keep a protected command `retired` of an earlier release. `prepareCluster` determines this. Default: false. */
+  readonly keepsRetirement?: boolean | undefined;
   /** `Cluster` sets this in a Pulumi program, whose `destroy` must then remove orphans. */
   readonly hostSteps?: HostSteps | undefined;
   /** Keeps other machines out of the containers' network. It is called once that exists, and before they start. */
@@ -57,31 +60,29 @@ export interface ClusterInfrastructureArgs {
 export class ClusterInfrastructure extends pulumi.ComponentResource {
   /** The cluster's own network. Undefined if its containers use their hosts' networks. */
   readonly network: docker.Network | undefined;
-  /** The name of the network that the containers join. */
+  /** The name of the network that the containers join. It resolves once no other machine can route into that network. */
   readonly networkName: pulumi.Input<string> | undefined;
   /** The network of the user's containers on an SSH host, if there are any. */
   readonly bridge: docker.Network | undefined;
+  /** The name of `bridge`, which resolves like `networkName`. */
+  readonly bridgeName: pulumi.Input<string> | undefined;
   /** Generates the Pulumi names of the cluster's resources. */
   readonly names: ChildNames;
   readonly #plan: ClusterPlan;
   readonly #id: string | undefined;
   readonly #hosts: ReadonlyMap<string, DockerHost>;
-  readonly #retired: ReadonlyMap<string, pulumi.Resource>;
   readonly #orphans: ReadonlyMap<string, Promise<pulumi.Resource>>;
   readonly #hostNetworks: readonly (HostNetwork & { readonly made: docker.Network })[];
   readonly #volumes = new Map<string, docker.Volume>();
-  readonly #steps: HostSteps | undefined;
   readonly #guard: ClusterInfrastructureArgs["guard"];
-  #guarded: Promise<pulumi.Resource> | undefined;
   readonly #secrets: ClusterInfrastructureArgs["secrets"];
   readonly #files: ClusterInfrastructureArgs["files"];
 
   constructor(name: string, args: ClusterInfrastructureArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("mesos:cluster:Ground", name, {}, opts);
+    super(groundType, name, {}, opts);
     const { plan, hosts, delivery } = args;
     const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
     this.names = names;
-    this.#steps = args.hostSteps;
     this.#guard = args.guard;
     this.#plan = plan;
     this.#id = plan.labels[LABEL.id];
@@ -112,27 +113,28 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     this.network = this.#makeNetwork(plan);
     this.#hostNetworks = hostNetworks(plan).map((one) => ({ ...one, made: this.#makeHostNetwork(one) }));
     this.bridge = this.#hostNetworks.find(({ key }) => key === "bridge")?.made;
-    this.networkName = args.isNew === true ? plan.network?.name : this.network?.name;
-    this.#retired = new Map(
-      [...this.#hosts].map(([hostKey, host]) => {
-        const key = host.key(COMMAND.retirement);
-        const options = names.options(key, { parent: this });
-        return [
-          hostKey,
-          retirement(
-            names.name(key),
-            { ...retirementPlan(plan, host.plan), id: this.#id },
-            host.connection,
-            options,
-          ),
-        ];
-      }),
-    );
-    const steps = this.#steps;
+    this.bridgeName = this.bridge?.name.apply((name) => this.#guarded(name));
+    this.networkName =
+      args.isNew === true && this.network !== undefined && plan.network !== undefined
+        ? awaitNetwork(plan.network.name, knownValue(this.network.id)).then((name) => this.#guarded(name))
+        : this.network?.name.apply((name) => this.#guarded(name));
+    // It runs nothing any more, and the first update that finds it unprotected deletes it.
+    for (const host of args.keepsRetirement === true ? this.#hosts.values() : [])
+      new command.local.Command(
+        names.name(host.key(COMMAND.retirement)),
+        {},
+        names.options(host.key(COMMAND.retirement), {
+          parent: this,
+          ignoreChanges: ["triggers"],
+          ...disposable,
+        }),
+      );
+    const steps = args.hostSteps;
     this.#orphans = new Map(
       steps && [...this.#hosts].map(([key, host]) => [key, this.#removeOrphans(host, steps)]),
     );
-    this.registerOutputs({});
+    // See `refuseProtectedRemoval`.
+    this.registerOutputs({ cluster: plan.cluster, isProtected: isProtected(this) });
   }
 
   /** Looks up a host by its key, such as `h1`. Throws if the cluster has no such host. */
@@ -152,33 +154,9 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return clientScheme(this.#plan.readiness.nodes, node);
   }
 
-  /** Returns the resource that stops any containers on this host that are no longer in the plan. */
-  retired(host: string): pulumi.Resource {
-    const retired = this.#retired.get(host);
-    if (retired === undefined) throw new Error(`the plan has no host ${host}`);
-    return retired;
-  }
-
   /** Returns the resource that removes a host's unrecorded containers when the cluster is destroyed, if it has one. */
   orphans(host: string): Promise<pulumi.Resource>[] {
     return [this.#orphans.get(host) ?? []].flat();
-  }
-
-  /** Resolves once no other machine can route into a container's network, if it has one apart from its host's. */
-  guarded({ host: hostKey, network: kind }: ContainerPlan): Promise<pulumi.Resource>[] {
-    const network = this.network ?? this.bridge;
-    if (network === undefined || kind === "host" || this.#guard === undefined) return [];
-    // See `isNew` for why a new cluster does not wait for the network's resource.
-    const created = typeof this.networkName === "string" ? this.retired(hostKey) : network;
-    this.#guarded ??= knownValue((created as pulumi.CustomResource).id)
-      .then(this.#guard)
-      .then(
-        () => this.retired(hostKey),
-        (error: unknown) => {
-          throw isPrecondition(error) ? refusal(error.message, this) : error;
-        },
-      );
-    return [this.#guarded];
   }
 
   /** Declares the Docker volume that has the given key in the cluster's plan, unless another container has. */
@@ -258,11 +236,11 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return { ...connection, dependsOn: [...dependsOn, ready] };
   }
 
-  /** Clears a host once it is set up, which the host's provider waits for. */
-  async #cleared({ plan, provider }: DockerHost): Promise<pulumi.Resource[]> {
-    await knownValue(provider.urn);
-    await this.#steps?.clearHost(plan.key);
-    return [];
+  async #guarded(network: string): Promise<string> {
+    await this.#guard?.().catch((error: unknown) => {
+      throw isPrecondition(error) ? refusal(error.message, this) : error;
+    });
+    return network;
   }
 
   #volumesOn({ plan }: DockerHost): docker.Volume[] {
@@ -272,7 +250,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
 
   async #removeOrphans(host: DockerHost, steps: HostSteps): Promise<pulumi.Resource> {
     // The volumes are declared later, with their containers.
-    const used = this.#cleared(host).then(() => [
+    const used = Promise.resolve().then(() => [
       ...[this.network, this.bridge].filter((network) => network !== undefined),
       ...this.networksOn(host.plan.key).filter((network) => network !== this.bridge),
       ...this.#volumesOn(host),
@@ -289,7 +267,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return new docker.Network(
       this.names.name(host.key(key)),
       { name, ...(addresses && { ipamConfigs: [addresses] }), labels: labelList(this.#plan.labels) },
-      { parent: this, ...host.options, dependsOn: this.#cleared(host) },
+      { parent: this, ...host.options },
     );
   }
 

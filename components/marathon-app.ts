@@ -61,7 +61,7 @@ interface AppsArgs {
  * Declares a cluster's apps. Returns the command that sends them all, and then waits for them all. It exists whenever
  * Marathon does, because it must also remove the last app.
  */
-export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.Resource {
+export function declareApps(args: AppsArgs, parent: pulumi.Resource): pulumi.CustomResource {
   const { plan, infrastructure, hosts, containers, ready } = args;
   const { names } = infrastructure;
   const secrets = secretsOf(plan.apps, args);

@@ -19,6 +19,7 @@ interface Declaration {
   readonly plan: ClusterPlan;
   readonly containers: Readonly<Record<string, pulumi.CustomResource>>;
   readonly ready: Readiness;
+  readonly apps: pulumi.CustomResource | undefined;
   readonly update?: ProgramUpdate | undefined;
 }
 
@@ -77,7 +78,8 @@ export function storePlan(
   const afterwards = async (): Promise<ClusterPlan | undefined> => {
     if (isPreview) return (await declaration)?.plan ?? (await earlier).applied?.plan;
     const stored = JSON.parse((await storedInput(command)) ?? "{}") as Partial<AppliedPlan>;
-    if (same(stored, await applied)) (await declaration)?.update?.stored();
+    const declared = await declaration;
+    if (same(stored, await applied)) declared?.update?.stored(declared.apps);
     return stored.plan ?? (await earlier).applied?.plan;
   };
   return { command, plan: afterwards() };

@@ -8,17 +8,15 @@ import { COMMAND, scopedName } from "../core/model/logical-names";
 import type { ClusterPlan } from "../core/model/plan";
 import type { HostConnection } from "./hosts/connection";
 
-/** A Pulumi program's steps against orphans on each host (see core/engine/orphans.ts). Each function takes the host's key. */
+/** A Pulumi program's precaution against orphans on each host (see core/engine/orphans.ts). */
 export interface HostSteps {
   /** The name of the note that an update leaves on a host while it creates containers. */
   readonly note: pulumi.Input<string>;
-  /** Runs once the host is set up, before its network is created. */
-  readonly clearHost: (key: string) => Promise<void>;
-  /** Runs before the host's containers are created. */
+  /** Runs before the containers are created on the host with this key. */
   readonly noteContainers: (key: string) => Promise<void>;
 }
 
-/** The steps that a Pulumi program takes besides declaring resources. The CLI takes them before it starts Pulumi. */
+/** What a Pulumi program does before it changes a resource. */
 export interface UpdateSteps extends HostSteps {
   /** Counts the cluster's updates that had steps to take, including this one if it has any. */
   readonly number: number;
@@ -34,8 +32,8 @@ export interface ProgramUpdate extends UpdateSteps {
   readonly containersRecorded: () => Promise<void>;
   /** Returns what to store of the declared plan, or undefined if Pulumi has left out a part of it. */
   readonly applied: (plan: ClusterPlan, outcome: Outcome) => Promise<AppliedPlan | undefined>;
-  /** Runs once the plan is stored. */
-  readonly stored: () => void;
+  /** Runs once the plan is stored. @param apps the command that deploys the apps, if the cluster has Marathon */
+  readonly stored: (apps: pulumi.CustomResource | undefined) => void;
 }
 
 /**
@@ -44,7 +42,7 @@ export interface ProgramUpdate extends UpdateSteps {
  * input of a command that runs nothing, and sees whether Pulumi has stored the new value.
  * @returns a `dependsOn` that holds a resource back until then
  */
-export async function beginUpdate(
+export async function countUpdate(
   {
     plan,
     hosts,

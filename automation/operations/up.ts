@@ -3,7 +3,6 @@ import type { ClusterSpec } from "../../core/model/spec/spec";
 import type { TestLibmesos } from "../../core/model/test-libmesos";
 import type { ClusterChange, PreparedCluster } from "../../core/model/cluster-change";
 import { engineFacts } from "../../core/checks/engine-review";
-import { pullOnHosts, restartOutdatedApps } from "../../core/change/app-images";
 import { planChange } from "../../core/change/change";
 import { acceptedLosses } from "../../core/change/danger-text";
 import { deletionsOf } from "../../core/update/losses/deletions";
@@ -121,22 +120,24 @@ export async function applyUp(planned: PlannedUp, caller: Caller): Promise<Appli
   const change = guarded(planned.change);
   const existing = change.before?.ownership;
   await installPlugins([spec.target.kind], { onProgress, signal });
-  const hasAppsToRefresh = request.refreshImages === true && change.after.plan.apps.length > 0;
-  if (hasAppsToRefresh) await pullOnHosts(change.after, caller);
+  const refreshesApps = request.refreshImages;
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
   const skip = needsNoUpdate(change);
   const isFresh = existing === undefined && !skip;
   // As in a cell, a new cluster's own containers start with the test.
   const deferred = isFresh && request.hasTest === true ? { startsContainers: true as const } : {};
   const apply: StageOptions["apply"] = (one, found) =>
-    bringUp({ kind: "up", change: guarded(one), found, keepFailed: keep, ...deferred }, caller);
+    bringUp(
+      { kind: "up", change: guarded(one), found, keepFailed: keep, refreshesApps, ...deferred },
+      caller,
+    );
   const up = skip
-    ? await checkReady(change.after, caller)
+    ? await checkReady(change, caller)
     : await (request.isUpgrade === true ? upgrade(change, apply, caller) : apply(change));
   const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
   const applied = { up, prepared, isFresh };
   await recordRequest(planned, applied, caller);
-  return hasAppsToRefresh ? withRestartedApps(change, applied, caller) : applied;
+  return applied;
 }
 
 function needsNoUpdate({ unchanged, after: { spec, plan } }: ClusterChange): boolean {
@@ -153,18 +154,6 @@ function acceptLosses(change: ClusterChange, { onProgress }: Caller): (one: Clus
   if (losses !== undefined) onProgress(losses);
   const accepted = deletionsOf(change);
   return (one) => ({ ...one, after: { ...one.after, accepted } });
-}
-
-/** Pulumi may refuse the update, so no app is restarted before it. */
-async function withRestartedApps(
-  change: ClusterChange,
-  applied: AppliedUp,
-  caller: Caller,
-): Promise<AppliedUp> {
-  if (applied.up.kind !== "ready") return applied;
-  using _hold = holdCluster(change.after.spec.name, "update", { nested: true });
-  const message = await restartOutdatedApps(change, applied.prepared.plan, caller);
-  return message === undefined ? applied : { ...applied, up: { kind: "not-ready", message } };
 }
 
 /** Finds the endpoints of a cluster that has just become ready. */
@@ -196,11 +185,11 @@ async function recordRequest(
 }
 
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */
-async function checkReady(cluster: PreparedCluster, { signal, working, rest }: Caller): Promise<UpOutcome> {
+async function checkReady(change: ClusterChange, { signal, working, rest }: Caller): Promise<UpOutcome> {
   try {
     // No update runs that would restore the rule, or add it to a cluster of an earlier release.
-    await guardCluster(cluster.plan);
-    return await proveAgain(cluster, { signal, onProgress: (_phase, text) => working(text) });
+    await guardCluster(change.after.plan);
+    return await proveAgain(change, { signal, onProgress: (_phase, text) => working(text) });
   } finally {
     rest();
   }

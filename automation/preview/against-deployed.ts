@@ -106,7 +106,11 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
       pulumi: undefined,
     };
   }
-  if (own) stack.workspace.program = catchRefusal(async () => ({ ...(await clusterProgram(change.after)) }));
+  const { keepsRetirement } = deployed ?? {};
+  if (own)
+    stack.workspace.program = catchRefusal(async () => ({
+      ...(await clusterProgram(change.after, { keepsRetirement })),
+    }));
   if (asked.refresh === true)
     stack.workspace.envVars = { ...stack.workspace.envVars, [refreshVariable]: "true" };
   // A refresh would log in to a host at the address that the stack has.

@@ -105,7 +105,7 @@ function servesPlan(
 
 /** Whether an operation is only a consequence of other operations, and so needs no explanation. */
 function isFollowUp({ kind }: { readonly kind: PulumiOperation["kind"] }): boolean {
-  return kind === "readiness" || kind === "retirement" || kind === "tasks";
+  return kind === "readiness" || kind === "tasks";
 }
 
 /** Whether an operation ends a container or a volume. */

@@ -40,6 +40,7 @@ const bookkeeping: readonly string[] = [
   COMMAND.appliedPlan,
   COMMAND.allApps,
   COMMAND.orphans,
+  COMMAND.retirement,
 ];
 
 export interface PulumiStep {

@@ -83,6 +83,8 @@ export interface UpJob {
   readonly keepFailed: boolean;
   /** Set if the caller starts the user's containers itself. */
   readonly startsContainers?: true;
+  /** Whether to pull the apps' images again, and restart the apps that run an older one. */
+  readonly refreshesApps?: boolean | undefined;
 }
 
 /** A worker job that creates Google Cloud machines. To use them, a cluster sets `hostsFrom` to the job's stack. */

@@ -31,7 +31,7 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
     {
       project: projectOf(value),
       name: args.name,
-      // core/inventory/stored-machines.ts tells the machines of earlier releases by their lack of a description.
+      // legacy/data/old-machines.ts tells the machines of earlier releases by their lack of a description.
       description: `machine ${machine.key} of ${plan.network}`,
       zone: own(["region", "zones"], ({ zone }) => zone),
       machineType: own(["machineType"], ({ machineType }) => machineType),

@@ -5,12 +5,10 @@ import { warningOfDrift } from "./warn-of-drift";
 import { refuseWith } from "../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../core/change/change";
 import { changeSummary } from "../../core/change/danger-text";
-import { killUntrackedProcesses } from "../../core/change/forgotten-processes";
-import { restoreImages } from "../../core/change/restore-images";
+import { downNodesOf } from "../../core/change/drift";
 import { failingNodes } from "../../core/checks/failing-nodes";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { openPortsOf } from "../../core/hosts/open-ports";
-import { restoreFirewalls } from "../../core/hosts/restore-firewalls";
 import { readDeclarations } from "../../core/inventory/declarations";
 import {
   readApps,
@@ -32,7 +30,6 @@ import { billingNotes, buildNotes, ttlNotes } from "../../core/change/notes";
 import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
-import type { ProgramUpdate } from "../update-start";
 import { requireConsent, requireConsentToRenaming } from "./consent";
 import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
@@ -67,7 +64,7 @@ export async function planInProgram(
 ): Promise<ResourceArgs> {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = configured;
   const labels = { ...newIdentity(ownStack()), run, cell, expires };
-  const { change, update } = await inTurn(async () => {
+  const { change, down, update } = await inTurn(async () => {
     if (spec.target.kind === "gcp") {
       await refuseDeadAgent();
       await (
@@ -78,21 +75,24 @@ export async function planInProgram(
     const ownership = await ownerInStack(spec, labels, deployed, component !== undefined);
     const change = await planFromStack(spec, ownership, deployed);
     await reportChange(change, component?.name);
-    const update = await programUpdate(change, info);
-    if (!pulumi.runtime.isDryRun()) await prepareUpdate(change, update, deployed);
-    return { change, update };
+    if (!pulumi.runtime.isDryRun()) await recordOnThisMachine(spec, deployed);
+    const down = await downNodesOf(change);
+    const options = { onProgress: info, refreshesApps: wantsRefresh() };
+    return { change, down, update: await programUpdate(change, down, options) };
   });
   noteChange(change);
 
-  const { adoptUnprefixed, ownProvider, atRoot, shortDiff } = await readDeclarations(change.after.plan);
+  const { ownProvider, atRoot, ...declarations } = await readDeclarations(change.after.plan);
   const parent = atRoot ? undefined : component?.cluster;
-  const args = await resourceArgs(change.after, { adoptUnprefixed, parent });
+  const args = await resourceArgs(change.after, { adoptUnprefixed: declarations.adoptUnprefixed, parent });
+  // A program that declares the nodes itself has no resource that begins its update.
+  if (component === undefined && !pulumi.runtime.isDryRun())
+    await (await import("../../core/change/retire.js")).stopSurplusNodes(change, { onProgress: info });
   return {
     ...args,
-    adoptUnprefixed,
-    shortDiff,
+    ...declarations,
     acceptsProvider: !ownProvider,
-    ...warningOfDrift(change, update),
+    ...warningOfDrift(change, down, update),
   };
 }
 
@@ -174,32 +174,13 @@ async function reportChange(change: ClusterChange, component: string | undefined
   for (const note of crowdingNotes(plan)) await warn(note);
 }
 
-/** Records the cluster on this machine, and repairs what Pulumi would not notice. */
-async function prepareUpdate(
-  change: ClusterChange,
-  update: ProgramUpdate,
+async function recordOnThisMachine(
+  { name, registry }: ClusterSpec,
   deployed: Deployed | undefined,
 ): Promise<void> {
-  const { before, after } = change;
-  const { name, registry } = after.spec;
   await recordOwnPlace(name, ownStack());
-  await restoreFirewalls(after.plan, before?.applied, info);
-  await restoreImages(change, info);
-  if (wantsRefresh()) await refreshApps(change);
-  // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
-  if (before !== undefined && update.begin === undefined) await killUntrackedProcesses(name);
   if (deployed?.plan !== undefined) recordProgramPlan(deployed.plan);
   recordProgramRegistry(name, registry?.address);
-}
-
-/** No resource changes when an app restarts, so Pulumi would not wait for it. */
-async function refreshApps(change: ClusterChange): Promise<void> {
-  const { pullOnHosts, restartOutdatedApps } = await import("../../core/change/app-images.js");
-  const work = { onProgress: info, signal: new AbortController().signal };
-  await pullOnHosts(change.after, work);
-  const running = change.before?.applied;
-  const problem = running && (await restartOutdatedApps(change, running, work));
-  if (problem !== undefined) await warn(problem);
 }
 
 function wantsRefresh(): boolean {

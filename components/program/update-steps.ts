@@ -1,5 +1,6 @@
+// Takes the steps of core/change/apply.ts inside a Pulumi program, each once the resources before it are done.
 import * as pulumi from "@pulumi/pulumi";
-import { unknownOutput } from "../known-value";
+import { knownValue, unknownOutput } from "../known-value";
 import type { ProgramUpdate } from "../update-start";
 import { expectedFailure } from "../../core/connection/failure";
 import { linkOf, withHosts } from "../../core/connection/host-links";
@@ -7,13 +8,14 @@ import {
   beginCreation,
   endCreation,
   newNoteName,
-  removeOrphanedNetwork,
+  removeOrphanedNetworks,
   removeOrphans,
 } from "../../core/engine/orphans";
+import { type HostEngine, onHosts } from "../../core/inventory/all-engines";
+import { sshHostsOf } from "../../core/model/host-moves";
 import { abandonedApps } from "../../core/change/abandoned-apps";
 import { appliedPlan } from "../../core/inventory/applied-plan";
 import { type ClusterChange, readdressedIn } from "../../core/model/cluster-change";
-import { localHost } from "../../core/placement/host-choice";
 import { changingPrograms } from "../../core/plan/living-containers";
 import type { ClusterPlan, HostPlan } from "../../core/model/plan";
 import { hostNetworks } from "../../core/placement/host-networks";
@@ -23,12 +25,23 @@ import { located } from "../../core/records/host-addresses";
 import { recordProgramPlan } from "../../core/records/program-record";
 import { refusal } from "../../core/pulumi/program-refusal";
 import { deletesData } from "../../core/mesos/dangers";
-import { reserveName, releaseName } from "../../core/inventory/name-reservation";
+import { PreconditionError, refuseWith } from "../../core/base/errors";
+import { same } from "../../core/base/same";
+import { list, plural } from "../../core/base/text";
+import type * as apply from "../../core/change/apply";
+import { downLinesNow, type DownNode } from "../../core/checks/stopped-nodes";
+import { releaseName } from "../../core/inventory/name-reservation";
 
+/** A preview takes no step, and need not load them. */
+const steps = (): Promise<typeof apply> => import("../../core/change/apply.js");
+
+/** @param down the nodes that were down when the change was planned */
 export async function programUpdate(
   change: ClusterChange,
-  onProgress: (line: string) => void,
-): Promise<ProgramUpdate & { readonly isRetry: boolean }> {
+  down: readonly DownNode[],
+  given: Pick<apply.UpdateOptions, "onProgress" | "refreshesApps">,
+): Promise<ProgramUpdate> {
+  const { onProgress, refreshesApps } = given;
   const { plan } = change.after;
   const snapshot = await readSnapshot(plan.cluster);
   const { begun, finished, dockerIds, note: storedNote } = await readUpdates(plan.cluster);
@@ -36,46 +49,50 @@ export async function programUpdate(
   const isRetry = begun !== finished && change.before?.applied !== undefined;
   if (isRetry)
     onProgress(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
-  const isDue = begun !== finished || needsSteps(change);
+  const stopped = down.flatMap(({ node, state }) => (state === "stopped" ? node.key : []));
+  if (stopped.length > 0)
+    onProgress(
+      `${list(stopped)} of ${plan.cluster} ${plural(stopped.length, "is", "are")} stopped, and the update starts ${plural(stopped.length, "it", "them")}`,
+    );
+  const isDue =
+    begun !== finished ||
+    stopped.length > 0 ||
+    (refreshesApps === true && plan.apps.length > 0) ||
+    needsSteps(change);
   const number = isDue ? begun + 1 : begun;
+  const options = { ...given, isRetry, signal: new AbortController().signal };
+  if (!pulumi.runtime.isDryRun()) await (await steps()).repairCluster(change, options);
 
   let hasBegun = false;
   let reserved: readonly HostPlan[] = [];
-  const cleared = new Map<string, Promise<void>>();
   const noted: string[] = [];
-  const clear = async (engine: string | undefined): Promise<void> => {
+  const clear = async ({ engine }: HostEngine): Promise<void> => {
     for (const name of await removeOrphans(plan.cluster, note, dockerIds, engine))
       onProgress(`removed ${name}, which an interrupted update had left`);
-    const networks = plan.network === undefined ? hostNetworks(plan) : [plan.network];
-    for (const name of new Set(networks.map((network) => network.name)))
-      await removeOrphanedNetwork(plan, name, dockerIds, engine);
-  };
-  const clearHost = async (key: string): Promise<void> => {
-    if (hasBegun && !cleared.has(key)) cleared.set(key, onHost(plan, key, clear));
-    await cleared.get(key);
+    const networks = (plan.network === undefined ? hostNetworks(plan) : [plan.network]).map(
+      ({ name }) => name,
+    );
+    await removeOrphanedNetworks(plan, networks, dockerIds, engine);
   };
   const begin = async (): Promise<void> => {
-    reserved = await reserveName(change).catch(report);
+    reserved = await (await steps()).beginUpdate(change, options).catch(report);
     // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
     if (change.before?.applied === undefined) {
       recordProgramPlan(plan);
       // `pulumi destroy` leaves the journal of an earlier cluster with this name.
       deleteDrillJournal(plan.cluster);
     }
-    const { readyToChange } = await import("../../core/change/before-change.js");
-    await readyToChange(change, { onProgress, isRetry }).catch(report);
+    // A machine that has yet to be created has no address.
+    const hosts = sshHostsOf(located(plan)).filter(({ login }) => login.address !== "");
+    if (begun > 0) await onHosts(hosts, clear, plan.network !== undefined).catch(report);
     hasBegun = true;
-    // The network of a local cluster waits for nothing else.
-    if (plan.network !== undefined) await clearHost(localHost);
   };
   return {
     number,
-    isRetry,
     id: change.after.ownership.id,
     begin: isDue ? begin : undefined,
     // A new name is random, so a saved plan must not contain it.
     note: storedNote === undefined && pulumi.runtime.isDryRun() ? unknownOutput() : note,
-    clearHost,
     async noteContainers(key) {
       if (!hasBegun) return;
       noted.push(key);
@@ -90,18 +107,47 @@ export async function programUpdate(
     },
     async applied(declared, outcome) {
       const applied = appliedPlan(declared, change.diff.operations, snapshot, outcome);
-      if (applied === undefined) return undefined;
-      if (hasBegun && change.before?.applied !== undefined) {
-        const { finishUpdate } = await import("../../core/change/after-change.js");
-        await finishUpdate(change, { isRetry, onProgress }).catch(report);
-      }
-      return { ...applied, update: number };
+      // The update has left out no node if its check covers them all.
+      if (hasBegun && same(outcome.checked, declared.readiness.nodes))
+        await finishNodes(change, stopped.length > 0, options).catch(report);
+      return applied && { ...applied, update: number };
     },
-    stored: () => recordProgramPlan(plan),
+    stored(apps) {
+      recordProgramPlan(plan);
+      // No resource or output may wait for this, because the program may create something that an app needs.
+      if (hasBegun && apps !== undefined)
+        void finishApps(change, apps, options).catch(report).finally(pulumi.runtime.rpcKeepAlive());
+    },
   };
 }
 
-/** Whether the change affects a container or its Mesos, or may have to remove an app that Pulumi does not know. */
+async function finishNodes(
+  change: ClusterChange,
+  hadStopped: boolean,
+  options: apply.UpdateOptions,
+): Promise<void> {
+  const { settleNodes, checkNodes } = await steps();
+  // `settleNodes` checks a retry itself.
+  const mayBeUnchecked =
+    !options.isRetry && (hadStopped || change.diff.operations.every(({ kind }) => kind !== "readiness"));
+  const end =
+    (await settleNodes(change, options)) ?? (mayBeUnchecked ? await checkNodes(change, options) : undefined);
+  if (end === undefined || "ready" in end) return;
+  const { cluster, readiness } = located(change.after.plan);
+  throw new PreconditionError([end.message, ...(await downLinesNow(cluster, readiness))].join("\n"));
+}
+
+async function finishApps(
+  change: ClusterChange,
+  { id }: pulumi.CustomResource,
+  options: apply.UpdateOptions,
+): Promise<void> {
+  // If the command has failed, Pulumi reports that.
+  if ((await knownValue(id).catch(() => undefined)) !== undefined)
+    refuseWith(await (await steps()).finishApps(change, options));
+}
+
+/** Whether the change affects a container, its Mesos or an app. */
 function needsSteps({ before, after, diff, dangers }: ClusterChange): boolean {
   return (
     // Such an update must be counted, or the code that confirmed it would fit the next one too.
@@ -112,6 +158,7 @@ function needsSteps({ before, after, diff, dangers }: ClusterChange): boolean {
     diff.endsMarathon === true ||
     after.lost !== undefined ||
     readdressedIn({ before, after }).length > 0 ||
+    diff.operations.some(({ kind }) => kind === "app") ||
     diff.changes.some(({ touched }) => touched.some(({ kind }) => kind === "container"))
   );
 }

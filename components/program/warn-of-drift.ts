@@ -3,6 +3,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { downWarning, movedPortsWarning } from "../../core/change/drift";
+import type { DownNode } from "../../core/checks/stopped-nodes";
 import type { ClusterChange } from "../../core/model/cluster-change";
 import { forThisShell } from "../../core/system/invocation";
 import type { ResourceArgs } from "../cluster-args";
@@ -12,12 +13,14 @@ import type { ProgramUpdate } from "../update-start";
 /** Returns the update, which now also warns if its first step fails, and the check for when it gets further. */
 export function warningOfDrift(
   change: ClusterChange,
+  down: readonly DownNode[],
   update: ProgramUpdate,
 ): Pick<ResourceArgs, "update" | "warnOfDrift"> {
   const { begin } = update;
-  const startsNodes = begin !== undefined;
+  const warnOfDown = async (replaced: readonly string[]): Promise<boolean> =>
+    down.length > 0 && (await warn(downWarning(change, replaced)));
   const warnAndFail = async (error: unknown): Promise<never> => {
-    await warn(downWarning(change, startsNodes, []));
+    await warnOfDown([]);
     throw error;
   };
   return {
@@ -26,7 +29,7 @@ export function warningOfDrift(
       const ports = await portsOf(containers);
       const replaced = Object.keys(containers).filter((key) => !ports.has(key));
       // The readiness check fails if it runs while a node is down, so this warning must not wait for it.
-      if (await warn(downWarning(change, startsNodes, replaced))) return;
+      if (await warnOfDown(replaced)) return;
       await settled(ready).catch(() => undefined);
       await warn(movedPortsWarning(change, ports));
     },

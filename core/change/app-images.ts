@@ -21,12 +21,10 @@ import { awaitApps } from "./app-readiness";
 /**
  * Restarts the apps whose tasks run an older image than `pullOnHosts` got, and waits for them. An app that the change
  * redeploys anyway is left to it.
- * @param running the plan of the containers that run now
  * @returns the message for the user if an app does not become healthy again
  */
 export async function restartOutdatedApps(
   { before, after }: ClusterChange,
-  running: ClusterPlan,
   work: WorkOptions & { readonly signal: AbortSignal },
 ): Promise<string | undefined> {
   if (before?.applied === undefined) return undefined;
@@ -39,7 +37,7 @@ export async function restartOutdatedApps(
       );
   const apps = unchanged.filter(([, app]) => imageOf(app) !== undefined);
   if (apps.length === 0) return undefined;
-  const plan = located(running);
+  const plan = located(after.plan);
   const restarted = await withHosts(plan.hosts, async (links) => {
     const client = marathonOf(plan.readiness, links);
     const perHost = agentHosts(plan).map(({ key }) => outdatedTasks(linkOf(links, key).engine));

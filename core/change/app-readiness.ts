@@ -1,6 +1,7 @@
 // A cluster is ready only if the apps of its file are. Unlike `up`, the commands that use this file never restore an app.
 import { checkApps, type AppsCheck } from "../apps/check";
 import { marathonOf } from "../apps/client";
+import type { ClusterPlan } from "../model/plan";
 import { appDefinitions } from "../model/spec/app-definition";
 import { type HostLinks, withHosts } from "../connection/host-links";
 import type { NodeObservation } from "../observation/observation";
@@ -65,9 +66,19 @@ export async function awaitApps(
       .map(([, definition]) => ({ ...entry, definition })),
   );
   const left = given === undefined ? undefined : given - seconds;
-  const rest = { onProgress: working, signal, timeoutSeconds: left };
-  const unbound = await servicePortProblem({ ...plan, apps: unchanged }, rest);
-  if (unbound !== undefined) return `${cluster} is not ready: ${unbound}`;
-  await waitForNames({ ...plan, apps: unchanged }, rest);
+  return awaitServices({ ...plan, apps: unchanged }, { onProgress: working, signal, timeoutSeconds: left });
+}
+
+/**
+ * Waits until the load balancer and Mesos-DNS know the apps, which are healthy.
+ * @returns the message for the user if a service port is in use
+ */
+export async function awaitServices(
+  plan: ClusterPlan,
+  options: Omit<AwaitOptions, "working">,
+): Promise<string | undefined> {
+  const unbound = await servicePortProblem(plan, options);
+  if (unbound !== undefined) return `${plan.cluster} is not ready: ${unbound}`;
+  await waitForNames(plan, options);
   return undefined;
 }

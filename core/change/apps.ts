@@ -20,7 +20,7 @@ type OnProgress = (line: string) => void;
 /**
  * Restores Marathon apps that were changed by hand, because Pulumi only redeploys an app when the config
  * changes.
- * @returns a description of the problem, or undefined if all apps match the config and are healthy
+ * @returns the message for the user, or undefined if all apps match the config and are healthy
  */
 export function keepApps(cluster: PreparedCluster, onProgress: OnProgress): Promise<string | undefined> {
   return withApps(cluster, (client, apps) => restoreApps(client, apps, onProgress));
@@ -28,7 +28,7 @@ export function keepApps(cluster: PreparedCluster, onProgress: OnProgress): Prom
 
 /**
  * Deploys the apps of a cluster that has been reset.
- * @returns a description of the problem, or undefined if all apps are healthy
+ * @returns the message for the user, or undefined if all apps are healthy
  */
 export function deployApps(cluster: PreparedCluster, onProgress: OnProgress): Promise<string | undefined> {
   return withApps(cluster, (client, apps) => applyApps(client, apps, () => true, onProgress));
@@ -36,7 +36,7 @@ export function deployApps(cluster: PreparedCluster, onProgress: OnProgress): Pr
 
 /**
  * Sends the apps that Marathon lacks, as after an update that ended it and was undone.
- * @returns a description of the problem, or undefined if all apps are healthy
+ * @returns the message for the user, or undefined if all apps are healthy
  */
 export function sendLostApps(cluster: PreparedCluster, onProgress: OnProgress): Promise<string | undefined> {
   return withApps(cluster, (client, apps) => applyApps(client, apps, () => false, onProgress));
@@ -56,7 +56,7 @@ async function withApps(
     );
     return undefined;
   } catch (error) {
-    if (error instanceof AppError) return error.message;
+    if (error instanceof AppError) return `${cluster.plan.cluster} is not ready: ${error.message}`;
     throw error;
   }
 }

@@ -4,7 +4,6 @@ import { runInWorkDir } from "../checks/work-dir";
 import { linkOf, withHosts } from "../connection/host-links";
 import { newerCheckpoint, readsNewerCheckpoint } from "../mesos/agent-recovery";
 import type { ClusterChange, Deployed } from "../model/cluster-change";
-import { sshHostsOf } from "../model/host-moves";
 import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
 import { changingPrograms } from "../plan/living-containers";
 import { findLeader } from "../observation/ask";
@@ -12,13 +11,9 @@ import { registryRefusal } from "../readiness/rollout/registry-refusal";
 import { handOver } from "../readiness/rollout/hand-over";
 import { observe } from "../observation/observe";
 import { remainingPlan } from "../inventory/deployed";
-import { keepHosts } from "../records/host-record";
 import { vacateHosts } from "./vacate";
 import { removeAbandonedApps } from "./apps";
 import { endMarathon } from "./end-marathon";
-import { copyImageVolumes } from "./image-volumes";
-import { killUntrackedProcesses } from "./forgotten-processes";
-import { hostId } from "../model/logical-names";
 import { findVeteran, isAmong, type EnsembleMember, membersOf } from "../readiness/rollout/zookeeper-members";
 import { downNodes } from "../checks/stopped-nodes";
 import { leavingMasters } from "./relocation";
@@ -28,21 +23,13 @@ import { requireNoUnseenApps } from "./unseen-apps";
 import { plural } from "../base/text";
 
 /**
- * Takes the steps that must come before Pulumi changes a running cluster.
+ * Starts the stopped nodes that stay, and takes those that leave out of Mesos and ZooKeeper.
  * @throws PreconditionError if the change cannot begin
  */
-export async function readyToChange(change: ClusterChange, options: RetryOptions): Promise<void> {
-  await prepareNodes(change, options);
-  await copyImageVolumes(change, options);
-}
-
-async function prepareNodes(change: ClusterChange, options: RetryOptions): Promise<void> {
+export async function prepareNodes(change: ClusterChange, options: RetryOptions): Promise<void> {
   const deployed = change.before;
   const after = change.after.plan;
   if (deployed === undefined) return;
-  if (deployed.hosts !== undefined)
-    keepHosts(after.cluster, [...deployed.hosts, ...sshHostsOf(after).map(hostId)]);
-  await killUntrackedProcesses(after.cluster);
   const before = remainingPlan(deployed);
   // Nothing of a local cluster runs any more if its network has to be created in another subnet.
   if (before === undefined || before.network?.subnet !== after.network?.subnet) return;

@@ -1,7 +1,7 @@
 // Describes what has happened to a program's containers behind Pulumi's back. Without a refresh, Pulumi reports them as unchanged.
 import { advise } from "../base/advice";
 import { plural } from "../base/text";
-import { findDownNodes } from "../checks/stopped-nodes";
+import { type DownNode, findDownNodes } from "../checks/stopped-nodes";
 import { expectedFailure } from "../connection/failure";
 import { withHosts } from "../connection/host-links";
 import { programCluster } from "../inventory/advised-cluster";
@@ -11,19 +11,22 @@ import { logicalName } from "../model/logical-names";
 import type { NodeObservation } from "../observation/observation";
 import { observeContainers } from "../observation/observe";
 
+/** Lists the nodes that are down, and that the update's edits leave in their place. */
+export async function downNodesOf(change: ClusterChange): Promise<DownNode[]> {
+  return findDownNodes(await observeExisting(change));
+}
+
 /**
- * Names the nodes that are down, and that this update does not bring back.
- * @param startsNodes whether this update has steps of its own, which start the stopped nodes
+ * Names the nodes that are missing or paused, and that this update does not bring back. It starts those that are stopped.
  * @param replaced the nodes that Pulumi has yet to create anew
  */
 export async function downWarning(
   change: ClusterChange,
-  startsNodes: boolean,
   replaced: readonly string[],
 ): Promise<string | undefined> {
   const { cluster } = change.after.plan;
-  const down = findDownNodes(await observeExisting(change)).filter(
-    ({ node, state }) => !replaced.includes(node.key) && (!startsNodes || state !== "stopped"),
+  const down = (await downNodesOf(change)).filter(
+    ({ node, state }) => state !== "stopped" && !replaced.includes(node.key),
   );
   if (down.length === 0) return undefined;
   const keys = down.map(({ node }) => node.key).join(", ");

@@ -160,7 +160,7 @@ async function inspectMarathon(
     wanted: after.plan.apps,
     operations: operations.filter(({ kind }) => kind === "app"),
     restores: isOfCli(request),
-    // Mirrors the inputs of the command in components/marathon-app.ts, and `finishUpdate`.
+    // Mirrors the inputs of the command in components/marathon-app.ts, and `finishApps`.
     resends:
       snapshot?.isUnfinished === true ||
       operations.some(({ kind, key }) => kind === "app" || (kind === "container" && holders.includes(key))),

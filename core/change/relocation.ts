@@ -5,7 +5,7 @@ import { type ClusterChange, type Deployed, readdressedIn } from "../model/clust
 import { hostIdOf, movesBetween } from "../model/host-moves";
 import { LABEL } from "../model/labels";
 import { changingPrograms } from "../plan/living-containers";
-import { hostId, logicalName } from "../model/logical-names";
+import { hostId, hostSuffix, logicalName } from "../model/logical-names";
 import { portsFrom } from "../placement/ports";
 import type { ClusterPlan, HostPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
 
@@ -69,12 +69,42 @@ export function straysAmong(
   return running.flatMap(({ name, labels }) => {
     const { [LABEL.node]: key = "", [LABEL.role]: role = "", [LABEL.id]: id } = labels;
     const planned = after.containers.find((one) => one.key === key);
-    // A host that stays stops its surplus containers itself, but cannot tell Mesos that an agent is gone.
+    // `retire` stops the other surplus containers of a host that stays, but cannot tell Mesos that an agent is gone.
     const stays = planned === undefined ? isListed && role !== "agent" : hostIdOf(after, planned) === here;
     if (stays || id !== after.labels[LABEL.id]) return [];
     const [port] = portsFrom(labels[LABEL.ports] ?? "")?.listen ?? [];
     return [{ name, key, role, host, ...(role === "agent" && { agent: `${ip ?? ""}:${port ?? 0}` }) }];
   });
+}
+
+/** Whether a running container must stop before Pulumi creates or replaces any on its host. */
+export function isSurplus(
+  { name, labels, networks }: Pick<ContainerSummary, "name" | "labels" | "networks">,
+  host: HostPlan,
+  after: ClusterPlan,
+): boolean {
+  if (labels[LABEL.id] !== after.labels[LABEL.id]) return false;
+  const here = host.kind === "ssh" ? hostId(host) : undefined;
+  const planned = after.containers.find((one) => one.name === name && hostIdOf(after, one) === here);
+  // An agent that gets a Docker proxy must free its address for that proxy.
+  return planned === undefined || (planned.networkOf !== undefined && networks.length > 0);
+}
+
+/** Lists the hosts of a plan that may have such containers. The others are not asked, because the update may repair them. */
+export function hostsWithSurplus(
+  after: ClusterPlan,
+  { changes, operations }: ClusterChange["diff"],
+): HostPlan[] {
+  const sharing = after.containers.flatMap((one) =>
+    one.networkOf === undefined ? [] : logicalName(after, one),
+  );
+  const suffixes = [...operations, ...changes.flatMap(({ touched }) => touched)]
+    .filter(({ kind }) => kind === "container")
+    .filter(
+      ({ key, operation }) => operation === "delete" || (operation === "replace" && sharing.includes(key)),
+    )
+    .map(({ key }) => key.replace(/^[^@]*/, ""));
+  return after.hosts.filter((host) => suffixes.includes(hostSuffix(host)));
 }
 
 /** @param staying the new plan's nodes on the hosts that the cluster already has */

@@ -5,7 +5,7 @@ import { docker, DockerError } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../connection/host-links";
 import { PreconditionError } from "../base/errors";
-import { retire } from "../connection/retire";
+import { retire } from "./retire";
 import { list } from "../base/text";
 import type { ClusterChange } from "../model/cluster-change";
 import { hostName, onlyOn } from "../model/host-moves";
@@ -95,8 +95,7 @@ async function relocate(
   };
   await withHosts(plan.rest.hosts, takeOut, work.signal);
   // Any node that still runs there is surplus, because its role's count goes down.
-  for (const host of leaving)
-    await retire({ cluster: after.cluster, id: after.labels[LABEL.id], host, containers: [] });
+  for (const host of leaving) await retire(after, host);
 }
 
 /**

@@ -1,4 +1,5 @@
-import { inspectNetworks } from "./docker-queries";
+import { waitUntil } from "../base/wait";
+import { inspectNetworks, listNetworks } from "./docker-queries";
 import type { DockerVersion } from "./docker-types";
 import { isPodman } from "./podman";
 
@@ -10,6 +11,24 @@ import { isPodman } from "./podman";
 export function hasEndpointCountBug(version: DockerVersion): boolean {
   const [major = 0, minor = 0] = version.Version.split(".").map(Number);
   return !isPodman(version) && !(major > 28 || (major === 28 && minor >= 1));
+}
+
+/**
+ * Waits until the local engine has a network, or until its creation has ended.
+ * @param creation settles when Pulumi's provider reports the result, which takes it two more seconds
+ * @returns the name
+ */
+export async function awaitNetwork(name: string, creation: Promise<unknown>): Promise<string> {
+  const ended = new AbortController();
+  const options = { timeoutSeconds: Infinity, pauseMilliseconds: 30, signal: ended.signal };
+  const listed = waitUntil(
+    () => listNetworks({ name: [`^${name}$`] }),
+    (found) => found.length > 0,
+    options,
+  );
+  // If the engine fails, the creation reports that.
+  await Promise.race([creation, listed.catch(() => creation)]).finally(() => ended.abort());
+  return name;
 }
 
 /** Returns the names of the running containers that are attached to a network. */

@@ -82,20 +82,23 @@ export async function removeNodes(nodes: readonly Labelled[], engine: string | u
 }
 
 /**
- * Removes the cluster's network if it is not in the stack's state, unless another stack's containers use it.
+ * Removes the named networks of a cluster that are not in the stack's state, unless another stack's containers use them.
  * @param recorded the ids of the networks that are in the stack's state
  */
-export async function removeOrphanedNetwork(
+export async function removeOrphanedNetworks(
   { cluster, labels }: Pick<ClusterPlan, "cluster" | "labels">,
-  name: string,
+  names: readonly string[],
   recorded: ReadonlySet<string>,
   engine: string | undefined,
 ): Promise<void> {
-  const networks = await listNetworks({ label: [`${LABEL.cluster}=${cluster}`] }, { engine });
-  const own = networks.filter(({ Labels }) => Labels?.[LABEL.id] === labels[LABEL.id]);
-  if (!own.some(({ Id, Name }) => Name === name && !recorded.has(Id))) return;
-  if ((await nodesOf(cluster, engine)).every((node) => !node.networks.includes(name)))
-    await docker(["network", "rm", name], { engine });
+  for (const { Id, Name, Labels } of await listNetworks(
+    { label: [`${LABEL.cluster}=${cluster}`] },
+    { engine },
+  )) {
+    if (!names.includes(Name) || recorded.has(Id) || Labels?.[LABEL.id] !== labels[LABEL.id]) continue;
+    if ((await nodesOf(cluster, engine)).every((node) => !node.networks.includes(Name)))
+      await docker(["network", "rm", Name], { engine });
+  }
 }
 
 function nodesOf(cluster: string, engine: string | undefined): Promise<ContainerSummary[]> {

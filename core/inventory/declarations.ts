@@ -5,8 +5,10 @@ import {
   hasPartsAtRoot,
   hasRemoteCommands,
 } from "../../legacy/data/declarations";
+import { retirementsIn } from "../../legacy/data/retirement";
 import type { ClusterPlan } from "../model/plan";
 import { ownState } from "../pulumi/program-state";
+import { wasProtected } from "./resource-history";
 
 /** How a cluster's resources must be declared, so that Pulumi recognises those of earlier updates. */
 export interface Declarations {
@@ -14,6 +16,7 @@ export interface Declarations {
   readonly ownProvider: boolean;
   readonly atRoot: boolean;
   readonly shortDiff: boolean;
+  readonly keepsRetirement: boolean;
 }
 
 /** Reads how earlier updates of the running program's stack declared a cluster. */
@@ -24,6 +27,7 @@ export async function readDeclarations(plan: ClusterPlan): Promise<Declarations>
     ownProvider: hasOwnProvider(state, plan.cluster),
     atRoot: hasPartsAtRoot(state, plan.cluster),
     shortDiff: allowsShortDiff(state, plan),
+    keepsRetirement: retirementsIn(state, plan.cluster).length > 0 && wasProtected(state, plan.cluster),
   };
 }
 

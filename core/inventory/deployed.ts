@@ -1,6 +1,7 @@
 // Views of what is deployed: of `findCluster` for the CLI, and of the running stack for a Pulumi program.
 import type { Stack } from "@pulumi/pulumi/automation";
 import { migrate } from "../../legacy/data/migrate";
+import { oldMachines } from "../../legacy/data/old-machines";
 import { advise } from "../base/advice";
 import { programCluster } from "./advised-cluster";
 import { PreconditionError } from "../base/errors";
@@ -25,7 +26,7 @@ import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack"
 import { requireRestorable } from "./damaged-state";
 import { located } from "../records/host-addresses";
 import { noteStoredHosts } from "../records/host-record";
-import { instancesOf, oldMachines } from "./stored-machines";
+import { instancesOf } from "./stored-machines";
 import { snapshotIn } from "./remains";
 import { snapshotInState } from "./stack-remains";
 import { isReadable, reconcile, type Stored, untrackedApps } from "./reconcile";

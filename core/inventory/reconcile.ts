@@ -2,13 +2,14 @@
 // tried to apply. The state takes precedence, unless the record shows that its plan was never applied.
 import { createHash } from "node:crypto";
 import { migrate } from "../../legacy/data/migrate";
+import { oldMachines } from "../../legacy/data/old-machines";
+import { retirementsIn } from "../../legacy/data/retirement";
 import { same } from "../base/same";
 import type { Deployed } from "../model/cluster-change";
 import { COMMAND, ownerOf, typeAndName } from "../model/logical-names";
 import type { ClusterPlan } from "../model/plan";
 import { hostsWithResources, type StackState, type StateResource } from "../pulumi/state";
 import type { RecordedPlan } from "../records/cluster-record";
-import { oldMachines } from "./stored-machines";
 import { checkState, withRecreated } from "./state-check";
 import { inheritedApps, plansIn } from "./stored-plans";
 
@@ -43,6 +44,9 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
     ...inheritedApps(state?.resources ?? [], plan?.cluster),
     ...hostsWithResources(plan?.cluster, state?.resources),
     ...oldMachines(plan?.cluster, state?.resources),
+    ...(retirementsIn(state?.resources ?? [], plan?.cluster).some(({ protect }) => protect) && {
+      keepsRetirement: true,
+    }),
     plan,
     attempted,
     doubts: isAhead

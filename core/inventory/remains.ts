@@ -106,6 +106,7 @@ function storedContainer(
 ): StoredContainer {
   const labels = labelsOf(outputs);
   const { image = "" } = outputs;
+  const address = outputs.networksAdvanced?.[0]?.ipv4Address;
   // A plan has an image's local id. The command that sent the image to a host printed its id there.
   const delivery = resources.find((one) => one.outputs?.stdout === image)?.outputs?.triggers as
     | string[]
@@ -118,7 +119,8 @@ function storedContainer(
     argv: outputs.command ?? [],
     labels,
     env: Object.fromEntries((outputs.envs ?? []).map((line) => line.split(/=(.*)/s, 2) as [string, string])),
-    address: outputs.networksAdvanced?.[0]?.ipv4Address,
+    // The provider stores an empty string if Docker chooses the address, as for the user's containers on an ssh host.
+    address: address === "" ? undefined : address,
     extraHosts: Object.fromEntries((outputs.hosts ?? []).map(({ host, ip }) => [host, ip])),
     nameservers: outputs.dns ?? [],
     mounts: (outputs.volumes ?? []).flatMap(({ volumeName, containerPath: path, readOnly }) =>

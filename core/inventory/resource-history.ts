@@ -1,34 +1,38 @@
-import { protectedError } from "../connection/retire";
-import { hostIdOf } from "../model/host-moves";
-import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
-import type { ClusterPlan, RetirementPlan } from "../model/plan";
+import { retirementsIn } from "../../legacy/data/retirement";
+import { PreconditionError } from "../base/errors";
+import { groundType, kindOf, logicalName, ownerOf, typeAndName } from "../model/logical-names";
+import type { ClusterPlan } from "../model/plan";
 import { clusterIn } from "./stored-identity";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
 /**
  * Pulumi refuses a deletion by the `protect` in the state, not that in the program, and only after the nodes have stopped.
- * The stored retirement commands tell whether the cluster was protected (components/removal-commands.ts).
- * @throws PreconditionError if the plan drops a container of such a cluster
+ * A program cannot read that option, so `ClusterInfrastructure` has it as an output.
+ * @throws PreconditionError if the plan drops a container of a protected cluster
  */
 export async function refuseProtectedRemoval(plan: ClusterPlan): Promise<void> {
   const leaving = protectedRemovals(await ownState(), plan);
-  if (leaving.length > 0) throw protectedError(plan.cluster, leaving);
+  if (leaving.length > 0)
+    throw new PreconditionError(
+      `${plan.cluster} is protected, but this update would stop ${leaving.toSorted().join(", ")}\nfirst run an update with protect: false and the old counts`,
+    );
 }
 
 export function protectedRemovals(state: readonly OwnResource[], plan: ClusterPlan): string[] {
-  const { cluster, containers } = plan;
-  return state
-    .filter(
-      ({ urn, outputs }) =>
-        ownerOf(urn) === cluster &&
-        kindOf(...typeAndName(urn)) === "retirement" &&
-        outputs?.create === "refuse",
-    )
-    .flatMap(({ urn, outputs }) =>
-      (JSON.parse(String(outputs?.stdin)) as RetirementPlan).containers.filter((stored) =>
-        containers.every((one) => one.name !== stored || hostIdOf(plan, one) !== hostOfResource(urn)),
-      ),
-    );
+  if (!wasProtected(state, plan.cluster)) return [];
+  const planned = plan.containers.map((container) => logicalName(plan, container));
+  return state.flatMap(({ urn, outputs }) => {
+    const [type, name] = typeAndName(urn);
+    const isOwn = ownerOf(urn) === plan.cluster && kindOf(type, name) === "container";
+    return isOwn && !planned.includes(name) ? String(outputs?.name) : [];
+  });
+}
+
+/** Whether a cluster's last update had `protect`. Up to 0.10, only the verb of a command showed that. */
+export function wasProtected(state: readonly OwnResource[], cluster: string): boolean {
+  const ground = state.find(({ type, outputs }) => type === groundType && outputs?.cluster === cluster);
+  if (ground !== undefined) return ground.outputs?.isProtected === true;
+  return retirementsIn(state, cluster).some(({ outputs }) => outputs?.create === "refuse");
 }
 
 /** Lists a cluster's containers and networks. A volume proves nothing, because Docker hands it to whoever names it. */

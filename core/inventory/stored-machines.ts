@@ -1,34 +1,8 @@
 // Reads Google's machines in a stack's state.
 import { valueAt } from "../base/json";
-import type { Deployed } from "../model/cluster-change";
 import type { GcpPlan } from "../placement/gcp";
 import { typeAndName } from "../model/logical-names";
 import type { OwnResource } from "../pulumi/program-state";
-
-/** Up to 0.10, a lasting cluster's machines had this time limit by default. They keep it, since only a replacement lifts it. */
-const oldTtl = 8 * 3600;
-
-/** Finds the machines of a cluster or pool that still run with that limit. Unlike later ones, they have no description. */
-export function oldMachines(
-  name: string | undefined,
-  resources: readonly OwnResource[] = [],
-): Pick<Deployed, "oldMachines"> {
-  const ends = instancesOf(name, resources)
-    .filter((one) => (one.outputs?.description ?? "") === "" && ttlOf(one) === oldTtl && !isOver(one))
-    .map((one) => [keyOf(one), new Date(endOf(one)).toISOString()] as const);
-  return ends.length === 0 ? {} : { oldMachines: Object.fromEntries(ends) };
-}
-
-/** Keeps that limit on the machines of a pool that its plan does not replace for another reason. */
-export function withOldLimits(name: string, resources: readonly OwnResource[], plan: GcpPlan): GcpPlan {
-  const old = oldMachines(name, resources).oldMachines ?? {};
-  const limiting = (keys: readonly string[]): GcpPlan => ({
-    ...plan,
-    machines: plan.machines.map((one) => (keys.includes(one.key) ? { ...one, ttl: one.ttl ?? oldTtl } : one)),
-  });
-  const lost = lostMachines(name, resources, limiting(Object.keys(old)));
-  return limiting(Object.keys(old).filter((key) => lost.every((one) => one.key !== key)));
-}
 
 /** Lists the machines of a pool that its plan drops or replaces. */
 export function lostMachines(
@@ -72,19 +46,19 @@ export function poolOf({ type, outputs }: OwnResource): string | undefined {
   return type === "gcp:compute/instance:Instance" ? name : undefined;
 }
 
-function keyOf({ urn }: OwnResource): string {
+export function keyOf({ urn }: OwnResource): string {
   return typeAndName(urn)[1];
 }
 
-function ttlOf({ outputs }: OwnResource): number | undefined {
+export function ttlOf({ outputs }: OwnResource): number | undefined {
   return Number(valueAt(outputs, ["scheduling", "maxRunDuration", "seconds"])) || undefined;
 }
 
-function endOf(instance: OwnResource): number {
+export function endOf(instance: OwnResource): number {
   return Date.parse(String(instance.outputs?.creationTimestamp)) + (ttlOf(instance) ?? Infinity) * 1000;
 }
 
 /** Whether Google has already deleted a machine. */
-function isOver(instance: OwnResource): boolean {
+export function isOver(instance: OwnResource): boolean {
   return endOf(instance) <= Date.now();
 }

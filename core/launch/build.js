@@ -33,7 +33,6 @@ const storedPaths = {
   "engine/ssh/script-main": "core/ssh/script-main",
   "readiness/main": "core/readiness/main",
   "readiness/orphans-main": "core/readiness/orphans-main",
-  "readiness/retire-main": "core/readiness/retire-main",
   "readiness/tasks-main": "core/readiness/tasks-main",
 };
 

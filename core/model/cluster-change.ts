@@ -38,6 +38,8 @@ export interface Deployed {
   readonly containerHosts?: Readonly<Record<string, string>>;
   /** When Google deletes each machine that still has the default time limit of an earlier release, by its key. */
   readonly oldMachines?: Readonly<Record<string, string>>;
+  /** Set if the stack has a protected command `retired`, which Pulumi would refuse to delete. */
+  readonly keepsRetirement?: true;
   /** Reasons why this information may be incomplete, one sentence each. */
   readonly doubts: readonly string[];
   /** Whether Pulumi was killed in the middle of an operation. */

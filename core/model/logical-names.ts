@@ -38,6 +38,8 @@ export function workDirKey(agent: string): string {
 /** The Pulumi type of `Cluster`. It is part of the URN of each of a cluster's resources. */
 export const clusterType = "mesos:cluster:MesosCluster";
 
+export const groundType = "mesos:cluster:Ground";
+
 export const poolType = "mesos:cluster:GcpHosts";
 
 const kinds: Readonly<Record<string, ResourceKind>> = {
@@ -49,6 +51,7 @@ const kinds: Readonly<Record<string, ResourceKind>> = {
 /** The names of the Pulumi `Command` resources. Existing stacks store them, so they must never change. */
 export const COMMAND = {
   readiness: "ready",
+  /** Up to 0.10, this stopped the containers that an update deletes. */
   retirement: "retired",
   /** Removes the containers that a killed update created but did not record. */
   orphans: "orphans",
@@ -91,7 +94,7 @@ export function kindOf(type: string, name: string): ResourceKind | undefined {
   if (subjectOf("app", name)?.startsWith("app") === true) return "app";
   const withoutHost = name.replace(/@.*$/, "");
   if (/^agent[\d-]*$/.test(subjectOf("tasks", withoutHost) ?? "")) return "tasks";
-  return (["readiness", "retirement"] as const).find((kind) => COMMAND[kind] === withoutHost);
+  return withoutHost === COMMAND.readiness ? "readiness" : undefined;
 }
 
 /** Pulumi's name for a resource of a cluster or host pool: `ci/agent-1`. No key contains a slash. */
@@ -139,11 +142,8 @@ export function networkName(cluster: string): string {
   return `${cluster}-net`;
 }
 
-/**
- * The kinds of resource in a plan. `retirement` stops containers that are no longer planned, `readiness` waits for the
- * cluster, and `tasks` removes an agent's tasks when the agent is removed.
- */
-export type ResourceKind = "container" | "volume" | "network" | "retirement" | "readiness" | "tasks" | "app";
+/** The kinds of resource in a plan. `readiness` waits for the cluster, and `tasks` removes the tasks of an agent that is removed. */
+export type ResourceKind = "container" | "volume" | "network" | "readiness" | "tasks" | "app";
 
 /** The name of a container's section in the config, which is also the key of its image. */
 export function sectionOf(container: string): string {

@@ -280,24 +280,6 @@ export type Recipe =
   | { readonly kind: "text"; readonly template: string };
 
 /**
- * Lists the cluster's containers that should run on a host. The cluster's other containers on that host are stopped
- * before the listed containers are created or replaced.
- */
-export interface RetirementPlan {
-  readonly cluster: string;
-  /** The cluster's id, if it has one. */
-  readonly id?: string | undefined;
-  readonly host: HostPlan;
-  /** The Docker names of the containers that should run. */
-  readonly containers: readonly string[];
-  /**
-   * The containers that should join another container's network namespace. Any of them that still has its own network
-   * is stopped first, to free its IP address for the other container.
-   */
-  readonly sharing?: readonly string[];
-}
-
-/**
  * Describes how to remove one agent's Docker tasks. Task containers have no mesos-matrix labels, so they are identified
  * by their Mesos sandbox mount.
  */

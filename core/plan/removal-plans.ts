@@ -2,23 +2,8 @@ import { idResetOf } from "./agent-identity";
 import { cgroupRootOf } from "./containers/agent-rights";
 import { LABEL } from "../model/labels";
 import { asCreated } from "./living-containers";
-import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "../model/plan";
+import type { ClusterPlan, ContainerPlan, TaskRemovalPlan } from "../model/plan";
 import { flagOf } from "../model/node-settings";
-
-/** Lists the cluster's containers that may run on a host. */
-export function retirementPlan(
-  { cluster, containers }: Pick<ClusterPlan, "cluster" | "containers">,
-  host: HostPlan,
-): RetirementPlan {
-  const own = containers.filter((container) => container.host === host.key);
-  const sharing = own.filter(({ networkOf }) => networkOf !== undefined).map(({ name }) => name);
-  return {
-    cluster,
-    host,
-    containers: own.map(({ name }) => name),
-    ...(sharing.length === 0 ? {} : { sharing }),
-  };
-}
 
 /**
  * Plans the cleanup that runs when an agent's container is removed. Returns undefined if the agent leaves nothing on

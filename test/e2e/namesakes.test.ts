@@ -98,18 +98,19 @@ needsLab.describe("two stacks with one cluster name on the same ssh hosts", func
     assert.deepEqual(await withTask(), anns);
   });
 
-  it("lets pulumi up say how to start a stopped node, and restores lost firewall rules", async () => {
+  it("lets pulumi up and start bring back a stopped node, and lost firewall rules", async () => {
     const iptables = (flag: string): Promise<string> => lab.host(1).must("iptables", "-t", "mangle", flag);
     const rules = await iptables("-S");
     await iptables("-F");
-    for (const host of lab.hosts) await host.must("sh", "-c", `docker stop -t 0 ${name}-agent-2; true`);
-    const output = await succeeds(ann.pulumi(["up", ...now]));
-    assert.match(
-      output,
-      new RegExp(`agent-2 of ${name} is down\\s+start it with: mesos-matrix start ${name}`),
-    );
+    const stop = async (): Promise<void> => {
+      for (const host of lab.hosts) await host.must("sh", "-c", `docker stop -t 0 ${name}-agent-2; true`);
+    };
+    await stop();
+    assert.match(await succeeds(ann.pulumi(["up", ...now])), /starting agent-2 again/);
+    assert.match(await succeeds(ann.cli(["status", name])), /agent-2 +running/);
     assert.equal(await iptables("-S"), rules);
     await iptables("-F");
+    await stop();
     assert.match(await succeeds(ann.cli(["start", name])), /started agent-2; .* is ready/);
     assert.equal(await iptables("-S"), rules);
   });

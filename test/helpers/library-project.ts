@@ -13,6 +13,9 @@ export const library = require.resolve("mesos-matrix");
 
 /** A user's Pulumi project with one `Cluster`, and a backend of its own. */
 export class Project extends Scratch {
+  /** The resource options of the cluster. */
+  options: object = {};
+
   constructor(readonly cluster: string) {
     super();
     this.file("Pulumi.yaml", "name: shop\nruntime: { name: nodejs, options: { typescript: false } }\n");
@@ -33,7 +36,7 @@ export class Project extends Scratch {
     const all = JSON.stringify({ name: this.cluster, ...usual, ...settings });
     const lines = [
       'const source = new (require("@pulumi/command").local.Command)("source", { create: "printf fast" });',
-      `const cluster = new (require(${JSON.stringify(library)}).Cluster)("ci", { ...${all}, timings: source.stdout });`,
+      `const cluster = new (require(${JSON.stringify(library)}).Cluster)("ci", { ...${all}, timings: source.stdout }, ${JSON.stringify(this.options)});`,
       "const { masterUrls, scheme, caCertificate, login } = cluster;",
       "exports.client = { masterUrls, scheme, caCertificate, login };",
     ];

@@ -35,9 +35,9 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
       const prepared = planAgain(spec(), deployed!.plan!);
       if (component !== undefined) plannedCluster(component, await resourceArgs(prepared));
       else if (madeBy === "pulumi up") {
-        const { shortDiff } = await readDeclarations(prepared.plan);
-        plannedCluster(prepared.spec.name, { ...(await resourceArgs(prepared)), shortDiff });
-      } else await clusterProgram(prepared);
+        const { shortDiff, keepsRetirement } = await readDeclarations(prepared.plan);
+        plannedCluster(prepared.spec.name, { ...(await resourceArgs(prepared)), shortDiff, keepsRetirement });
+      } else await clusterProgram(prepared, { keepsRetirement: deployed?.keepsRetirement });
     },
   });
   const stack = await Stack.create(name, workspace);
@@ -83,10 +83,17 @@ describe("pulumi preview on a stack from an earlier release", () => {
 
   it("plans to replace a command resource whose triggers have changed", async () => {
     const stored = storedStacks[1]!;
-    const text = JSON.stringify(stateOf(stored)).replaceAll(
-      '"triggers":["made-zookeeper-1 ',
-      '"triggers":["',
-    );
-    assert.deepEqual(await operationsOn(JSON.parse(text) as Deployment, stored), ["replace retired"]);
+    const text = JSON.stringify(stateOf(stored)).replaceAll(/"triggers":\["(?!urn:)/g, "$&other");
+    assert.deepEqual(await operationsOn(JSON.parse(text) as Deployment, stored), ["replace ready"]);
   });
+
+  for (const madeBy of ["mesos-matrix up", "pulumi up"])
+    it(`keeps the command \`retired\` that Pulumi protects in a stack created with ${madeBy}`, async () => {
+      const stored = storedStacks.findLast((one) => one.madeBy === madeBy && one.component === undefined)!;
+      const text = JSON.stringify(stateOf(stored))
+        .replaceAll('"create":"stop"', '"create":"refuse"')
+        .replace(/"urn":"[^"]*\/retired"/, '$&,"protect":true');
+      assert.match(text, /"protect":true/);
+      assert.deepEqual(await operationsOn(JSON.parse(text) as Deployment, stored), []);
+    });
 });

@@ -5,6 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { docker } from "../../core/engine/docker";
 import { addressOf, leadingState } from "../helpers/mesos";
 import { labelled, type Running, uniqueName } from "../helpers/harness";
+import { debian } from "../helpers/containers-example";
 import { inOrder } from "../helpers/in-order";
 import { fails, Project, succeeds } from "../helpers/library-project";
 
@@ -162,5 +163,43 @@ describe("a Cluster whose containers differ from its plan @soak", function () {
     const refusal = /nothing changed: \S+ on this Docker engine belongs to another stack/;
     for (let tries = 2; tries > 0; tries--) await fails(other.update(on("1.11.0")), refusal);
     assert.deepEqual(await project.ids(), ids);
+  });
+});
+
+describe("a Cluster with an app and a container @soak", function () {
+  inOrder(this);
+  this.timeout(600_000);
+  const settings = (count: number): object => ({
+    ...agents(count),
+    marathon: { version: "1.8.222", image: "simulator" },
+    apps: [{ id: "/web", cmd: "sleep 3600", cpus: 0.1, mem: 32 }],
+    containers: { db: { image: debian, command: ["sleep", "infinity"], init: true } },
+  });
+  let project: Project;
+  const isRunning = async (node: string): Promise<boolean> =>
+    (await docker(["inspect", "--format", "{{.State.Running}}", `${project.cluster}-${node}`])) === "true";
+  before(async () => {
+    project = new Project(uniqueName("lib-apply"));
+    await project.must("stack", "init", "dev");
+    project.options = { protect: true };
+    await succeeds(project.update(settings(2)));
+  });
+  after(async () => {
+    await project.must("state", "unprotect", "--all", "--yes");
+    await project.must("destroy", "--yes", "--skip-preview");
+    project[Symbol.dispose]();
+  });
+
+  it("starts its stopped containers, although its settings are the same", async () => {
+    await docker(["stop", "--time", "1", `${project.cluster}-db`, `${project.cluster}-agent-2`]);
+    await succeeds(project.update(settings(2)));
+    assert.deepEqual([await isRunning("db"), await isRunning("agent-2")], [true, true]);
+    await project.must("preview", "--expect-no-changes");
+  });
+
+  it("stops no node while its state is protected, even if the program no longer says so", async () => {
+    project.options = {};
+    await fails(project.update(settings(1)), /is protected, but this update would stop \S+-agent-2/);
+    assert.ok(await isRunning("agent-2"));
   });
 });

@@ -3,23 +3,23 @@ import { plannedCluster } from "../../../components/cluster";
 import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { masterTurns } from "../../../components/nodes/master-turns";
 import type { NotReady } from "../../../core/readiness/prove";
-import { resourceArgs } from "../../../components/cluster-args";
+import { resourceArgs, type ResourceArgs } from "../../../components/cluster-args";
 
-/**
- * The Pulumi program of the CLI's stacks and a matrix's cells. Returns the stack's outputs.
- * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
- * @param onNotReady gets the reason if the program itself stops the update, because a master does not come back
- */
+interface ProgramOptions extends Pick<ResourceArgs, "isNew" | "keepsRetirement"> {
+  /** Gets the reason if the program itself stops the update, because a master does not come back. */
+  readonly onNotReady?: (failure: NotReady) => void;
+}
+
+/** The Pulumi program of the CLI's stacks and a matrix's cells. Returns the stack's outputs. */
 export async function clusterProgram(
   prepared: PreparedCluster,
-  isNew = false,
-  onNotReady?: (failure: NotReady) => void,
+  { onNotReady, ...options }: ProgramOptions = {},
 ): Promise<StackOutputs> {
   const { spec } = prepared;
   const args = await resourceArgs(prepared);
   const cluster = plannedCluster(spec.name, {
     ...args,
-    isNew,
+    ...options,
     masterTurns: masterTurns(prepared, onNotReady),
   });
   return {

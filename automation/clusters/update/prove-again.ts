@@ -1,10 +1,10 @@
-import type { PreparedCluster } from "../../../core/model/cluster-change";
-import { type NotReady, proveReady, proveUserContainers } from "../../../core/readiness/prove";
+import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
+import { type NotReady, proveUserContainers } from "../../../core/readiness/prove";
 import { located } from "../../../core/records/host-addresses";
 import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
-import { waitForNames } from "../../../core/change/app-names";
-import { servicePortProblem } from "../../../core/change/app-ports";
-import { deployApps, keepApps } from "../../../core/change/apps";
+import { awaitServices } from "../../../core/change/app-readiness";
+import type { UpdateOptions } from "../../../core/change/apply";
+import { deployApps } from "../../../core/change/apps";
 import { withHosts } from "../../../core/connection/host-links";
 import type { ClusterPlan } from "../../../core/model/plan";
 
@@ -16,39 +16,59 @@ export interface UpProgress {
   readonly onProgress: OnCreation;
   /** Set if the caller starts the user's containers itself, with `startUserContainers`. */
   readonly startsContainers?: true | undefined;
+  readonly refreshesApps?: UpdateOptions["refreshesApps"];
 }
 
-/**
- * The last step of `up`: waits for the cluster's apps, and returns the outcome.
- * @param leader the leading master when the cluster became ready; it is left out of the outcome if the
- * cluster has apps, because the leader may change while they deploy
- */
+/** Returns the options with which the CLI, scripts and cells take the steps of an update. */
+export function stepOptions(
+  { before }: ClusterChange,
+  { onProgress, ...options }: UpProgress,
+  phase: Parameters<OnCreation>[0] = "ready",
+): UpdateOptions {
+  const isRetry = before?.attempted !== undefined;
+  return { ...options, isRetry, restoresApps: true, onProgress: (line) => onProgress(phase, line) };
+}
+
+/** Waits for the load balancer and Mesos-DNS in a cluster whose apps are healthy, and returns the outcome. */
 export async function readyWithApps(
-  prepared: PreparedCluster,
+  { plan }: PreparedCluster,
   leader: string | undefined,
   { signal, onProgress }: UpProgress,
 ): Promise<UpOutcome> {
-  if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
-  const report = (line: string): void => onProgress("ready", line);
-  const plan = located(prepared.plan);
-  const problem = await servicePortProblem(plan, { onProgress: report, signal });
-  if (problem !== undefined)
-    return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
-  await waitForNames(plan, { onProgress: report, signal });
-  return { kind: "ready" };
+  const options = { signal, onProgress: (line: string) => onProgress("ready", line) };
+  return outcomeOf(plan, leader, await awaitServices(located(plan), options));
 }
 
-/** Checks that an existing cluster is ready, and that its apps match its config file. */
-export async function proveAgain(prepared: PreparedCluster, options: UpProgress): Promise<UpOutcome> {
-  const { signal, onProgress } = options;
-  const plan = located(prepared.plan);
-  const starts = options.startsContainers === true ? "before-apps" : "all";
-  const proof = await proveReady(plan.readiness, { signal, starts, onProgress: () => undefined });
-  if (!("ready" in proof)) return notReady(proof, plan.cluster);
-  const problem = await keepApps(prepared, (line) => onProgress("ready", line));
-  if (problem !== undefined)
-    return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
-  return readyWithApps(prepared, proof.leader.key, options);
+/**
+ * The last steps of `up`: checks the nodes and the apps.
+ * @param created set if Pulumi has just created the cluster, and has found its nodes ready
+ */
+export async function proveAgain(
+  change: ClusterChange,
+  progress: UpProgress,
+  created?: { readonly leader: string | undefined },
+): Promise<UpOutcome> {
+  const { plan } = change.after;
+  const options = stepOptions(change, progress);
+  // A cell on a warm cluster loads this file too, and takes no step of an update.
+  const { checkNodes, finishApps } = await import("../../../core/change/apply.js");
+  let leader = created?.leader;
+  if (created === undefined) {
+    const proof = await checkNodes(change, { ...options, onProgress: () => undefined });
+    if (!("ready" in proof)) return notReady(proof, plan.cluster);
+    leader = proof.leader.key;
+  }
+  return outcomeOf(plan, leader, await finishApps(change, options));
+}
+
+/** Leaves out the leader of a cluster with apps, because it may change while they deploy. */
+function outcomeOf(
+  { apps }: ClusterPlan,
+  leader: string | undefined,
+  problem: string | undefined,
+): UpOutcome {
+  if (problem !== undefined) return { kind: "not-ready", message: problem };
+  return apps.length === 0 ? { kind: "ready", leader } : { kind: "ready" };
 }
 
 /**
@@ -66,8 +86,7 @@ export async function startApps(
   const failure = await startUserContainers(plan, options.signal, onProgress, "before-apps");
   if (failure !== undefined) return failure;
   const problem = await deployApps(prepared, onProgress);
-  if (problem !== undefined)
-    return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
+  if (problem !== undefined) return { kind: "not-ready", message: problem };
   return readyWithApps(prepared, leader, options);
 }
 

@@ -3,10 +3,9 @@ import { PreconditionError, refuseWith } from "../../../core/base/errors";
 import { withSharedLogins } from "../../../core/ssh/link";
 import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
 import { contentsOf } from "../../../core/plan/contents";
-import { rollOut } from "../../../core/readiness/rollout/rollout";
 import { refusalOfUpdate } from "../../../core/gcp/refusals";
 import { openBridgesForRefresh } from "../../../core/hosts/provider-connections";
-import { removeFormerGuard, restoreFirewalls } from "../../../core/hosts/restore-firewalls";
+import { removeFormerGuard } from "../../../core/hosts/restore-firewalls";
 import { changeRecord, readRecord, recordCluster, recordStack } from "../../../core/records/cluster-record";
 import { readDeployed, unchangedStack } from "../../../core/inventory/deployed";
 import { holdCluster, type Hold } from "../../../core/records/holds/hold";
@@ -17,14 +16,12 @@ import { isPulumiFailure } from "../../../core/pulumi/failure";
 import { removeStackFolder } from "../../../core/pulumi/stack-folder";
 import { readContents } from "../../../core/system/secrets";
 import { concurrentChangeText, type UpOutcome } from "../../../core/pulumi/up-outcome";
-import { removeAbandonedApps } from "../../../core/change/apps";
-import { readyToChange } from "../../../core/change/before-change";
-import { notReady, proveAgain, readyWithApps, type UpProgress } from "./prove-again";
-import { restoreImages } from "../../../core/change/restore-images";
+import { beginUpdate, repairCluster, settleNodes } from "../../../core/change/apply";
+import { notReady, proveAgain, stepOptions, type UpProgress } from "./prove-again";
 import { failure, unreachableHostsOutcome } from "./up-failure";
 import type { HostPlan } from "../../../core/model/plan";
 import { fromRecord, type StackOfCluster, useStack } from "../../../core/inventory/find-stack";
-import { reserveName, hasUniqueName, releaseName } from "../../../core/inventory/name-reservation";
+import { hasUniqueName, releaseName } from "../../../core/inventory/name-reservation";
 import { snapshotInState } from "../../../core/inventory/stack-remains";
 import { deletionRefusal } from "../../../core/update/losses/deletions";
 import { planDigest } from "../../../core/inventory/reconcile";
@@ -32,7 +29,6 @@ import { open, reportFile, update, updateExisting } from "./update-stack";
 import { isSameHost } from "../../../core/model/logical-names";
 import { hostsInState } from "../../../core/ssh/stored-login";
 import type { StackState } from "../../../core/pulumi/state";
-import { settleAgents } from "../../../core/change/after-change";
 import type { WorkOptions } from "../../../core/engine/docker";
 import { hasFixedPorts } from "../../../core/placement/fixed-ports";
 import { avoidSubnet } from "../../../core/checks/subnet";
@@ -71,7 +67,6 @@ async function holdAndApply(change: ClusterChange, options: AttemptOptions): Pro
   const { name } = change.after.spec;
   let hold: Hold | undefined;
   let found: StackOfCluster | undefined;
-  let reserved: readonly HostPlan[] = [];
   try {
     hold = holdCluster(name, "update", { nested: true });
     const isNewCell = change.before === undefined && hasUniqueName(change.after);
@@ -82,7 +77,6 @@ async function holdAndApply(change: ClusterChange, options: AttemptOptions): Pro
     const { plan, accepted } = change.after;
     if (accepted !== undefined)
       refuseWith(deletionRefusal(plan, accepted, snapshotInState(found.state ?? {}, name)));
-    if (!hasUniqueName(change.after)) reserved = await reserveName(change);
   } catch (error) {
     hold?.release();
     if (!(error instanceof PreconditionError)) throw error;
@@ -91,8 +85,6 @@ async function holdAndApply(change: ClusterChange, options: AttemptOptions): Pro
   try {
     return await applyChange(change, found, options);
   } finally {
-    // If the engine has stopped, the reservation stays until the next update or removal.
-    await releaseName(name, reserved).catch(() => undefined);
     hold.release();
   }
 }
@@ -103,42 +95,51 @@ async function applyChange(
   options: AttemptOptions,
 ): Promise<AttemptEnd> {
   const { before, after } = change;
-  const { spec, plan } = after;
+  const { spec } = after;
   const { signal } = options;
-  const onProgress = (line: string): void => options.onProgress("ready", line);
   const errors: string[] = [];
   const { state } = found;
-  let hasBegun = state === undefined;
+  let hasBegun = false;
+  let reserved: readonly HostPlan[] = [];
+  const prepare = async (): Promise<void> => {
+    const steps = stepOptions(change, options, "create");
+    await repairCluster(change, steps);
+    reserved = await beginUpdate(change, steps);
+  };
   try {
+    // A new cluster has not begun until it has its name.
+    if (state === undefined) await prepare();
+    hasBegun = state === undefined;
     // Read the files and secrets now to fail early. Inside the Pulumi program, the error would include a stack trace.
     readContents(contentsOf(spec));
     const engine = await selectedEngine();
     if (before !== undefined) await reachHosts(change, state);
     // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
     else if (state === undefined) recordCluster(after, engine);
-    const opened = await open(after, state, options);
+    const opened = await open(change, state, options);
     const record = (): void => {
       recordStack(spec.name, after.ownership);
       recordCluster(after, engine, planDigest(state));
     };
     if (state === undefined) {
       record();
-      return await finish(change, { leader: await update(opened, change, errors, options) }, options);
+      return await finish(change, options, { leader: await update(opened, change, errors, options) });
     }
     const begin = async (): Promise<void> => {
       hasBegun = true;
-      await restoreFirewalls(plan, before?.applied, onProgress);
-      await restoreImages(change, onProgress);
-      await readyToChange(change, { signal, onProgress, isRetry: before?.attempted !== undefined });
+      await prepare();
       record();
     };
     await updateExisting(opened, found, change, { ...options, begin, errors });
-    return await finish(change, undefined, options);
+    return await finish(change, options);
   } catch (error) {
     const refusal = hasBegun || signal.aborted ? undefined : refused(spec.name, error);
     if (refusal !== undefined) return refusal;
-    if (options.mayMove && lostSubnet(errors)) return replanned(change, options);
-    return outcomeOfError(error, errors, after);
+    if (options.mayMove && lostSubnet(errors)) return await replanned(change, options);
+    return await outcomeOfError(error, errors, after);
+  } finally {
+    // If the engine has stopped, the reservation stays until the next update or removal.
+    await releaseName(spec.name, reserved).catch(() => undefined);
   }
 }
 
@@ -157,25 +158,15 @@ async function reachHosts(change: ClusterChange, state: StackState | undefined):
 /** @param created set if the stack is new */
 async function finish(
   change: ClusterChange,
-  created: { readonly leader: string | undefined } | undefined,
   options: UpProgress,
+  created?: { readonly leader: string | undefined },
 ): Promise<UpOutcome> {
   const { before, after } = change;
-  const onProgress = (line: string): void => options.onProgress("ready", line);
   if (before?.applied !== undefined) await removeFormerGuard(before.applied, after.plan);
-  // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
-  await removeAbandonedApps(change, onProgress);
-  // If an earlier update was interrupted, roll out the plan to the nodes that it changed. Pulumi misses those
-  // nodes, because it only compares against the last fully applied plan.
-  if (before?.applied !== undefined && before.attempted !== undefined) {
-    const stuck = await rollOut(located(after.plan).readiness, { signal: options.signal, onProgress });
-    if (stuck !== undefined) return notReady(stuck, after.spec.name);
-  }
-  await settleAgents(change, { signal: options.signal, onProgress });
+  const stuck = await settleNodes(change, stepOptions(change, options));
+  if (stuck !== undefined) return notReady(stuck, after.spec.name);
   changeRecord(after.spec.name, { applied: true });
-  // Check an existing cluster's readiness here, because Pulumi skips its readiness check if nothing
-  // changed.
-  return created === undefined ? proveAgain(after, options) : readyWithApps(after, created.leader, options);
+  return proveAgain(change, options, created);
 }
 
 /** Ends an update that has changed nothing, so that the caller leaves the cluster alone too. */

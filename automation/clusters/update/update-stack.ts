@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import { deletableVariable } from "../../../core/apps/guard";
 import { PreconditionError } from "../../../core/base/errors";
-import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../core/readiness/variables";
 import { located } from "../../../core/records/host-addresses";
@@ -51,7 +51,7 @@ export function reportFile(name: string): string {
 }
 
 export async function open(
-  prepared: PreparedCluster,
+  { before, after: prepared }: ClusterChange,
   state: StackState | undefined,
   { startsContainers }: UpProgress,
 ): Promise<ClusterStack> {
@@ -62,9 +62,11 @@ export async function open(
   const program = async (): Promise<Record<string, unknown>> => {
     await opened.first?.();
     repeatGuards(state);
-    const outputs = await clusterProgram(prepared, isNew, (failure) =>
-      writeFileSync(reportFile(spec.name), JSON.stringify(failure)),
-    );
+    const outputs = await clusterProgram(prepared, {
+      isNew,
+      keepsRetirement: before?.keepsRetirement,
+      onNotReady: (failure) => writeFileSync(reportFile(spec.name), JSON.stringify(failure)),
+    });
     return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
   };
   // Check the ssh agent only for remote clusters, because it may take seconds to respond.
@@ -77,7 +79,7 @@ export async function open(
       [reportVariable]: reportFile(spec.name),
       ...(prepared.accepted && { [deletableVariable]: JSON.stringify(prepared.accepted.apps) }),
       [cellStartsVariable]: String(startsContainers === true),
-      ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),
+      ...(isNew ? { [newClusterVariable]: "true" } : {}),
       // Turn off Pulumi's checkpoints, which save the whole state twice per resource as protection against a
       // crash. A new local cluster does not need them, because `down` finds its resources by label.
       ...(isNew && spec.target.kind === "local" ? { PULUMI_SKIP_CHECKPOINTS: "true" } : {}),

@@ -81,15 +81,12 @@ async function createOrReuse(
     return { up, change };
   }
   progress("create", "");
-  if (change.after.spec.target.kind === "ssh") {
-    // A build can reach other hosts only through a registry, and they may have an earlier one under the same tag.
-    const { pullOnHosts } = await import("../../../core/change/app-images.js");
-    await pullOnHosts(change.after, { signal, onProgress: (text) => progress("images", text) });
-  }
   const { bringUp } = await import("../../clusters/update/up.js");
   const up = await bringUp(change, {
     signal,
     startsContainers: true,
+    // A build can reach other hosts only through a registry, and they may have an earlier one under the same tag.
+    refreshesApps: change.after.spec.target.kind === "ssh",
     onProgress: (phase, text) => {
       // The containers exist by now. Starting the capture while they get ready saves the cell that time.
       if (phase === "ready") recorder.attach(change.after.plan);

@@ -1,7 +1,7 @@
 import { LABEL } from "../../model/labels";
 import { COMMAND, hostSuffix, logicalName } from "../../model/logical-names";
-import { retirementPlan, taskRemovalPlan } from "../../plan/removal-plans";
-import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "../../model/plan";
+import { taskRemovalPlan } from "../../plan/removal-plans";
+import type { ClusterPlan, ContainerPlan, HostPlan, TaskRemovalPlan } from "../../model/plan";
 import { asCreated } from "../../plan/living-containers";
 import { appOperation } from "./apps";
 import { changesInPlace, differences } from "../../model/differences";
@@ -42,7 +42,7 @@ export function operationsBetween(before: ClusterPlan, after: ClusterPlan): Reso
     ...volumes.map(([key, operation]) => ({ kind: "volume" as const, key, operation })),
     ...containers.map(([key, operation]) => ({ kind: "container" as const, key, operation })),
   ];
-  found.push(...retirements(before, after, renewed), ...taskRemovals(before, after, renewed));
+  found.push(...taskRemovals(before, after, renewed));
   const readiness = readinessOperation(before, after, found);
   return [
     ...found,
@@ -104,29 +104,6 @@ function bridges(before: ClusterPlan, after: ClusterPlan, renewed: ReadonlySet<s
   return keyed(of(before), of(after), (old, now) =>
     same(old, now) && same(before.labels, after.labels) && !renewed.has(now.host) ? undefined : "replace",
   ).map(([key, operation]) => ({ kind: "network", key, operation }));
-}
-
-/**
- * Predicts the Pulumi operations for the commands that stop obsolete containers. Each host has one such command, which
- * runs again whenever the host's list of planned containers changes.
- */
-function retirements(
-  before: ClusterPlan,
-  after: ClusterPlan,
-  renewed: ReadonlySet<string>,
-): ResourceOperation[] {
-  const plans = ({ hosts, ...plan }: ClusterPlan): (RetirementPlan & { readonly key: string })[] =>
-    plan.containers.length === 0
-      ? []
-      : hosts.map((host) => ({
-          key: `${COMMAND.retirement}${hostSuffix(host)}`,
-          ...retirementPlan(plan, host),
-        }));
-  return keyed(plans(before), plans(after), (old, now) => {
-    if (!same(old.containers, now.containers)) return "replace";
-    // Also update the command if its machine is replaced, because the new machine has a different SSH address.
-    return same(old, now) && !renewed.has(now.host.key) ? undefined : "update";
-  }).map(([key, operation]) => ({ kind: "retirement", key, operation }));
 }
 
 /**

@@ -48,7 +48,7 @@ const folders = {
   "core/ssh": `closed-ports control datagrams forwarding helpers host-error link login own-address script-main
     session settings stored-login tools tunnel-opener tunnels`,
   "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/socks
-    relay/tunnels retire routed zookeeper-session`,
+    relay/tunnels routed zookeeper-session`,
   "core/observation": `ask command-fault dns judge-user last-exit log-excerpt marathon observation observe
     operator-state stack-traces user-trouble`,
   "core/readiness": `judge prove ready-task/prove reported-version rollout/gone-agents rollout/hand-over
@@ -79,8 +79,8 @@ const folders = {
   "core/checks": `capacity direct-socket docker-client engine-access engine-review engine-rights
     failing-nodes former-data holdings libmesos on-engines open-files preloads stopped-nodes subnet work-dir`,
   "core/security": "certificates earlier-credentials generated keys passwords",
-  "core/change": `abandoned-apps after-change app-images app-names app-ports app-readiness apps
-    before-change change danger-text drift forgotten-processes leaving-hosts notes restore-images resume`,
+  "core/change": `abandoned-apps app-images app-names app-ports app-readiness apply apps change danger-text drift
+    forgotten-processes leaving-hosts notes resume retire`,
   components: `client-access cluster cluster-args deployment hosts/declare-machines hosts/docker-host
     hosts/gcp-hosts nodes/master-turns program/cluster-in-file program/cluster-spec program/docker-provider
     program/from-settings program/mocked-cluster program/moved-cluster program/plan-in-program

@@ -38,9 +38,9 @@ for (const { release, tag } of releases)
         await pulumi(old, ...up);
         const before = await outputs();
         // The Docker provider changes in place, so that it ignores Docker's variables, and the plan gets its settings.
-        // The stack's guards are new.
+        // The stack's guards are new, and the command `retired` goes.
         const events = await pulumi(root, ...up, "--json");
-        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 2, create: 2 });
+        assert.deepEqual({ ...changes(events), same: 0 }, { same: 0, update: 2, create: 2, delete: 1 });
         assert.match(events, /"op":"update","urn":"[^"]*pulumi:providers:docker::/);
         assert.match(events, /"op":"update","urn":"[^"]*applied-plan"/);
         await pulumi(root, ...up, "--expect-no-changes");

@@ -64,8 +64,7 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
       const after = await resources(name);
       assert.deepEqual([...new Set(after.map(({ urn }) => ownerOf(urn)))], [name]);
       await run(root, ["mesos-matrix", "preview", file(2), "--detailed-exitcode"]);
-      // Ignore the `ready` and `retired` command resources, which Pulumi replaces whenever the list of
-      // containers changes.
+      // Pulumi replaces the command `ready` whenever the list of containers changes, and `retired` is no longer needed.
       // A host's check has no effect on the host, and is now a local command.
       return lost(before, after).filter((key) => !/^(ready|retired)(@|$)|-check$/.test(key));
     } finally {
@@ -131,8 +130,8 @@ describe(`updating a stack created by release 0.2.0 (${release})`, function () {
           `await new Promise((done) => new Cluster("new", { ...settings, name: "${name}-2" }).zookeeper.apply(done));`,
         );
         const output = await pulumi(root, "up", "--yes");
-        assert.doesNotMatch(output, /\b(?:to replace|to delete|replaced|deleted)\b/);
-        assert.deepEqual(lost(before, await resources(name, folder)), []);
+        assert.doesNotMatch(output, /\b(?:to replace|replaced)\b/);
+        assert.deepEqual(lost(before, await resources(name, folder)), ["retired"]);
         assert.equal((await labelled(`mesos-matrix.cluster=${name}-2`)).length, 7);
       } finally {
         await pulumi(root, "destroy", "--yes", "--skip-preview", "--remove");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readyToChange } from "../../../core/change/before-change";
+import { prepareNodes } from "../../../core/change/before-change";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
 import type { ClusterChange } from "../../../core/model/cluster-change";
@@ -166,7 +166,7 @@ describe("what an update deletes beyond the edits of its file", () => {
         stop();
         replace(resume, "resumeNodes", () => marathonWith(shop, app("/shop/cart"), app("/beside"), ...apps));
         const after = { ...change.after, accepted: deletionsOf(change) };
-        return readyToChange({ ...change, after }, { onProgress: () => undefined, isRetry: false });
+        return prepareNodes({ ...change, after }, { onProgress: () => undefined, isRetry: false });
       };
       await assert.rejects(begin(app("/shop/tmp")), /\/shop\/tmp was not among this update's losses/);
       assert.equal(later.length, 0);

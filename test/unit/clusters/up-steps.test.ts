@@ -7,16 +7,14 @@ import type { UpJob } from "../../../automation/worker/protocol";
 import { ownershipIn } from "../../../core/model/identity";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { readRecord, recordCluster } from "../../../core/records/cluster-record";
-import { holdCluster, holdersOf } from "../../../core/records/holds/hold";
+import { holdersOf } from "../../../core/records/holds/hold";
 import { replace } from "../../helpers/replace";
 import { withEnv } from "../../helpers/with-env";
-import { json } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
 import { ownership } from "../plan/requests";
 import { recordOf, resource, stateOf, team } from "../state/fixtures";
 import * as abandoned from "../../../automation/operations/abandoned";
-import * as appImages from "../../../core/change/app-images";
 import * as inStages from "../../../automation/clusters/update/in-stages";
 import * as planner from "../../../core/change/change";
 import * as proof from "../../../automation/clusters/update/prove-again";
@@ -43,9 +41,6 @@ interface World {
   /** Whether the worker records the plan, as it does before it starts Pulumi. Default: true. */
   readonly begins?: boolean;
   readonly isOvertaken?: boolean;
-  /** Whether this process holds the cluster already. */
-  readonly isHeld?: boolean;
-  readonly appProblem?: string;
   readonly died?: string;
 }
 
@@ -55,10 +50,6 @@ describe("mesos-matrix up", () => {
     machine.hasImages = true;
     process.env.PULUMI_BACKEND_URL = team;
     for (const plugin of ["docker", "command"]) machine.program(`bin/pulumi-resource-${plugin}`, "");
-    machine.on(
-      /^docker image inspect nginx/,
-      json([{ Id: "sha256:old", RepoDigests: ["nginx@sha256:old"] }]),
-    );
   });
 
   /** Deploys a cluster whose stack is in a shared backend. */
@@ -111,15 +102,10 @@ describe("mesos-matrix up", () => {
     );
     replace(proof, "proveAgain", step("check", outcome));
     const staged = replace(inStages, "applyInStages", step("stages", outcome));
-    if (world.appProblem !== undefined)
-      replace(appImages, "restartOutdatedApps", step("restart", world.appProblem));
-    machine.on(/^docker pull nginx/, step("pull", undefined));
-    machine.on(/^docker container ls .*name=\^\/\?mesos-/, step("restart", undefined));
     machine.on(/^docker volume create .* test-until-/, step("extend", undefined));
 
     const planned = await planUp(specOf(settings), { given, ...request }, caller);
     if (world.isOvertaken === true) machine.addStack("test", stateOf(planned.change.after.plan), team);
-    using _hold = world.isHeld === true ? holdCluster("test", "update") : undefined;
     const applied = await applyUp(planned, caller);
     if (readRecord("test")?.given !== undefined) steps.add("record");
     return {
@@ -185,14 +171,20 @@ describe("mesos-matrix up", () => {
 
   it("keeps an existing cluster's labels, and passes the flags on to the planner", async () => {
     const { mock: planning } = mock.method(planner, "planChange");
-    const { before, planned } = await up(
+    const { before, planned, job } = await up(
       { refreshImages: true, fixedPorts: true, isUpgrade: true },
       { deployed },
     );
     const options = planning.calls.at(-1)!.arguments[1];
     assert.deepEqual(
-      [planned.change.after.plan.labels, options.refresh, options.fixedPorts, options.inStages],
-      [before!.labels, true, true, true],
+      [
+        planned.change.after.plan.labels,
+        options.refresh,
+        options.fixedPorts,
+        options.inStages,
+        job?.refreshesApps,
+      ],
+      [before!.labels, true, true, true, true],
     );
     await up({});
     const plain = planning.calls.at(-1)!.arguments[1];
@@ -284,27 +276,6 @@ describe("mesos-matrix up", () => {
       ["worker"],
       "not-ready",
     ],
-    [
-      "restarts apps with new images after the update",
-      { refreshImages: true },
-      { deployed, isHeld: true },
-      ["pull", "worker", "record", "restart"],
-      "ready",
-    ],
-    [
-      "fails if they do not come back",
-      { refreshImages: true },
-      { deployed, appProblem: "no" },
-      ["pull", "worker", "record", "restart"],
-      "not-ready",
-    ],
-    [
-      "restarts none after a failed update",
-      { refreshImages: true },
-      { deployed, outcome: failed, begins: false },
-      ["pull", "worker"],
-      "not-ready",
-    ],
   ] as const;
   for (const [title, request, world, expected, kind] of ways)
     it(title, async () => {
@@ -352,9 +323,9 @@ describe("mesos-matrix up", () => {
     ]);
   });
 
-  it("holds the cluster through all stages of an upgrade, and while it restarts apps", async () => {
-    const { holds, staged } = await up({ isUpgrade: true, refreshImages: true }, { deployed: needsStages });
-    assert.deepEqual([holds.stages, holds.restart, holdersOf("test")], [["update"], ["update"], []]);
+  it("holds the cluster through all stages of an upgrade", async () => {
+    const { holds, staged } = await up({ isUpgrade: true }, { deployed: needsStages });
+    assert.deepEqual([holds.stages, holdersOf("test")], [["update"], []]);
     assert.equal(staged?.to, "1.11.0");
   });
 

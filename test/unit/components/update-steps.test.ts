@@ -1,15 +1,18 @@
 // test/release/library-updates.test.ts uses real Pulumi and Docker.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
 import { programUpdate } from "../../../components/program/update-steps";
 import { programPlan } from "../../../core/records/program-record";
 import { diffWithStack } from "../../../core/update/assessment";
 import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
 import { replace } from "../../helpers/replace";
+import { until } from "../../helpers/until";
 import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
-import * as afterChange from "../../../core/change/after-change";
+import * as apply from "../../../core/change/apply";
 import * as beforeChange from "../../../core/change/before-change";
 import * as inState from "../../../core/inventory/deployed";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -36,15 +39,21 @@ describe("a program's part in an update", () => {
     settings: object,
     updates = finished,
     lost?: string[],
-    dangers: readonly { id: string }[] = [],
+    {
+      dangers = [],
+      down = [],
+      refreshesApps,
+    }: { dangers?: object[]; down?: object[]; refreshesApps?: true } = {},
   ) {
     const said: string[] = [];
     const noting =
       (step: string) =>
       (_: unknown, { isRetry }: { isRetry: boolean }) =>
         Promise.resolve(void machine.changes.push(isRetry ? `${step} a retry` : step));
-    replace(beforeChange, "readyToChange", noting("prepare"));
-    replace(afterChange, "finishUpdate", noting("finish"));
+    replace(beforeChange, "prepareNodes", noting("prepare"));
+    replace(apply, "settleNodes", noting("finish"));
+    const checks = replace(apply, "checkNodes", () => ({ ready: true }));
+    replace(apply, "finishApps", noting("check the apps after"));
     replace(inState, "readUpdates", () => ({ ...updates, dockerIds: new Set<string>(), note }));
     const plan = before?.plan ? planAfter(before.plan, settings) : planOf(settings);
     const after = { spec: specOf(settings), ownership, plan, ...(lost && { lost }) };
@@ -56,13 +65,14 @@ describe("a program's part in an update", () => {
         diff: diffWithStack(before, after),
         ownIds: { identities: [ownership.run] },
       } as unknown as ClusterChange,
-      (line) => said.push(line),
+      down as never,
+      { onProgress: (line) => said.push(line), refreshesApps },
     );
     const outcome = {
       checked: plan.readiness.nodes,
       containerIds: Object.fromEntries(plan.containers.map(({ key }) => [key, key])),
     };
-    return { update, said, plan, outcome };
+    return { update, said, plan, outcome, checks };
   }
 
   const rows = [
@@ -92,13 +102,15 @@ describe("a program's part in an update", () => {
   ] as const;
   for (const [title, before, settings, updates, lost, expected] of rows)
     it(`has ${expected[0] > updates.begun ? "" : "no "}steps for ${title}`, async () => {
-      const { update } = await updating(before, settings, updates, lost && [...lost]);
-      assert.deepEqual([update.number, update.isRetry], expected);
+      const { update, said } = await updating(before, settings, updates, lost && [...lost]);
+      assert.deepEqual([update.number, said.join().includes("did not finish")], expected);
       assert.equal(update.begin !== undefined, expected[0] > updates.begun);
     });
 
   it("counts an update that deletes only an app's data, so that its code fits no later one", async () => {
-    const { update } = await updating(deployed, {}, finished, undefined, [{ id: "data-deleted" }]);
+    const { update } = await updating(deployed, {}, finished, undefined, {
+      dangers: [{ id: "data-deleted" }],
+    });
     assert.equal(update.number, finished.begun + 1);
   });
 
@@ -109,10 +121,10 @@ describe("a program's part in an update", () => {
       true,
       [
         "volume create test-reservation",
-        "prepare",
         `volume create ${note}`,
         "volume rm test-reservation",
         `volume rm ${note}`,
+        "finish",
       ],
     ],
     [
@@ -130,34 +142,77 @@ describe("a program's part in an update", () => {
       if (begins) await update.begin!();
       const isNew = before === undefined;
       assert.deepEqual([programPlan("test") !== undefined, existsSync(journal)], [isNew, !isNew]);
-      await update.clearHost("local");
       await update.noteContainers("local");
       await update.containersRecorded();
       assert.equal((await update.applied(plan, outcome))?.update, 5);
       assert.deepEqual([steps(), machine.namesOn("local")], [expected, []]);
     });
 
-  it("neither finishes nor stores an update that left out a container", async () => {
+  it("stores no update that left out a container, and finishes it only if its check covers all nodes", async () => {
     const { update, plan, outcome } = await updating(deployed, { agents: [{ count: 2 }] });
     await update.begin!();
-    assert.equal(await update.applied(plan, { ...outcome, containerIds: {} }), undefined);
+    assert.equal(await update.applied(plan, { containerIds: {}, checked: [] }), undefined);
     assert.ok(!steps().includes("finish"));
+    assert.equal(await update.applied(plan, { ...outcome, containerIds: {} }), undefined);
+    assert.ok(steps().includes("finish"));
   });
 
   const app = { id: "/web", cmd: "sleep 1", cpus: 0.1, mem: 32 };
   const marathon = "1.8.244";
   const withApp = deployedWith(planOf({ marathon, apps: [app] }));
-  for (const [title, apps, hasSteps] of [
-    ["an app that only changes", [{ ...app, cmd: "sleep 2" }], false],
-    [
-      "an app that becomes a group, which Pulumi would not remove",
-      [{ id: "/web", apps: [{ ...app, id: "/web/a" }] }],
-      true,
-    ],
-  ] as const)
-    it(`has ${hasSteps ? "" : "no "}steps for ${title}`, async () => {
-      assert.equal((await updating(withApp, { marathon, apps })).update.begin !== undefined, hasSteps);
+  it("has steps for an app that changes, and for new images of the apps", async () => {
+    const edited = await updating(withApp, { marathon, apps: [{ ...app, cmd: "sleep 2" }] });
+    const refreshed = await updating(withApp, { marathon, apps: [app] }, finished, undefined, {
+      refreshesApps: true,
     });
+    const unchanged = await updating(withApp, { marathon, apps: [app] });
+    assert.deepEqual(
+      [edited, refreshed, unchanged].map(({ update }) => update.number),
+      [5, 5, 4],
+    );
+  });
+
+  for (const [state, number, lines] of [
+    ["stopped", 5, ["db of test is stopped, and the update starts it"]],
+    ["missing", 4, []],
+  ] as const)
+    it(`has ${number === 5 ? "" : "no "}steps for a container that is ${state}`, async () => {
+      const down = [{ node: { key: "db" }, state }];
+      const { update, said } = await updating(deployed, {}, finished, undefined, { down });
+      assert.deepEqual([update.number, said], [number, lines]);
+    });
+
+  it("looks for no orphans in a cluster's first update", async () => {
+    const { update, plan } = await updating(undefined, {}, { begun: 0, finished: 0 });
+    addOrphan(plan, "local");
+    await update.begin!();
+    assert.deepEqual(steps(), ["volume create test-reservation"]);
+  });
+
+  for (const [title, settings, updates, down, expected] of [
+    ["Pulumi has just done so", { agents: [{ count: 2 }] }, finished, [], 0],
+    ["one was stopped", {}, finished, [{ node: { key: "db" }, state: "stopped" }], 1],
+  ] as const)
+    it(`${expected === 0 ? "does not check" : "checks"} the nodes if ${title}`, async () => {
+      const { update, plan, outcome, checks } = await updating(deployed, settings, updates, undefined, {
+        down: [...down],
+      });
+      await update.begin!();
+      await update.applied(plan, outcome);
+      assert.equal(checks.length, expected);
+    });
+
+  it("checks the apps only once Pulumi has deployed them", async () => {
+    const { update } = await updating(deployed, {}, unfinished);
+    await update.begin!();
+    const id = Promise.withResolvers<string>();
+    update.stored({ id: pulumi.output(id.promise) } as never);
+    await nextTurn();
+    assert.deepEqual(steps(), ["prepare a retry"]);
+    id.resolve("all-apps");
+    await until("the check", () => steps()[1]);
+    assert.deepEqual(steps(), ["prepare a retry", "check the apps after a retry"]);
+  });
 
   it("tells the user and the steps that it is a retry, and names the orphans that it removes", async () => {
     const { update, said, plan, outcome } = await updating(deployed, {}, unfinished);
@@ -177,18 +232,17 @@ describe("a program's part in an update", () => {
 
   it("records the plan on this machine once Pulumi has stored it", async () => {
     const { update, said } = await updating(deployed, {});
-    update.stored();
+    update.stored(undefined);
     assert.deepEqual([programPlan("test")?.cluster, steps(), said], ["test", [], []]);
   });
 
-  it("clears each ssh host, and releases its name there, only when that host's turn comes", async () => {
+  it("clears all ssh hosts, but releases its name on each only when that host's turn comes", async () => {
     const { update, plan } = await updating(undefined, onHosts(1, 2, 3));
     const hosts = ["h1", "h2", "h3"];
     for (const host of hosts) addOrphan(plan, host);
     await update.begin!();
-    await update.clearHost("h2");
     await update.noteContainers("h2");
-    const untouched = ["test-agent-9", note, "test-reservation"];
+    const untouched = ["test-reservation"];
     assert.deepEqual(
       hosts.map((host) => machine.namesOn(host)),
       [untouched, [note], untouched],

@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { appliedPlan, withReplacements } from "../../../core/inventory/applied-plan";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
-import { recoveredPlan } from "../../../core/update/existing/recovered-plan";
+import { asStored, recoveredPlan } from "../../../core/update/existing/recovered-plan";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import type { Snapshot, StoredContainer } from "../../../core/model/cluster-change";
+import { snapshotIn } from "../../../core/inventory/remains";
+import { labelList, resource } from "../state/fixtures";
 import { samplePlan } from "../fixtures";
 
 function planOf(version: string, agents: string, before?: ClusterPlan): ClusterPlan {
@@ -48,6 +50,16 @@ describe("the plan that a Pulumi program stores", () => {
   it("is the new one only if every container that had to be replaced was", () => {
     assert.equal(after(changed, { "agent-1": "new" }), undefined);
     assert.deepEqual(after(changed, { "agent-1": "new", "agent-2": "newer" })?.plan, changed);
+  });
+
+  it("keeps the address of a container for which Docker chooses one, as on an ssh host's bridge", () => {
+    const agent = only(old, "agent-1");
+    const outputs = { labels: labelList(agent.labels), networksAdvanced: [{ ipv4Address: "" }] };
+    const state = [resource("docker:index/container:Container", `${old.cluster}/agent-1`, { outputs })];
+    assert.equal(
+      asStored(agent, snapshotIn(state, old.cluster)!.containers.get("agent-1")!).address,
+      agent.address,
+    );
   });
 
   it("counts a replacement by an earlier update", () => {

@@ -134,11 +134,7 @@ describe("changesBetween", () => {
     const dangers = new Set(longer.changes.flatMap((change) => change.dangers));
     for (const id of ["tasks-lost", "registry-loss", "zookeeper-data-loss"] as const)
       assert.ok(dangers.has(id), id);
-    const kept = longer.operations.filter(({ operation }) => operation !== "replace");
-    assert.deepEqual(
-      [...new Set(kept.map(({ kind, operation }) => `${operation} ${kind}`))],
-      ["update retirement"],
-    );
+    assert.deepEqual([...new Set(longer.operations.map(({ operation }) => operation))], ["replace"]);
     assert.ok(
       explanationLines(longer).some((line) => /^other machines in place of h1.* \(target\)$/.test(line)),
     );

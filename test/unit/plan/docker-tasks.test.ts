@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { isSandboxOf } from "../../../core/engine/task-containers";
 import type { AgentGroupSpec } from "../../../core/model/spec/spec";
+import { hostsWithSurplus, isSurplus } from "../../../core/change/relocation";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import type { PlanInputs } from "../../../core/model/inputs";
-import { retirementPlan } from "../../../core/plan/removal-plans";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { agentGroup, clusterSpec, containerIn, image, planInputs } from "../fixtures";
@@ -136,12 +136,14 @@ describe("planning agents that run Docker tasks", () => {
     assert.deepEqual(change(plan({ count: 2 })), ["create agent-2-docker", "create agent-2"]);
   });
 
-  it("lists the agents that share an IP address with their Docker proxy", () => {
+  it("stops an agent first if its new Docker proxy needs its address", () => {
     const host = { kind: "local", key: "local" } as const;
-    const { containers, sharing } = retirementPlan(plan({}), host);
-    assert.ok(containers.includes("test-agent-1-docker"));
-    assert.deepEqual(sharing, ["test-agent-1"]);
-    assert.equal("sharing" in retirementPlan(plan({}, before), host), false);
+    const after = plan({});
+    const asked = (from: ClusterPlan): unknown => hostsWithSurplus(after, changesBetween(from, after));
+    assert.deepEqual([asked(plan({}, before)), asked(after)], [[host], []]);
+    const stops = (networks: string[]): boolean =>
+      isSurplus({ name: "test-agent-1", labels: after.labels, networks }, host, after);
+    assert.deepEqual([stops(["test-net"]), stops([])], [true, false]);
   });
 
   it("adds no Docker proxy to a cluster that was created without one", () => {

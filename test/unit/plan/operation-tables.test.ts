@@ -75,14 +75,14 @@ describe("the operations between two plans", () => {
       {},
       empty,
       unchanged,
-      { create: `network network, ${volumes}, ${containers}, retirement retired, ${ready}` },
+      { create: `network network, ${volumes}, ${containers}, ${ready}` },
     ],
     [
       "the cluster is removed",
       {},
       unchanged,
       empty,
-      { delete: `network network, ${volumes}, ${containers}, retirement retired`, replace: ready },
+      { delete: `network network, ${volumes}, ${containers}`, replace: ready },
     ],
     [
       "its labels change",
@@ -146,14 +146,7 @@ describe("the operations between two plans", () => {
       {},
       unchanged,
       sharing,
-      { replace: `container agent-1, ${ready}`, update: "retirement retired" },
-    ],
-    [
-      "the list of containers to keep changes",
-      {},
-      unchanged,
-      agents({ name: "new" }),
-      { replace: "retirement retired" },
+      { replace: `container agent-1, ${ready}` },
     ],
     [
       "an agent's tasks begin to run outside it",
@@ -191,7 +184,6 @@ describe("the operations between two plans", () => {
       both(outside, machine("b")),
       {
         replace: `volume agent-1-work@2, container agent-1@2, tasks agent-1-tasks@2, ${ready}`,
-        update: "retirement retired@2",
       },
     ],
     [
@@ -201,7 +193,6 @@ describe("the operations between two plans", () => {
       both(bridged, machine("b")),
       {
         replace: `network resolver@2, volume agent-1-work@2, container agent-1@2, ${ready}`,
-        update: "retirement retired@2",
       },
     ],
     [

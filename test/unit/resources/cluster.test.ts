@@ -79,16 +79,11 @@ describe("a planned Cluster", () => {
     }
   });
 
-  it("stops containers that are no longer in the plan before it creates new ones", () => {
-    const retired = of(commandType).find((r) => r.name === "retired");
-    assert.ok(retired);
-    const order = JSON.parse(retired.inputs.stdin as string) as { hosts: unknown; containers: unknown };
-    assert.deepEqual(order.hosts, plan.hosts);
+  it("runs no command but the readiness check", () => {
     assert.deepEqual(
-      order.containers,
-      plan.containers.map((c) => c.name),
+      of(commandType).flatMap(({ name, inputs }) => ("create" in inputs ? name : [])),
+      ["ready"],
     );
-    assert.deepEqual(retired.inputs.triggers, [plan.containers.map((c) => c.name).join(" ")]);
   });
 
   it("nests each container under a node component, and each node under the cluster", () => {

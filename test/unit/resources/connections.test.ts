@@ -68,7 +68,7 @@ describe("a program's connections to its hosts", () => {
     const spec = clusterSpec({ target: sshTarget() });
     const plan = samplePlan(spec);
     const nothing = (): Promise<void> => Promise.resolve();
-    const steps = { clearHost: nothing, noteContainers: nothing, containersRecorded: nothing };
+    const steps = { noteContainers: nothing, containersRecorded: nothing };
     const update = {
       note: "note",
       number: 1,

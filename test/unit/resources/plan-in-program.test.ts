@@ -204,25 +204,17 @@ describe("planning in a Pulumi program", () => {
   }
 
   const withRegistry = { ...onHost, registry: "registry.invalid:5000" };
-  const first = ["place", "firewall", "images"];
-  const last = ["plan", "registry"];
+  const repairs = ["place", "plan", "registry", "firewall", "images", "kill"];
   const updates = [
     ["nothing in a preview", { isPreview: true }, {}, "", []],
     ["only the records for a new cluster", undefined, {}, "", ["place", "registry"]],
+    ["the repairs, even if nothing changes", {}, {}, "", repairs],
     [
-      "the end of forgotten processes, if the update has no steps of its own",
-      {},
-      {},
-      "",
-      [...first, "kill", ...last],
-    ],
-    ["no such end if it has", {}, twoAgents, "", [...first, ...last]],
-    [
-      "new images for the apps on request",
+      "no more with new images, until Pulumi begins the update",
       {},
       twoAgents,
       "true",
-      ["refresh", ...first, "pull", "outdated apps", ...last],
+      ["refresh", ...repairs],
     ],
   ] as const;
   for (const [title, existing, edit, refresh, expected] of updates)

@@ -2,16 +2,26 @@ import assert from "node:assert/strict";
 import { protectedRemovals } from "../../../core/inventory/resource-history";
 import { plannedCluster } from "../../../components/cluster";
 import { clusterSpec, samplePlan, sshTarget } from "../fixtures";
+import { groundType, logicalName, typeAndName } from "../../../core/model/logical-names";
+import type { StateResource } from "../../../core/pulumi/state";
+import { resource } from "../state/fixtures";
 import { graphOf, type Registered } from "../../helpers/resource-graph";
 
 /** The commands of a cluster on ssh hosts that prepares them, in a component with the given options. */
-async function commands(options: { protect?: boolean; retainOnDelete?: boolean }): Promise<Registered[]> {
+async function commands(
+  options: { protect?: boolean; retainOnDelete?: boolean },
+  more = {},
+): Promise<Registered[]> {
   const spec = clusterSpec({ target: { ...sshTarget(), prepare: true, firewall: true } });
   const plan = samplePlan(spec);
   const shell = { host: "192.0.2.10", port: 22, user: "root", privateKey: undefined, hostKey: undefined };
   const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h", shell }]));
   const graph = await graphOf(() => {
-    plannedCluster("c", { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } }, options);
+    plannedCluster(
+      "c",
+      { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined }, ...more },
+      options,
+    );
   });
   return graph.filter(({ type }) => type === "command:local:Command");
 }
@@ -27,37 +37,45 @@ describe("the commands of a cluster with protect and retainOnDelete", () => {
   });
 
   it("are updated rather than replaced when a protected cluster grows", async () => {
-    const rerun = (await commands({ protect: true })).filter(({ name }) => /^(?:ready|retired)/.test(name));
-    assert.ok(rerun.length > 1);
-    for (const { name, inputs, options } of rerun) {
-      const ignored = name.startsWith("ready") ? ["triggers", "logging"] : ["triggers"];
-      const values = { MESOS_MATRIX_TRIGGERS: (inputs.triggers as string[]).join(" ") };
-      assert.deepEqual([options.ignoreChanges, inputs.environment], [ignored, values]);
-    }
+    const { inputs, options } = (await commands({ protect: true })).find(({ name }) => name === "ready")!;
+    const values = { MESOS_MATRIX_TRIGGERS: (inputs.triggers as string[]).join(" ") };
+    assert.deepEqual([options.ignoreChanges, inputs.environment], [["triggers", "logging"], values]);
   });
 
-  it("show the next update that the cluster was protected, whatever its program says then", async () => {
-    const spec = clusterSpec({ target: sshTarget() });
-    const plan = samplePlan(spec);
-    const smaller = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-1") };
-    const state = async (protect: boolean) =>
-      (await commands({ protect })).map((one) => ({ ...one, outputs: one.inputs }));
-    const stored = await state(true);
-    assert.deepEqual(protectedRemovals(stored, smaller), [`${plan.cluster}-agent-1`]);
-    assert.deepEqual(
-      [protectedRemovals(stored, plan), protectedRemovals(await state(false), smaller)],
-      [[], []],
-    );
+  it("include an earlier release's `retired` only on request, and then it runs nothing", async () => {
+    const retired = async (keepsRetirement: boolean): Promise<unknown[]> =>
+      (await commands({ protect: true }, { keepsRetirement })).flatMap(({ name, inputs }) =>
+        name.startsWith("retired@") ? inputs : [],
+      );
+    assert.deepEqual([await retired(false), await retired(true)], [[], sshTarget().hosts.map(() => ({}))]);
   });
+});
 
-  it("stop no container of a protected cluster", async () => {
-    const verbs = async (protect: boolean): Promise<unknown[]> => [
-      ...new Set(
-        (await commands({ protect }))
-          .filter(({ name }) => name.startsWith("retired"))
-          .map(({ inputs }) => inputs.create),
-      ),
-    ];
-    assert.deepEqual([await verbs(true), await verbs(false)], [["refuse"], ["stop"]]);
-  });
+describe("an update that drops a container", () => {
+  const plan = samplePlan(clusterSpec({ name: "c", target: sshTarget() }));
+  const smaller = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-1") };
+  const containers = plan.containers.map((one) =>
+    resource("docker:index/container:Container", `c/${logicalName(plan, one)}`, {
+      outputs: { name: one.name },
+    }),
+  );
+  const ground = (isProtected: boolean, cluster = "c"): StateResource =>
+    resource(groundType, "base", { outputs: { cluster, isProtected } });
+  const retired = (create: string): StateResource =>
+    resource(`${groundType}$command:local:Command`, "c/retired@192.0.2.10", { outputs: { create } });
+
+  for (const [title, stored, isRefused] of [
+    ["is refused if the last update had protect", [ground(true)], true],
+    ["is refused if an earlier release has protected the cluster", [retired("refuse")], true],
+    ["is allowed if that release has not", [retired("stop")], false],
+    ["is allowed once an update has lifted that", [ground(false), retired("refuse")], false],
+    ["is allowed if only another cluster is protected", [ground(true, "d")], false],
+  ] as const)
+    it(title, () => {
+      const state = [...containers, ...stored].map((one) => ({ ...one, type: typeAndName(one.urn)[0] }));
+      assert.deepEqual(
+        [protectedRemovals(state, smaller), protectedRemovals(state, plan)],
+        [isRefused ? ["c-agent-1"] : [], []],
+      );
+    });
 });

@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { cpSync, readFileSync } from "node:fs";
 import { migrate } from "../../../legacy/data/migrate";
+import { retirementsIn } from "../../../legacy/data/retirement";
+import type { StackState } from "../../../core/pulumi/state";
 import { editsBetween, changedFields } from "../../../core/update/changes/edits";
 import { SecretFilter } from "../../../core/redaction/filter";
 import { lacksResolver } from "../../../core/update/keep/withheld-features";
@@ -34,6 +36,15 @@ for (const stored of storedStacks) {
 
     it("contains no unknown or ambiguous resources", () => {
       assert.deepEqual([doubts, unknown], [[], []]);
+    });
+
+    it("runs nothing when its command `retired` is dropped", () => {
+      const { resources = [] } = stateOf(stored).deployment as StackState;
+      const commands = retirementsIn(resources, applied!.cluster);
+      assert.deepEqual(
+        commands.map(({ inputs }) => inputs?.delete),
+        applied!.hosts.map(() => undefined),
+      );
     });
 
     it("keeps its pinned images when its config is planned again", () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { expiryOf } from "../../../core/inventory/known-clusters";
-import { lostMachines, oldMachines, withOldLimits } from "../../../core/inventory/stored-machines";
+import { lostMachines } from "../../../core/inventory/stored-machines";
+import { oldMachines, withOldLimits } from "../../../legacy/data/old-machines";
 import type { Lifetime, Ownership } from "../../../core/model/inputs";
 import { billingNote, machineDescription, planGcp, withTimeLimits } from "../../../core/placement/gcp";
 import { cameFrom, withLifetime } from "../../../core/records/expiry";

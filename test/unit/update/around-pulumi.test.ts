@@ -1,7 +1,7 @@
 // relocation.test.ts checks the decisions. This checks that the steps before and after Pulumi carry them out.
 import assert from "node:assert/strict";
-import { finishUpdate, settleAgents } from "../../../core/change/after-change";
-import { readyToChange } from "../../../core/change/before-change";
+import { settleAgents } from "../../../core/change/after-change";
+import { beginUpdate, repairCluster, settleNodes } from "../../../core/change/apply";
 import { downWarning } from "../../../core/change/drift";
 import { frameworksOfMarathon } from "../../../core/change/end-marathon";
 import { marathonFlag } from "../../../core/model/node-settings";
@@ -19,15 +19,24 @@ const prepared = preparedCluster(clusterSpec({ name: "c", readyTimeout: 0 }), pl
 const { plan } = prepared;
 const agents = plan.readiness.nodes.filter(({ role }) => role === "agent");
 const crashed = { state: "exited", exitCode: 1 };
-const quiet = { onProgress: (): void => undefined };
+const quiet = { onProgress: (): void => undefined, signal: new AbortController().signal };
 
 function changeWith(
   after: object = {},
   operations: readonly object[] = [],
   applied: ClusterPlan = plan,
 ): ClusterChange {
-  const before = { ...reconcile(undefined, undefined), plan: applied, applied };
-  return { before, after: { ...prepared, ...after }, diff: { operations } } as unknown as ClusterChange;
+  const before = {
+    ...reconcile(undefined, undefined),
+    plan: applied,
+    applied,
+    ownership: prepared.ownership,
+  };
+  return {
+    before,
+    after: { ...prepared, ...after },
+    diff: { operations, changes: [] },
+  } as unknown as ClusterChange;
 }
 
 function withVersion(version: string): ClusterPlan {
@@ -81,8 +90,10 @@ describe("on a cluster with a leading master,", () => {
   }
 
   describe("the start of an update", () => {
-    const begin = (change: ClusterChange, isRetry = false): Promise<void> =>
-      readyToChange(change, { ...quiet, isRetry });
+    const begin = async (change: ClusterChange, isRetry = false): Promise<void> => {
+      await repairCluster(change, { ...quiet, isRetry });
+      await beginUpdate(change, { ...quiet, isRetry });
+    };
     const starts = (): string[] => machine.changes.filter((call) => !call.startsWith("docker run"));
 
     it("marks an agent that has lost its disk as gone, and no other", async () => {
@@ -126,6 +137,13 @@ describe("on a cluster with a leading master,", () => {
         await begin(changeWith(smaller, [], withVersion("1.4.3")));
         assert.deepEqual(starts(), ["docker kill --signal USR1 c-agent-2", "docker stop c-agent-2"]);
       });
+    });
+
+    it("stops a container that it deletes, but not one of another stack", async () => {
+      machine.add("c-master-9");
+      machine.add("c-master-8", { labels: { [LABEL.id]: "ffffffff" } });
+      await begin(changeWith({}, [{ kind: "container", key: "master-9", operation: "delete" }]));
+      assert.deepEqual(starts(), ["docker stop -t 10 c-master-9"]);
     });
 
     for (const [from, to, deletes] of [
@@ -218,7 +236,7 @@ describe("on a cluster with a leading master,", () => {
       );
       awaitAgent("old", "192.0.2.1");
       const change = changeWith({}, [], { ...plan, readiness: { ...plan.readiness, nodes } });
-      await assert.rejects(finishUpdate(change, { ...quiet, isRetry: false }), /c is not ready/);
+      await assert.rejects(settleNodes(change, { ...quiet, isRetry: false }), /c is not ready/);
       assert.deepEqual([gone, machine.changes], [["old"], ["docker restart -t 1 c-master-1"]]);
     });
 
@@ -232,31 +250,23 @@ describe("on a cluster with a leading master,", () => {
       await assert.rejects(settleAgents(changeWith(), quiet), /c is not ready/);
       assert.deepEqual(gone, ["old"]);
     });
-
-    it("checks a program's cluster itself only if the last update did not finish", async () => {
-      await finishUpdate(changeWith(), { ...quiet, isRetry: false });
-      await assert.rejects(finishUpdate(changeWith(), { ...quiet, isRetry: true }), /zookeeper-1/);
-    });
   });
 
   describe("a program's update warns", () => {
-    it("of a missing node, also in a retry", async () => {
+    it("of a missing node", async () => {
       assert.equal(
-        await downWarning(changeWith(), true, []),
+        await downWarning(changeWith(), []),
         "zookeeper-1 of c is down\ncreate it again with: pulumi up --refresh",
       );
     });
 
     it("of no missing node that Pulumi creates anew", async () => {
-      assert.equal(await downWarning(changeWith(), false, ["zookeeper-1"]), undefined);
+      assert.equal(await downWarning(changeWith(), ["zookeeper-1"]), undefined);
     });
 
-    it("of stopped nodes", async () => {
+    it("of no stopped node, because it starts those", async () => {
       for (const name of ["c-zookeeper-1", "c-agent-1"]) machine.add(name, crashed);
-      assert.equal(
-        await downWarning(changeWith(), false, []),
-        "zookeeper-1, agent-1 of c are down\nstart them with: mesos-matrix start c",
-      );
+      assert.equal(await downWarning(changeWith(), []), undefined);
     });
   });
 

@@ -16,7 +16,7 @@ describe("bringing up a test's cluster", () => {
   const creation = {
     before: undefined,
     after,
-    diff: { operations: [] },
+    diff: { operations: [], changes: [] },
     ownIds: { identities: [ownership.run] },
   } as unknown as ClusterChange;
   const machine = useFakeMachine();

@@ -56,7 +56,10 @@ describe("a cluster whose user's container has failed", () => {
   });
 
   it("is not ready after an update, if Mesos does not run either", async () => {
-    assert.match(JSON.stringify(await proveAgain(prepare({}), progress)), /^\{"kind":"not-ready".*master-1/);
+    assert.match(
+      JSON.stringify(await proveAgain({ after: prepare({}) } as never, progress)),
+      /^\{"kind":"not-ready".*master-1/,
+    );
   });
 });
 

@@ -51,7 +51,7 @@ describe("an update of a stack", () => {
       resource("Container", "agent-2"),
       resource("Volume", "zookeeper-1", { protect: true }),
     ];
-    const { stack } = await open(prepared, { resources }, progress);
+    const { stack } = await open({ after: prepared } as never, { resources }, progress);
     const guards: string[] = [];
     await graphOf(async () => {
       // Only the engine gets a resource's final options, after all transformations.

@@ -1,10 +1,13 @@
-import { LABEL } from "../model/labels";
-import type { RetirementPlan } from "../model/plan";
-import { membersProgram } from "../plan/containers/zookeeper-members";
+import { linkOf, withHosts } from "../connection/host-links";
 import { docker } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
-import { linkOf, withHosts } from "./host-links";
-import { PreconditionError } from "../base/errors";
+import type { ClusterChange } from "../model/cluster-change";
+import { LABEL } from "../model/labels";
+import type { ClusterPlan, HostPlan } from "../model/plan";
+import { membersProgram } from "../plan/containers/zookeeper-members";
+import { located } from "../records/host-addresses";
+import { hostsWithSurplus, isSurplus } from "./relocation";
+import type { StepOptions } from "./step";
 
 /** The grace period before a container is killed, and the timeout for the `docker stop` command, in seconds. */
 const graceSeconds = 10;
@@ -12,6 +15,14 @@ const stopTimeout = 60;
 
 /** How long a ZooKeeper server may take to leave its ensemble, in seconds. */
 const leaveTimeout = 120;
+
+/** Stops the containers that the update deletes on the hosts that stay. */
+export async function stopSurplusNodes(change: ClusterChange, { onProgress }: StepOptions): Promise<void> {
+  const plan = located(change.after.plan);
+  for (const host of hostsWithSurplus(plan, change.diff))
+    for (const name of await retire(plan, host))
+      onProgress(`stopped ${name}, which the update removes or replaces`);
+}
 
 /** Removes a ZooKeeper server from its ensemble before stopping it, so that the remaining servers keep their quorum. */
 async function leaveEnsemble(container: string, engine: string | undefined): Promise<void> {
@@ -32,26 +43,17 @@ port=$(sh "$0" list | sed -n "s/^server[.]$(cat /data/myid)=[^:]*:\\([0-9]*\\):.
 /**
  * Stops a host's containers that are no longer in the plan. Pulumi deletes them only at the end of the update. Until
  * then, a surplus master would vote with the wrong quorum size, and a surplus agent would still be counted.
- * @param isProtected whether to refuse instead, if there are such containers
  * @returns the names of the stopped containers
- * @throws HostError, DockerError, PreconditionError
+ * @throws HostError, DockerError
  */
-export function retire(
-  { cluster, id, host, containers, sharing = [] }: RetirementPlan,
-  isProtected = false,
-): Promise<string[]> {
+export function retire(plan: ClusterPlan, host: HostPlan): Promise<string[]> {
   return withHosts([host], async (links) => {
     const { engine } = linkOf(links, host.key);
     // Select only cluster nodes. Task containers may carry the cluster label too, but are removed with their agents.
-    const label = [`${LABEL.cluster}=${cluster}`, LABEL.node];
+    const label = [`${LABEL.cluster}=${plan.cluster}`, LABEL.node];
     const running = await listContainers({ label, status: liveStates }, { engine });
-    const rows = running
-      .filter(({ labels }) => labels[LABEL.id] === id)
-      .filter(
-        ({ name, networks }) => !containers.includes(name) || (sharing.includes(name) && networks.length > 0),
-      );
+    const rows = running.filter((container) => isSurplus(container, host, plan));
     const leaving = rows.map(({ name }) => name);
-    if (isProtected && leaving.length > 0) throw protectedError(cluster, leaving);
     // Remove the ZooKeeper leader last, so that there is only one election and no departing server can win it.
     const servers = await Promise.all(
       rows
@@ -65,10 +67,4 @@ export function retire(
     }
     return leaving.sort();
   });
-}
-
-export function protectedError(cluster: string, leaving: readonly string[]): PreconditionError {
-  return new PreconditionError(
-    `${cluster} is protected, but this update would stop ${leaving.toSorted().join(", ")}\nfirst run an update with protect: false and the old counts`,
-  );
 }
