@@ -1,7 +1,6 @@
 // The one way to plan a cluster, for the CLI, a matrix and a Pulumi program alike. This file gathers the facts, and pure
 // functions in core/update/ decide. Nothing here changes a cluster.
 import { refuseWith } from "../base/errors";
-import { keepsEngineSocket } from "../checks/direct-socket";
 import { dockerInputs } from "../checks/docker-client";
 import { prepareAccess } from "../checks/engine-access";
 import { engineFacts, reviewForLocalEngine, throwIfRefused } from "../checks/engine-review";
@@ -34,7 +33,13 @@ import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "..
 import { localHost, sshHostPlan } from "../placement/host-choice";
 import { barredHosts } from "../placement/host-setups";
 import { imageOf, type PlanInputs } from "../model/inputs";
-import { keptImages, lacksResolver, losesTaskWrites } from "../update/keep/withheld-features";
+import {
+  keptImages,
+  lacksDockerProxy,
+  lacksResolver,
+  losesTaskWrites,
+} from "../update/keep/withheld-features";
+import { keptNotes } from "../update/keep/notes";
 import { LABEL } from "../model/labels";
 import { changingPrograms } from "../plan/living-containers";
 import {
@@ -51,7 +56,6 @@ import { inspectEffects, readInStack } from "./effects";
 import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from "./leaving-hosts";
 import { selectedMachine } from "../system/machine-selection";
 import type { Review } from "../model/spec/rule";
-import { keptNotes } from "./notes";
 import { logsKeys } from "../model/node-settings";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
@@ -166,7 +170,7 @@ async function decidePlan(
 ): Promise<PreparedCluster> {
   const { spec, running, ownership } = request;
   const lost = lostNodes(running, inputs.remote);
-  let draft = draftPlan(request, inputs, { lost });
+  let { plan: draft, fresh } = draftPlan(request, inputs, { lost });
   refuseWith(draftRefusal(running, draft, lost));
 
   const reused = reusablePlan(request, draft);
@@ -174,8 +178,8 @@ async function decidePlan(
   const failing =
     reused === undefined ? new Set<string>() : await failingNodes(reused, changingPrograms(reused, draft));
   if (outgrown.length > 0 || failing.size > 0)
-    draft = draftPlan(request, inputs, { lost, outgrown, failing });
-  if (running !== undefined) for (const note of keptNotes(spec, inputs, draft)) work.onProgress(note);
+    ({ plan: draft, fresh } = draftPlan(request, inputs, { lost, outgrown, failing }));
+  if (running !== undefined) for (const note of keptNotes(spec, draft, fresh)) work.onProgress(note);
 
   const plan = finishPlan(request, reused === undefined ? draft : keepingLibmesos(spec, draft, reused, work));
   return {
@@ -205,13 +209,15 @@ async function checkHosts(
 
 /** Finds, pulls or builds the images of a cluster. */
 async function provideImages(
-  { spec, running, refresh = false }: ChangeRequest,
+  { spec, running, snapshot, refresh = false }: ChangeRequest,
   { onProgress, signal }: WorkOptions,
 ): Promise<PlanInputs["images"]> {
   if (running?.plan !== undefined && losesTaskWrites(running.plan))
     onProgress(
       `the agents of ${spec.name} need a new Docker proxy: on this engine, their tasks lose what they write to a persistent volume`,
     );
+  // A failed update may have left a program's containers without their plan.
+  const containers = running?.plan?.containers ?? [...(snapshot?.containers.values() ?? [])];
   return resolveImages(spec, {
     onProgress,
     signal,
@@ -219,7 +225,7 @@ async function provideImages(
     kept: keptImages(spec, running?.plan),
     hosts: hostsWithImages(spec, running?.plan),
     resolver: refresh || !lacksResolver(running?.plan),
-    dockerProxy: refresh || !(await keepsEngineSocket(spec, onProgress)),
+    dockerProxy: refresh || !lacksDockerProxy(spec, containers),
     platform: await targetPlatform(spec, signal),
   });
 }

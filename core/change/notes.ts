@@ -17,9 +17,6 @@ import { needsCgroupView } from "../plan/containers/cgroup-view";
 import { editedPlan } from "../update/edited-plan";
 import { unresolvedInputs } from "../plan/sample-inputs";
 import { noteLine } from "../model/spec/rule";
-import type { PlanInputs } from "../model/inputs";
-import type { ClusterPlan } from "../model/plan";
-import { agentNotes, certificateNotes, taskNetworkNotes } from "../update/keep/notes";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud
@@ -147,13 +144,4 @@ function upgradeWarnings(cell: CellSpec): string[] {
         `${start} replaces the agents with Docker tasks if their host has only cgroup v2, which ends the tasks there`,
       ]
     : [];
-}
-
-/** Warns about what a planned cluster lacks because it keeps its containers, and says how to renew them. */
-export function keptNotes(spec: ClusterSpec, inputs: PlanInputs, plan: ClusterPlan): string[] {
-  return [
-    ...agentNotes(plan, planCluster(spec, inputs)),
-    ...taskNetworkNotes(plan),
-    ...certificateNotes(plan),
-  ];
 }

@@ -8,7 +8,7 @@ import type { Deployed } from "../model/cluster-change";
 import { withFixedPorts } from "../placement/fixed-ports";
 import { hostIdOf, moveRefusal, movesBetween, successionOf } from "../model/host-moves";
 import type { PlanInputs, RemoteInputs } from "../model/inputs";
-import { planUpdate } from "./plan-update";
+import { freshPlan, planUpdate } from "./plan-update";
 import { withSurvivingContainers } from "../plan/living-containers";
 import { hostId } from "../model/logical-names";
 import type { ChangeRequest } from "./request";
@@ -25,25 +25,33 @@ export interface Obstacles {
   readonly failing?: ReadonlySet<string>;
 }
 
-/** Plans the cluster, and keeps as many of its containers and volumes as the obstacles allow. */
-export function draftPlan(request: ChangeRequest, inputs: PlanInputs, obstacles: Obstacles): ClusterPlan {
+/**
+ * Plans the cluster, and keeps as many of its containers and volumes as the obstacles allow.
+ * @returns that plan, and the one with only new containers from which it came
+ */
+export function draftPlan(
+  request: ChangeRequest,
+  inputs: PlanInputs,
+  { lost, outgrown = [], failing }: Obstacles,
+): { readonly plan: ClusterPlan; readonly fresh: ClusterPlan } {
   const { spec, deployed, running, fixedPorts } = request;
-  const { lost, outgrown = [], failing } = obstacles;
   if (deployed?.plan === undefined) {
-    const plan = planCluster(spec, inputs);
-    return fixedPorts === true ? withFixedPorts(plan) : plan;
+    const fresh = planCluster(spec, inputs);
+    return { plan: fixedPorts === true ? withFixedPorts(fresh) : fresh, fresh };
   }
   const before = withoutIdResets(deployed.plan);
   const workDirs = running && { workDirs: withEmptyWorkDirs(existingWorkDirs(running), outgrown) };
-  const plan = planUpdate(before, spec, { ...inputs, ...workDirs }, request);
+  const fresh = freshPlan(before, spec, { ...inputs, ...workDirs });
+  const plan = planUpdate(before, spec, inputs, request, fresh);
   if (reusablePlan(request, plan) !== undefined) {
     const containers = before.containers.filter(({ key }) => failing?.has(key) !== true);
-    return withSurvivingContainers(plan, { ...before, containers }, lost);
+    return { plan: withSurvivingContainers(plan, { ...before, containers }, lost), fresh };
   }
   // Servers that stay must not start over because others move.
-  if (running === undefined || successionOf("zookeeper", before, plan, lost).kind !== "rolling") return plan;
+  if (running === undefined || successionOf("zookeeper", before, plan, lost).kind !== "rolling")
+    return { plan, fresh };
   const servers = before.containers.filter(({ role }) => role === "zookeeper");
-  return withSurvivingContainers(plan, { ...before, containers: servers }, lost);
+  return { plan: withSurvivingContainers(plan, { ...before, containers: servers }, lost), fresh };
 }
 
 /** Returns the deployed plan whose containers a draft keeps if it can, or undefined if they are all created anew. */

@@ -10,19 +10,24 @@ import { userAddressesIn } from "../placement/user-container-addresses";
 import type { RequestOptions } from "./request";
 import { workDirsOf } from "./work-dirs";
 
+/** Plans a running cluster as if it got only new containers. */
+export function freshPlan(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
+  return planCluster(spec, {
+    ...inputs,
+    fixedEnsemble: hasFixedEnsemble(deployed),
+    userAddresses: userAddressesIn(deployed),
+    workDirs: inputs.workDirs ?? workDirsOf(deployed),
+  });
+}
+
 /** Plans the update of a running cluster, which keeps its addresses, its work_dirs and its unedited containers. */
 export function planUpdate(
   deployed: ClusterPlan,
   spec: ClusterSpec,
   inputs: PlanInputs,
   { refresh, fixedPorts = hasFixedPorts(deployed) }: Pick<RequestOptions, "refresh" | "fixedPorts"> = {},
+  wanted = freshPlan(deployed, spec, inputs),
 ): ClusterPlan {
-  const wanted = planCluster(spec, {
-    ...inputs,
-    fixedEnsemble: hasFixedEnsemble(deployed),
-    userAddresses: userAddressesIn(deployed),
-    workDirs: inputs.workDirs ?? workDirsOf(deployed),
-  });
   const plan = keepUnedited(deployed, fixedPorts ? withFixedPorts(wanted) : wanted, refresh);
   if (!spec.agents.some((group) => usesDocker(spec, group))) return plan;
   // Earlier mesos-matrix releases required cgroup v1 for Docker tasks. Keep that requirement, since dropping it would

@@ -57,10 +57,10 @@ export function changesBetween(
   const impacts = impactsOf({ before, after, operations, lost }, owners);
   const edits = editsBetween(before.settings, after.settings, filter);
   const ofCluster = [...clusterEdits(edits), ...optionEdits(before, after)];
-  const reasonsOf = reasonsByOwner(owners, renewed, edits, ofCluster);
-  const ofNodes = owners.flatMap((owner) => {
+  const reasons = owners.map(reasonsByOwner(owners, renewed, edits, ofCluster));
+  const ofNodes = owners.flatMap((owner, i) => {
     const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
-    return changeOf(owner, operations, reasonsOf(owner), sideEffects);
+    return changeOf(owner, operations, reasons[i] ?? [], sideEffects);
   });
   const inTurn = owners.flatMap(({ takesTurns, replaced }) => (takesTurns ? replaced : []));
   const described = [
@@ -78,7 +78,7 @@ export function changesBetween(
       withImpact(change, impacts.get(change.subject)),
     ),
   ];
-  const changes = withCauses(unexplained, [...owners.flatMap(reasonsOf), ...ofCluster]);
+  const changes = withCauses(unexplained, [...reasons.flat(), ...ofCluster]);
   return {
     changes: needsNewCluster(before, after)
       ? changes.map((one) => asNewCluster(one, before))

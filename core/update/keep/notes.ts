@@ -3,14 +3,26 @@ import { advise } from "../../base/advice";
 import { same } from "../../base/same";
 import { list } from "../../base/text";
 import type { ClusterPlan, ContainerPlan } from "../../model/plan";
+import type { ClusterSpec } from "../../model/spec/spec";
 import { certifiedNames, mesosDnsNamesBeside, wrapperOf } from "./own-choices";
-import { lacksResolver } from "./withheld-features";
+import { lacksDockerProxy, lacksResolver } from "./withheld-features";
 
 const endsTasks = "it recreates the agents, which ends their tasks";
 
 /** Says how to ask for new containers, both with the CLI and with a program's stack. */
-export function renewalRemedy(effect = endsTasks): string {
+function renewalRemedy(effect = endsTasks): string {
   return `up --refresh-images fixes that, as does MESOS_MATRIX_REFRESH_IMAGES=true ${advise("pulumi", "up")}; ${effect}`;
+}
+
+/** @param fresh the plan that the cluster would have if it kept no container */
+export function keptNotes(spec: ClusterSpec, plan: ClusterPlan, fresh: ClusterPlan): string[] {
+  const ofProxy = `${plan.cluster} has no Docker proxies, so its Docker tasks listen on this machine's address rather than their agents'\n${renewalRemedy()}`;
+  return [
+    ...agentNotes(plan, fresh),
+    ...(lacksDockerProxy(spec, plan.containers) ? [ofProxy] : []),
+    ...taskNetworkNotes(plan),
+    ...certificateNotes(plan),
+  ];
 }
 
 /** Maps each limitation of an outdated agent to the container settings that reveal it. */
@@ -21,7 +33,6 @@ const agentLacks: Readonly<Record<string, (agent: ContainerPlan) => unknown>> = 
   "Docker tasks may fail with Engine 26 or later": (agent) => agent.networkOf ?? wrapperOf(agent)?.path,
 };
 
-/** @param fresh the plan that a new cluster with the same settings would have */
 export function agentNotes({ cluster, containers }: ClusterPlan, fresh: ClusterPlan): string[] {
   const lacking = containers.flatMap((kept) => {
     const now = fresh.containers.find(({ key }) => key === kept.key) ?? kept;

@@ -1,6 +1,8 @@
 // Features that a running cluster does not get by itself, because adding them would replace its containers.
 import type { ClusterSpec } from "../../model/spec/spec";
-import type { ClusterPlan } from "../../model/plan";
+import type { ClusterPlan, ContainerPlan } from "../../model/plan";
+import { engineSocket } from "../../model/node-paths";
+import { wantsDockerProxy } from "../../model/spec/nodes";
 import { leaderAddressUse, leaderName } from "../../model/spec/leader-address";
 import { tlsMode } from "../../mesos/flags/ssl";
 import type { PlanInputs } from "../../model/inputs";
@@ -18,6 +20,20 @@ export function keepingWithoutNames(spec: ClusterSpec, deployed: ClusterPlan | u
 export function lacksResolver(plan: Pick<ClusterPlan, "containers"> | undefined): boolean {
   const roles = plan?.containers.map(({ role }) => role) ?? [];
   return roles.includes("mesos-dns") && !roles.includes("resolver");
+}
+
+/** Whether agents that would get a Docker proxy mount the engine's socket instead. Adding one would replace them. */
+export function lacksDockerProxy(
+  spec: ClusterSpec,
+  containers: readonly Pick<ContainerPlan, "role" | "hostMounts">[],
+): boolean {
+  return (
+    spec.agents.some((group) => wantsDockerProxy(spec, group)) &&
+    containers.every(({ role }) => role !== "docker-proxy") &&
+    containers.some(
+      ({ role, hostMounts }) => role === "agent" && hostMounts.some(({ path }) => path === engineSocket),
+    )
+  );
 }
 
 /**

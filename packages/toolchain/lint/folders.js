@@ -76,7 +76,7 @@ const folders = {
   "core/hosts": `check forgotten-hosts host-remedies hosts-of-stack log-in logins machines/connect
     machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
     provider-connections reserve-ports restore-firewalls script`,
-  "core/checks": `capacity direct-socket docker-client engine-access engine-review engine-rights
+  "core/checks": `capacity docker-client engine-access engine-review engine-rights
     failing-nodes former-data holdings libmesos on-engines open-files preloads stopped-nodes subnet work-dir`,
   "core/security": "certificates earlier-credentials generated keys passwords",
   "core/change": `abandoned-apps app-images app-names app-ports app-readiness apply apps change danger-text drift

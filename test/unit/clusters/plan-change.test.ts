@@ -159,13 +159,11 @@ describe("planChange", () => {
       const settings = { ...dockerTasks, mesosDns: "0.6.0" };
       const first = await planned(settings, { resolving: true });
       assert.ok(first.images.resolver && first.images.dockerProxy, "a new cluster gets both");
-      const containers = first.containers.filter(({ role }) => role !== "resolver");
+      const hostMounts = [{ source: engineSocket, path: engineSocket, readOnly: false }];
+      const containers = first.containers
+        .filter(({ role }) => role !== "resolver" && role !== "docker-proxy")
+        .map((one) => (one.role === "agent" ? { ...one, hostMounts } : one));
       const images = { ...first.images, masters: { ...first.images.masters!, id: "sha256:pinned" } };
-      if (!("ownership" in change))
-        machine.add("test-agent-1", {
-          labels: { [LABEL.role]: "agent" },
-          mounts: [{ Destination: engineSocket }],
-        });
       const earlier = deployedWith({ ...first, containers, images }, change);
       const { masters, resolver, dockerProxy } = (
         await planned(settings, { ...options, deployed: earlier, resolving: true })

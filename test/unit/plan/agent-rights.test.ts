@@ -3,13 +3,16 @@ import type { AgentGroupSpec, ClusterSpec } from "../../../core/model/spec/spec"
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { same } from "../../../core/base/same";
-import { keptNotes } from "../../../core/change/notes";
+import { keptNotes } from "../../../core/update/keep/notes";
 import type { PlanInputs } from "../../../core/model/inputs";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { taskRemovalPlan } from "../../../core/plan/removal-plans";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
+
+const notesOf = (spec: ClusterSpec, inputs: PlanInputs, plan: ClusterPlan): string[] =>
+  keptNotes(spec, plan, planCluster(spec, inputs));
 
 const docker = { containerizers: "docker,mesos" };
 const linux = { launcher: "linux" };
@@ -147,7 +150,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
 
   it("tells the user how to update the agents instead of replacing them automatically", () => {
     const plan = again({});
-    const [note = ""] = keptNotes(spec({ flags, count: 1 }), inputs(), plan);
+    const [note = ""] = notesOf(spec({ flags, count: 1 }), inputs(), plan);
     assert.ok(same(agents(plan), agents(released(1))));
     assert.deepEqual(changesBetween(deployed, plan).operations, []);
     assert.match(note, /agent-1 in test are outdated: .*persistent volumes.*\nup --refresh-images/);
@@ -195,7 +198,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
       const current = planCluster(spec({ flags: own }), inputs());
       const plan = again({ flags: own, count: 2 }, inputs(), current);
       assert.deepEqual(changesBetween(current, plan).operations, []);
-      assert.deepEqual(keptNotes(spec({ flags: own }), inputs(), plan), []);
+      assert.deepEqual(notesOf(spec({ flags: own }), inputs(), plan), []);
     }
   });
 });
@@ -226,9 +229,9 @@ describe("an agent that manages cgroup v2", () => {
       [undefined, true],
     );
     assert.match(
-      keptNotes(cluster, onV2, next(false)).join(),
+      notesOf(cluster, onV2, next(false)).join(),
       /cannot find the tasks' cgroups.*\nup --refresh-images/,
     );
-    assert.deepEqual(keptNotes(cluster, onV2, next(true)), []);
+    assert.deepEqual(notesOf(cluster, onV2, next(true)), []);
   });
 });

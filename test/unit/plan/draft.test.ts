@@ -25,7 +25,7 @@ function draft(
 ): ClusterPlan {
   const request = requestOf(settings, options);
   const inputs = unresolvedInputs(request.spec, undefined, options.deployed?.plan);
-  return draftPlan(request, inputs, { lost: [], ...obstacles });
+  return draftPlan(request, inputs, { lost: [], ...obstacles }).plan;
 }
 
 const operations = (before: ClusterPlan, after: ClusterPlan, kind: string): string[] =>
