@@ -18,6 +18,7 @@ import {
 import { type ResourceArgs } from "./cluster-args";
 import type { PoolHost } from "./hosts/gcp-hosts";
 import { ClusterInfrastructure } from "./infrastructure";
+import { leaderUrlOf } from "./leader-url";
 import { declareApps } from "./marathon-app";
 import {
   containersOf,
@@ -57,7 +58,7 @@ export class Cluster extends pulumi.ComponentResource {
   readonly zookeeper: pulumi.Output<string>;
   /** The master that was leading when the cluster became ready, such as `master-1`. */
   readonly leader: pulumi.Output<string>;
-  /** The URL of the master that was leading when the cluster became ready. */
+  /** A URL that reaches the leading master, also after a failover. Several masters get a proxy for it. */
   readonly leaderUrl: pulumi.Output<string>;
   /** The same as `leaderUrl`. */
   readonly masterUrl: pulumi.Output<string>;
@@ -103,9 +104,7 @@ export class Cluster extends pulumi.ComponentResource {
     this.loadBalancer = output<string | undefined>(({ loadBalancer }) => loadBalancer);
     this.zookeeper = output(({ zookeeper }) => zookeeper);
     this.leader = output(({ leader }) => leader);
-    this.leaderUrl = output(({ leader, masterUrls }) =>
-      leader.apply((key) => pulumi.output(masterUrls[key] ?? "")),
-    );
+    this.leaderUrl = output(({ leaderUrl }) => leaderUrl);
     this.masterUrl = this.leaderUrl;
     this.connectCommand = output(({ plan }) => connectCommandOf(plan.cluster));
     this.containers = output(({ containers }) => containers);
@@ -179,14 +178,16 @@ export function declareCluster(args: ResourceArgs, parent: pulumi.Resource): Dec
   const marathons = nodes("marathon");
   const dns = nodes("mesos-dns");
   const balancers = nodes("load-balancer");
-  const others = [...nodes("user"), ...nodes("leader-proxy"), ...nodes("resolver")];
+  const users = nodes("user");
+  const proxies = nodes("leader-proxy");
+  const resolvers = nodes("resolver");
 
   // Keep this order. The container ids are the readiness check's triggers, so reordering them would rerun the check in
   // existing stacks.
   const containers = containersOf(
     plan,
     zookeeper,
-    [masters, agents, marathons, dns, balancers, others].flat(),
+    [masters, agents, marathons, dns, balancers, users, proxies, resolvers].flat(),
   );
   const ready = new Readiness(
     names.name("readiness"),
@@ -195,6 +196,9 @@ export function declareCluster(args: ResourceArgs, parent: pulumi.Resource): Dec
   );
 
   const warned = args.warnOfDrift?.(containers, ready.leader);
+  // The component registers this output, so even an inline program lasts until the warnings are printed.
+  const leader =
+    warned === undefined ? ready.leader : pulumi.all([ready.leader, warned]).apply(([key]) => key);
   const access = clientAccess(plan, infrastructure);
   const apps =
     marathons.length === 0
@@ -209,8 +213,8 @@ export function declareCluster(args: ResourceArgs, parent: pulumi.Resource): Dec
     mesosDns: dns[0]?.node.url,
     loadBalancer: balancers[0]?.node.url,
     zookeeper: zookeeperUrl(plan),
-    // The component registers this output, so even an inline program lasts until the warnings are printed.
-    leader: warned === undefined ? ready.leader : pulumi.all([ready.leader, warned]).apply(([key]) => key),
+    leader,
+    leaderUrl: leaderUrlOf(plan, masters, proxies[0], leader),
     containers,
     network: infrastructure.network,
     ready,

@@ -17,6 +17,7 @@ export interface DeclaredCluster extends ClientAccess {
   readonly loadBalancer: pulumi.Output<string> | undefined;
   readonly zookeeper: string;
   readonly leader: pulumi.Output<string>;
+  readonly leaderUrl: pulumi.Output<string>;
   readonly containers: Readonly<Record<string, docker.Container>>;
   readonly network: docker.Network | undefined;
   readonly ready: Readiness;

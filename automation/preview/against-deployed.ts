@@ -89,6 +89,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: DeployedQuery): 
     deployed,
     snapshot,
     ownership,
+    isOfProgram: !own,
     reportOnly: true,
   });
   const { changes, steps } = change.diff;

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterInfrastructureArgs } from "../infrastructure";
+import { withProxiedLeaderUrl } from "../../core/model/spec/leader-address";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { planCluster } from "../../core/plan/cluster";
 import { contentsOf } from "../../core/plan/contents";
@@ -19,7 +20,8 @@ export function isMocked(): boolean {
  * Plans a cluster for a unit test, without contacting an engine, a registry or a host, and without writing a file.
  * Images keep their names, and addresses, keys and passwords are placeholders.
  */
-export function mockedArgs(spec: ClusterSpec): ClusterInfrastructureArgs & { acceptsProvider: true } {
+export function mockedArgs(wanted: ClusterSpec): ClusterInfrastructureArgs & { acceptsProvider: true } {
+  const spec = withProxiedLeaderUrl(wanted);
   const plan = planCluster(spec, unresolvedInputs(spec));
   const contents = contentsOf(spec);
   // An evaluation has no secrets.

@@ -124,6 +124,7 @@ async function planFromStack(
   const options = {
     deployed,
     snapshot,
+    isOfProgram: true,
     // A program cannot tell whether Pulumi refreshes the stack, but `mesos-matrix preview` always does.
     skipsRefresh: !isObserved(),
     ownership,

@@ -42,7 +42,7 @@ export class MarathonClient {
       } catch (error) {
         refusals.push(`${node.key}: ${errorMessage(error)}`);
       }
-      // A restarted container gets a new port.
+      // A restarted container may have a new port.
       if (this.#routes.get(node) === known) this.#routes.delete(node);
     }
     throw new Error(`no Marathon answers (${refusals.join("; ")})`);

@@ -7,6 +7,7 @@ import { engineFacts, reviewForLocalEngine, throwIfRefused } from "../checks/eng
 import { unavailableRights } from "../checks/engine-rights";
 import { failingNodes } from "../checks/failing-nodes";
 import { outgrownAgents } from "../checks/holdings";
+import { withPinnedPorts } from "../checks/lasting-ports";
 import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
 import { openFilesLimit } from "../checks/open-files";
 import { keyLogs } from "../checks/preloads";
@@ -185,7 +186,7 @@ async function decidePlan(
   return {
     spec,
     ownership,
-    plan,
+    plan: await withPinnedPorts(plan, request, work),
     ...(await engineTraits(spec, inputs, work)),
     ...(lost.length > 0 && { lost }),
   };

@@ -1,4 +1,4 @@
-import { hasLeaderAddress } from "../model/spec/leader-address";
+import { hasLeaderProxy } from "../model/spec/leader-address";
 import * as os from "node:os";
 import type { HostFacts } from "../model/spec/rule";
 import type { ClusterSpec } from "../model/spec/spec";
@@ -72,7 +72,7 @@ export function clusterMemory(spec: ClusterSpec): number {
     "docker-proxy": agents
       .filter((group) => wantsDockerProxy(spec, group))
       .reduce((sum, group) => sum + group.count, 0),
-    "leader-proxy": hasLeaderAddress(spec) ? 1 : 0,
+    "leader-proxy": hasLeaderProxy(spec) ? 1 : 0,
     marathon: marathon?.count ?? 0,
     "mesos-dns": mesosDns === undefined ? 0 : 1,
     resolver: mesosDns === undefined ? 0 : 1,

@@ -45,6 +45,8 @@ export interface DockerContainer {
     readonly NetworkMode: string;
     readonly LogConfig?: { readonly Type: string; readonly Config: Labels | null };
     readonly PidMode?: string;
+    /** The ports that were asked for, by `5050/tcp`. `HostPort` is empty or 0 if the engine picks one. */
+    readonly PortBindings?: Readonly<Record<string, readonly { readonly HostPort: string }[] | null>> | null;
     readonly Runtime?: string;
     readonly RestartPolicy?: { readonly Name: string };
     readonly SecurityOpt?: readonly string[] | null;

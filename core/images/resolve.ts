@@ -1,4 +1,4 @@
-import { hasLeaderAddress } from "../model/spec/leader-address";
+import { hasLeaderProxy } from "../model/spec/leader-address";
 import type { ClusterSpec, MountSpec } from "../model/spec/spec";
 import { isPortable } from "../config/images/image-source";
 import { clusterdVersions } from "../mesos/images/clusterd";
@@ -205,7 +205,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(spec.agents.some((group) => wantsDockerProxy(spec, group))
       ? [beside("dockerProxy", { version: undefined }, dockerProxyImage)]
       : []),
-    ...(hasLeaderAddress(spec) ? [beside("leaderAddress", { version: undefined }, leaderProxyImage)] : []),
+    ...(hasLeaderProxy(spec) ? [beside("leaderAddress", { version: undefined }, leaderProxyImage)] : []),
     ...(marathon === undefined
       ? []
       : [

@@ -44,6 +44,8 @@ export interface ClusterPlan {
   readonly grownAgents?: readonly string[];
   /** The roles of which one host has a majority, although there are enough hosts to avoid that. Absent if there are none. */
   readonly crowded?: readonly ("zookeeper" | "master")[];
+  /** Set if a program's `leaderUrl` leads to the leader's proxy. */
+  readonly proxiesLeaderUrl?: true;
   /** The Mesos release whose libmesos is provided to tests, if any. It does not affect any Pulumi resource. */
   readonly libmesos?: string;
 }

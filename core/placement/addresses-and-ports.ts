@@ -1,5 +1,5 @@
 import { numbers } from "../base/collections";
-import { hasLeaderAddress, leaderName } from "../model/spec/leader-address";
+import { hasLeaderProxy, leaderName } from "../model/spec/leader-address";
 import type { ClusterSpec, LoadBalancerSpec } from "../model/spec/spec";
 import { agentTurn } from "../model/spec/agent-placement";
 import { Addresses } from "../model/subnet";
@@ -104,7 +104,7 @@ export function wantedPorts(spec: ClusterSpec, remote: Omit<RemoteInputs, "ports
     ...agents.flatMap(({ count }, g) =>
       numbers(count).map((n) => wanted("agent", nodeKey.agent(g + 1, n), places.agent(g + 1, n))),
     ),
-    ...(hasLeaderAddress(spec) ? [wanted("leader-proxy", nodeKey.leaderProxy, places.leaderProxy())] : []),
+    ...(hasLeaderProxy(spec) ? [wanted("leader-proxy", nodeKey.leaderProxy, places.leaderProxy())] : []),
     ...numbers(marathon?.count ?? 0).map((n) => wanted("marathon", nodeKey.marathon(n), places.marathon(n))),
     ...(mesosDns === undefined ? [] : [wanted("mesos-dns", nodeKey.mesosDns, places.mesosDns())]),
     ...(loadBalancer === undefined

@@ -1,4 +1,4 @@
-import { hasLeaderAddress } from "../model/spec/leader-address";
+import { hasLeaderAddress, hasLeaderProxy } from "../model/spec/leader-address";
 import { zookeeperPathOf } from "../model/spec/zookeeper-path";
 import { leaderProxyOf } from "../model/node-settings";
 import { zookeeperUrlAt } from "../model/service-addresses";
@@ -69,7 +69,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     },
   );
   const users = planUserContainers(spec, { inputs, labels, nodes, tokens });
-  const proxy = leaderProxyOf({ containers: ours });
+  const proxy = hasLeaderAddress(spec) ? leaderProxyOf({ containers: ours }) : undefined;
   const resolvers = planResolvers(spec, ours, inputs, labels);
   const resolver = resolverAddress(spec, inputs);
   const containers = [...ours, ...resolvers.map(({ container }) => container), ...users.containers].map(
@@ -100,6 +100,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     },
     apps: appPlans(spec, users.variables, inputs.images.apps?.reference),
     ...(crowded.length > 0 && { crowded }),
+    ...(spec.proxiesLeaderUrl === true && { proxiesLeaderUrl: true }),
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),
   };
 }
@@ -146,7 +147,10 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
   const { env, uploads } = containerEnvironment(nodeVariables("master", spec.masters), "masters");
   const flags = flagsOf(spec, inputs, "masters");
   // TLS passes through the proxy, so its clients see a master's certificate.
-  const ofProxy = hasLeaderAddress(spec) ? [nodeKey.leaderProxy, places.leaderProxy().address] : [];
+  const ofProxy = [
+    ...(hasLeaderAddress(spec) ? [nodeKey.leaderProxy] : []),
+    ...(hasLeaderProxy(spec) ? [places.leaderProxy().address] : []),
+  ];
   // The names are listed one by one, because clients refuse a wildcard such as `*.mesos`.
   const ofMesosDns = spec.mesosDns === undefined ? [] : mesosDnsMasterNames(spec.mesosDns.domain);
   const sharedNames = [...ofProxy, ...namesOfRole(spec, "masters"), ...ofMesosDns];
@@ -264,7 +268,7 @@ function services(
     marathons: numbers(spec.marathon?.count ?? 0).map((n) => `http://${hostPort(places.marathon(n))}`),
   };
   return [
-    ...(hasLeaderAddress(spec) ? [planLeaderProxy(spec, around)] : []),
+    ...(hasLeaderProxy(spec) ? [planLeaderProxy(spec, around)] : []),
     ...(spec.marathon === undefined ? [] : planMarathons(spec, spec.marathon, around)),
     ...(spec.mesosDns === undefined ? [] : [planMesosDns(spec, spec.mesosDns, around)]),
     ...(spec.loadBalancer === undefined ? [] : [planLoadBalancer(spec, spec.loadBalancer, around)]),

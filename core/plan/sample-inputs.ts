@@ -1,4 +1,4 @@
-import { hasLeaderAddress } from "../model/spec/leader-address";
+import { hasLeaderProxy } from "../model/spec/leader-address";
 import type { ClusterSpec, ImageSource, SshHostSpec } from "../model/spec/spec";
 import { isPortable } from "../config/images/image-source";
 import { referencesFor } from "../model/spec/image-references";
@@ -79,7 +79,7 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
       install === undefined ? name : `${mirroredReference(name, spec)} with install: ${install.trim()}`;
   }
   if (agents.some((group) => wantsDockerProxy(spec, group))) wanted.dockerProxy = "docker-proxy";
-  if (hasLeaderAddress(spec)) wanted.leaderAddress = "leader";
+  if (hasLeaderProxy(spec)) wanted.leaderAddress = "leader";
   if (spec.mesosDns !== undefined) wanted.resolver = "resolver";
   if (usesTaskImage(spec)) wanted.apps = "task";
   for (const owner of ["marathon", "mesosDns", "loadBalancer"] as const) {

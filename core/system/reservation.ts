@@ -7,7 +7,7 @@ import { namesIn, tryReadText } from "./try-read";
 /** How long a reservation lasts. This is long enough for the reserved resource to appear on the Docker engine. */
 const reservationSeconds = 300;
 
-/** The subnets of this machine, or the ports of the host at an address. Each kind has a folder of that name. */
+/** The subnets of this machine, or the ports at an address or at `local`. Each kind has a folder of that name. */
 export type ReservedKind = "subnets" | `ports-${string}`;
 
 /**

@@ -5,7 +5,7 @@ import { keepUnedited } from "./keep/keep-unedited";
 import { hasFixedEnsemble } from "../plan/living-containers";
 import type { PlanInputs } from "../model/inputs";
 import type { ClusterPlan } from "../model/plan";
-import { hasFixedPorts, withFixedPorts } from "../placement/fixed-ports";
+import { hasFixedPorts, withFixedPorts, withPortsOf } from "../placement/fixed-ports";
 import { userAddressesIn } from "../placement/user-container-addresses";
 import type { RequestOptions } from "./request";
 import { workDirsOf } from "./work-dirs";
@@ -20,7 +20,7 @@ export function freshPlan(deployed: ClusterPlan, spec: ClusterSpec, inputs: Plan
   });
 }
 
-/** Plans the update of a running cluster, which keeps its addresses, its work_dirs and its unedited containers. */
+/** Plans the update of a running cluster, which keeps its addresses, ports, work_dirs and unedited containers. */
 export function planUpdate(
   deployed: ClusterPlan,
   spec: ClusterSpec,
@@ -28,7 +28,8 @@ export function planUpdate(
   { refresh, fixedPorts = hasFixedPorts(deployed) }: Pick<RequestOptions, "refresh" | "fixedPorts"> = {},
   wanted = freshPlan(deployed, spec, inputs),
 ): ClusterPlan {
-  const plan = keepUnedited(deployed, fixedPorts ? withFixedPorts(wanted) : wanted, refresh);
+  const published = fixedPorts ? withFixedPorts(wanted) : withPortsOf(deployed, wanted);
+  const plan = keepUnedited(deployed, published, refresh);
   if (!spec.agents.some((group) => usesDocker(spec, group))) return plan;
   // Earlier mesos-matrix releases required cgroup v1 for Docker tasks. Keep that requirement, since dropping it would
   // rerun the host setup scripts.

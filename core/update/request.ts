@@ -10,6 +10,7 @@ import { withDeployedHosts } from "../placement/placed-nodes";
 import { type OwnIds, ownIdsWith, withIdentity } from "../model/identity";
 import type { Ownership } from "../model/inputs";
 import { composeMesosRefusal } from "./compose-mesos";
+import { withLeaderUrl } from "./keep/leader-url";
 import { keepingWithoutLeader, keepingWithoutNames } from "./keep/withheld-features";
 import { type InStack, withStoredContents } from "./existing/stored-contents";
 import { pathChangeRefusal } from "./changes/zookeeper-path";
@@ -24,6 +25,8 @@ export interface RequestOptions {
   readonly stored?: Pick<Deployed, "identity" | "ownIds">;
   /** The cluster's resources in the stack of a Pulumi program. `planChange` reads those of the CLI's stack itself. */
   readonly snapshot?: Snapshot | undefined;
+  /** Whether the cluster belongs to the user's own Pulumi program, which reads its outputs. Default: false. */
+  readonly isOfProgram?: boolean;
   /** Whether Pulumi may apply the change without a refresh, and so repair nothing. Default: false. */
   readonly skipsRefresh?: boolean;
   /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
@@ -61,9 +64,10 @@ export function requestFor(wanted: ClusterSpec, options: RequestOptions): Change
   const withHosts = withDeployedHosts(limited, before);
   const { identity = options.ownership, ownIds = { identities: [] } } = stored ?? deployed ?? {};
   const ownership = withIdentity(options.ownership, identity);
+  const spec = keepingWithoutLeader(keepingWithoutNames(withHosts, before), before);
   return {
     ...options,
-    spec: withLeaderDecided(keepingWithoutLeader(keepingWithoutNames(withHosts, before), before)),
+    spec: withLeaderDecided(options.isOfProgram === true ? withLeaderUrl(spec, before) : spec),
     running: deployed?.ownership === undefined ? undefined : deployed,
     ownership,
     ownIds: ownIdsWith(ownIds, ownership),

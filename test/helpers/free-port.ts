@@ -2,11 +2,11 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
 
 /**
- * The range of ports to hand out. It is below the ephemeral range, so that another program does not take a
- * port before the test listens on it.
+ * The range of ports to hand out. It is below the ephemeral range and the ports that clusters pin, so that another program
+ * does not take a port before the test listens on it.
  */
 const first = 11_000;
-const count = 19_000;
+const count = 9000;
 let tried = process.pid * 61;
 
 /** Returns a free port that this process has not handed out before. */

@@ -117,12 +117,11 @@ describe("a user's own program @long", function () {
     assert.match(await command(3, "upgrade", "--to", "1.8.1"), /and run .*pulumi up --stack /);
   });
 
-  it("is told to refresh until it has, and not by the refresh itself", async () => {
+  it("gets a warning for a missing node, but none for a restarted node", async () => {
     write(cluster());
-    // The master was killed above, and has another port now.
     const up = (...options: string[]): Promise<string> => project.must("up", "--yes", ...options);
-    assert.match(await up(), /master-1 of \S+ restarted.*\n.*pulumi up --refresh --stack dev/);
-    assert.doesNotMatch(await up("--refresh"), /restarted|up --refresh/);
+    // The master was killed above.
+    assert.doesNotMatch(await up("--expect-no-changes"), /restarted|up --refresh/);
     await docker(["rm", "--force", `${name}-agent-1`]);
     assert.match(await project.must("preview"), /agent-1 of \S+ is down\s+create it again with: .*--refresh/);
     assert.doesNotMatch(await up("--refresh"), /is down|up --refresh/);

@@ -42,7 +42,7 @@ describe("docs/walkthrough.md", () => {
     const { code, stdout, stderr } = await outside(root, ["bash", "-ec", script], env, 1800);
     assert.equal(code, 0, stdout + stderr);
     for (const expected of [
-      /with 1 master and 2 agents$[^]*\+ 25 created$[^]*: 8 changes; 1 ends tasks$[^]*\+ 33 created$/m,
+      /with 1 master and 2 agents$[^]*\+ 25 created$[^]*: 8 changes; 1 ends tasks$[^]*\+ 35 created$/m,
       /^Hello from web\./m,
       /^master-\d was killed; master-\d leads after/m,
       /mesos=1\.11\.0-rc1 +failed/,

@@ -18,8 +18,8 @@ export interface NodeEndpoint {
   /** The `host:port` inside the cluster. */
   readonly address: string;
   /**
-   * The `host:port` on this machine's loopback interface, which may change when the node restarts. Undefined if the node
-   * is down, or needs a tunnel and has none.
+   * The `host:port` on this machine's loopback interface, which may change when a temporary cluster's node restarts.
+   * Undefined if the node is down, or needs a tunnel and has none.
    */
   readonly published: string | undefined;
   /** Set if the node speaks only TLS. */

@@ -30,6 +30,17 @@ export function hasLeaderAddress(spec: ClusterSpec): boolean {
   return leaderAddressUse(spec) !== undefined;
 }
 
+/** A proxy that only serves `leaderUrl` takes neither the name nor the variable, so it changes no other container. */
+export function hasLeaderProxy(spec: ClusterSpec): boolean {
+  return spec.proxiesLeaderUrl === true || hasLeaderAddress(spec);
+}
+
+/** Gives a program's cluster a `leaderUrl` that survives a failover, unless the user has turned the proxy off. */
+export function withProxiedLeaderUrl(spec: ClusterSpec): ClusterSpec {
+  const isWanted = hasLeaderAddress(spec) || (spec.leaderAddress === undefined && spec.masters.count > 1);
+  return { proxiesLeaderUrl: isWanted, ...spec };
+}
+
 /** Decides whether the cluster gets the address, and writes that into the spec for all later steps. */
 export function withLeaderDecided(spec: ClusterSpec): ClusterSpec {
   return { ...spec, leaderAddress: hasLeaderAddress(spec) };

@@ -381,6 +381,8 @@ export interface ClusterSpec {
   readonly authentication?: true;
   /** Whether one address follows the leading master. If absent, `hasLeaderAddress` decides. */
   readonly leaderAddress?: boolean;
+  /** Whether a program's `leaderUrl` leads to the leader's proxy. `planChange` decides that. */
+  readonly proxiesLeaderUrl?: boolean;
   /** The generated passwords, by principal. `planChange` adds them, and they must never be printed. */
   readonly passwords?: Readonly<Record<string, string>>;
   /** The version of the libmesos library that is provided to tests. Absent if tests get no library. */

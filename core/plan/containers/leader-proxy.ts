@@ -1,4 +1,4 @@
-import { leaderName } from "../../model/spec/leader-address";
+import { hasLeaderAddress, leaderName } from "../../model/spec/leader-address";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import { nodeKey } from "../../placement/addresses-and-ports";
@@ -41,6 +41,8 @@ export function planLeaderProxy(spec: ClusterSpec, around: ServiceContext): Plan
       place,
       around.labels,
     ),
+    // Mesos-DNS or one of the user's containers may answer for that name.
+    ...(!hasLeaderAddress(spec) && { hostname: "leader.proxy" }),
     entrypoint: [],
     argv: [settingsFile],
     env: {},

@@ -2,7 +2,7 @@ import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
 import { agentsGoFirst } from "../../mesos/upgrades";
 import { SecretFilter } from "../../redaction/filter";
 import { learnPlan, learnVariables } from "../../redaction/in-cluster";
-import type { ClusterPlan, ReadinessNode, Role } from "../../model/plan";
+import type { ClusterPlan, PortPlan, ReadinessNode, Role } from "../../model/plan";
 import { marathonEnd } from "./marathon-end";
 import { zookeeperPathIn } from "../../model/node-settings";
 import { impactsOf, lossesOfRemoval, reconciled, withImpact } from "../losses/impacts";
@@ -205,10 +205,15 @@ function changeOf(
   ];
 }
 
-/** Names the recreated containers whose ports on this machine Docker chooses anew. */
-function newPorts({ before, replaced }: Owner): Consequence[] {
+/** Names the recreated containers that get other ports on this machine. */
+function newPorts({ before, after }: Owner): Consequence[] {
+  const moves = (key: string, old: PortPlan): boolean =>
+    old.on === undefined &&
+    after.some(
+      (now) => now.key === key && now.publish.some((one) => one.port === old.port && one.at !== old.at),
+    );
   const keys = before
-    .filter(({ key, publish }) => replaced.includes(key) && publish.some(({ at }) => at === undefined))
+    .filter(({ key, publish }) => publish.some((old) => moves(key, old)))
     .map(({ key }) => key);
   const text = `new ports at 127.0.0.1 for ${list(keys)}; addresses stay`;
   return keys.length === 0 ? [] : [{ about: "endpoints", text }];

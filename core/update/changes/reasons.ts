@@ -51,7 +51,8 @@ function membership({ name, role, before, after, versions }: Owner, edits: Edits
       ? Number(cluster[name] ?? 0)
       : Number(section === undefined ? 0 : (section.count ?? 1)),
   );
-  if (from === to) {
+  // The proxy for a program's `leaderUrl` has no setting of its own.
+  if (from === to && (from > 0 || role !== "leader-proxy")) {
     const what = grows ? "the stack has lost it" : "an update that did not finish has left it";
     const named = role === "user" ? partName(name) : list(nodes, 4);
     const action = grows ? `Create ${named} again` : `Remove ${named}`;

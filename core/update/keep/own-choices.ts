@@ -11,6 +11,7 @@ import { sectionOf } from "../../model/logical-names";
 import { dockerWrapper, engineSocket, mountedClient } from "../../model/node-paths";
 import { logToStderr } from "../../model/node-settings";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../model/plan";
+import { leaderName } from "../../model/spec/leader-address";
 import { certificateFile } from "../../model/tls-settings";
 import { imageVolumeKey } from "../../model/volume-names";
 import { offeredBy } from "../../plan/agent-identity";
@@ -173,12 +174,16 @@ export function wrapperOf({ uploads }: ContainerPlan): UploadPlan | undefined {
   return uploads.find(({ path }) => path === dockerWrapper);
 }
 
-/** A master keeps its certificate if the new one differs only in the names of Mesos-DNS, which the planner puts last. */
+/**
+ * A master keeps its certificate if the new one differs only in the names of Mesos-DNS, which the planner puts last, or
+ * in the address of a proxy that only serves `leaderUrl`.
+ */
 function certificate(now: ContainerPlan, old: ContainerPlan): ContainerPlan {
   const ownNames = (container: ContainerPlan): readonly string[] => {
     const names = certifiedNames(container) ?? [];
     const served = mesosDnsNamesBeside(names.at(-1) ?? "");
-    return same(names.slice(-served.length), served) ? names.slice(0, -served.length) : names;
+    const own = same(names.slice(-served.length), served) ? names.slice(0, -served.length) : names;
+    return own.includes(leaderName) ? own : own.filter((name) => !/^[\d.]+$/.test(name));
   };
   const earlier = old.uploads.find(({ path }) => path === certificateFile);
   const isGenerated = certifiedNames(old) !== undefined && certifiedNames(now) !== undefined;

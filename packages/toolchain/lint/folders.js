@@ -38,8 +38,9 @@ const folders = {
     containers/preload containers/presets containers/user-containers containers/user-flags
     containers/zookeeper-members contents generated living-containers removal-plans sample-inputs settings var-run`,
   "core/update": `assessment changes/changed-values changes/changes changes/cluster-removal changes/dangers
-    changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
-    existing/recovered-plan existing/stored-contents keep/keep-unedited keep/notes keep/withheld-features
+    changes/operations changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
+    existing/recovered-plan existing/stored-contents keep/keep-unedited keep/notes keep/own-choices
+    keep/withheld-features
     losses/consent losses/deletions losses/findings losses/impacts losses/live-apps
     losses/nodes losses/text losses/unseen request rows/values rows/harm rows/rows rows/text work-dirs`,
   "core/launch": open,
@@ -77,7 +78,8 @@ const folders = {
     machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
     provider-connections reserve-ports restore-firewalls script`,
   "core/checks": `capacity docker-client engine-access engine-review engine-rights
-    failing-nodes former-data holdings libmesos on-engines open-files preloads stopped-nodes subnet work-dir`,
+    failing-nodes former-data holdings lasting-ports libmesos on-engines open-files preloads stopped-nodes
+    subnet work-dir`,
   "core/security": "certificates earlier-credentials generated keys passwords",
   "core/change": `abandoned-apps app-images app-names app-ports app-readiness apply apps change danger-text drift
     forgotten-processes leaving-hosts notes resume retire`,

@@ -326,7 +326,7 @@ export class ClusterLife implements AsyncDisposable {
     const status = await this.#status(0);
     const keys = Object.entries({ zookeeper, master: masters, agent: agents, marathon: 1 })
       .flatMap(([role, count]) => Array.from({ length: count }, (_, i) => `${role}-${i + 1}`))
-      .concat("db")
+      .concat("db", this.team.tool === "pulumi" ? ["leader.mesos"] : [])
       .sort();
     assert.deepEqual([...places.keys()].sort(), keys);
     assert.deepEqual(

@@ -14,6 +14,7 @@ import * as dockerQueries from "../../../core/engine/docker-queries";
 import * as addresses from "../../../core/records/host-addresses";
 import { engineSocket } from "../../../core/model/node-paths";
 import { LABEL } from "../../../core/model/labels";
+import { withPortsOf } from "../../../core/placement/fixed-ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as certificates from "../../../core/security/certificates";
 import { json } from "../fake/docker";
@@ -94,7 +95,7 @@ describe("planChange", () => {
     machine.add("test-net", { kind: "network", subnet: "10.192.0.0/20" });
     replace(certificates, "checkCertificates", () => ["a certificate expires"]);
     const { before, after, dangers, unchanged, needsRefresh, tasksAtRisk } = await plan({});
-    assert.deepEqual(after.plan, planOf({}));
+    assert.deepEqual(after.plan, withPortsOf(after.plan, planOf({})));
     assert.deepEqual(after.localEngine, { openFiles: 1024, onPodman: true, logDriver: "journald" });
     assert.deepEqual(
       [before, after.lost, dangers, tasksAtRisk, unchanged, needsRefresh],

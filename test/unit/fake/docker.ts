@@ -14,6 +14,10 @@ export interface FakeObject extends Pick<ClusterObject, "kind" | "id" | "name" |
   mounts?: DockerContainer["Mounts"];
   /** The ports on 127.0.0.1, by the container's own. */
   ports?: Readonly<Record<number, number>>;
+  /** The ports that it was created with, by the container's own. */
+  pins?: Readonly<Record<number, number>>;
+  /** Why the engine could not start it. */
+  error?: string;
   /** The contents of a container's files, by their paths. */
   files?: Readonly<Record<string, string>>;
   /** The lines of a container's log. */
@@ -110,19 +114,25 @@ function inspected(one: FakeObject): DockerContainer | DockerNetwork {
     const Containers = Object.fromEntries(attached.map((Name) => [Name, { Name }]));
     return { ...common, Name: name, Labels: labels, IPAM, Containers };
   }
-  const published = Object.entries(ports).map(
-    ([own, at]) => [`${own}/tcp`, [{ HostPort: `${at}` }]] as const,
-  );
+  const bindings = (all: Readonly<Record<number, number>> = {}) =>
+    Object.fromEntries(Object.entries(all).map(([own, at]) => [`${own}/tcp`, [{ HostPort: `${at}` }]]));
   return {
     ...common,
     Name: `/${name}`,
     Image: `image-of-${name}`,
     RestartCount: 0,
     Args: argv,
-    State: { Status: state, ExitCode: exitCode, StartedAt: "", FinishedAt: "", OOMKilled: false, Error: "" },
+    State: {
+      Status: state,
+      ExitCode: exitCode,
+      StartedAt: "",
+      FinishedAt: "",
+      OOMKilled: false,
+      Error: one.error ?? "",
+    },
     Config: { Labels: labels, Cmd: argv, Env: null },
-    HostConfig: { NetworkMode: "" },
-    NetworkSettings: { Ports: Object.fromEntries(published), Networks: {} },
+    HostConfig: { NetworkMode: "", PortBindings: bindings(one.pins) },
+    NetworkSettings: { Ports: bindings(ports), Networks: {} },
     Mounts: one.mounts ?? [],
   };
 }

@@ -9,7 +9,6 @@ import { editedPlan } from "../../../core/update/edited-plan";
 import { same } from "../../../core/base/same";
 import type { PlanChanges } from "../../../core/model/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { withFixedPorts } from "../../../core/placement/fixed-ports";
 import { imageOf } from "../../../core/model/inputs";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -216,24 +215,36 @@ describe("a change to a published container", () => {
     agents: [{ env: { RACK: rack } }],
     ...more,
   });
-  const linesOf = (from: Config, to: Config, finish = (plan: ClusterPlan) => plan): string[] => {
-    const found = changesBetween(finish(samplePlan(specOf(from))), finish(samplePlan(specOf(to))));
+  /** Gives the ports of some nodes a number. */
+  const pinned = (plan: ClusterPlan, keys: readonly string[]): ClusterPlan => ({
+    ...plan,
+    containers: plan.containers.map((one) =>
+      keys.includes(one.key)
+        ? { ...one, publish: one.publish.map((port) => ({ ...port, at: 20_000 })) }
+        : one,
+    ),
+  });
+  const linesOf = (from: Config, to: Config, before: string[], after: string[]): string[] => {
+    const found = changesBetween(
+      pinned(samplePlan(specOf(from)), before),
+      pinned(samplePlan(specOf(to)), after),
+    );
     assert.ok(found.operations.some(({ operation }) => operation === "replace"));
     return explanationLines(found).filter((line) => /new ports|SIMULATED/.test(line));
   };
 
   it("announces the new port of a service, and no variable that the user did not set", () => {
-    assert.deepEqual(linesOf(withMarathon("1.6.352"), withMarathon("1.7.216")), [
+    assert.deepEqual(linesOf(withMarathon("1.6.352"), withMarathon("1.7.216"), [], ["marathon-1"]), [
       "new ports at 127.0.0.1 for marathon-1; addresses stay",
     ]);
   });
 
-  it("announces an agent's new port, unless it is fixed or on an ssh host", () => {
+  it("announces an agent's new port, unless it was pinned or is on an ssh host", () => {
     const onHost = { target: { kind: "ssh", hosts: ["192.0.2.1"] } };
-    assert.deepEqual(linesOf(withAgent("a"), withAgent("b")), [
+    assert.deepEqual(linesOf(withAgent("a"), withAgent("b"), [], ["agent-1"]), [
       "new ports at 127.0.0.1 for agent-1; addresses stay",
     ]);
-    assert.deepEqual(linesOf(withAgent("a"), withAgent("b"), withFixedPorts), []);
-    assert.deepEqual(linesOf(withAgent("a", onHost), withAgent("b", onHost)), []);
+    assert.deepEqual(linesOf(withAgent("a"), withAgent("b"), ["agent-1"], ["agent-1"]), []);
+    assert.deepEqual(linesOf(withAgent("a", onHost), withAgent("b", onHost), [], ["agent-1"]), []);
   });
 });
