@@ -1,11 +1,11 @@
-// SEED lists the lives to play, and STEPS replaces their drawn steps. Both are separated by commas.
+// SEED chooses one life to play, and STEPS replaces its drawn steps with a comma-separated list.
 import { randomInt } from "node:crypto";
 import { ClusterLife } from "../../helpers/life/cluster-life";
 import { drawSteps, labSize, type LifeStep, usualSeeds } from "../../helpers/life/steps";
 import { needsLab } from "../../helpers/needs";
 
 const { SEED, STEPS } = process.env;
-const seeds = SEED === "new" ? [randomInt(2 ** 31)] : (SEED?.split(",").map(Number) ?? usualSeeds);
+const seeds = SEED === undefined ? usualSeeds : [SEED === "new" ? randomInt(2 ** 31) : Number(SEED)];
 const given = STEPS?.split(",") as LifeStep[] | undefined;
 
 needsLab.describe("the life of a cluster that two colleagues look after", function () {

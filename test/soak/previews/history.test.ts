@@ -1,10 +1,10 @@
-// SEED lists the histories to play, and ROUNDS picks some of their rounds, counted from 1. Both are separated by commas.
+// SEED chooses one history to play, and ROUNDS is a comma-separated list of its rounds, counted from 1.
 import { randomInt } from "node:crypto";
 import { drawHistory, firstShape, usualSeeds } from "../../helpers/losses/history";
 import { playHistory } from "../../helpers/losses/history-trial";
 
 const { SEED, ROUNDS } = process.env;
-const seeds = SEED === "new" ? [randomInt(2 ** 31)] : (SEED?.split(",").map(Number) ?? usualSeeds);
+const seeds = SEED === undefined ? usualSeeds : [SEED === "new" ? randomInt(2 ** 31) : Number(SEED)];
 const picked = ROUNDS?.split(",").map(Number);
 
 describe("the previews of a cluster with a history", function () {
