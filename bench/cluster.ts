@@ -6,19 +6,12 @@ import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { alternate } from "./rounds";
 import type { Bench } from "./samples";
 
-/**
- * Three new masters retry after random delays until their replicated log is initialised. That takes seconds and is the
- * same work on both sides, so it is left out unless asked for. The shorter baseline makes our ratio higher.
- */
-function clusterOf({ replicatedLog }: Bench): object {
-  return {
-    mesos: { version: "1.11.0", image: "apache" },
-    timings: "fast",
-    zookeeper: { count: 3 },
-    masters: { count: 3, flags: replicatedLog ? {} : { registry: "in_memory" } },
-    agents: [{ count: 3, resources: "cpus:1;mem:512" }],
-  };
-}
+const cluster = {
+  mesos: { version: "1.11.0", image: "apache" },
+  zookeeper: { count: 3 },
+  masters: { count: 3 },
+  agents: [{ count: 3, resources: "cpus:1;mem:512" }],
+};
 
 /**
  * Times creating a cluster with `up`, running `up` again, and running `down`. For comparison, each round also times the
@@ -26,7 +19,6 @@ function clusterOf({ replicatedLog }: Bench): object {
  */
 export async function measureCluster(bench: Bench): Promise<void> {
   const { name, folder, samples } = bench;
-  const cluster = clusterOf(bench);
   const compose = await composeCommand();
   if (compose === undefined) progress("Compose is not installed, so it is not measured");
   const file = path.join(folder, "cluster.yaml");

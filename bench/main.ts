@@ -38,7 +38,6 @@ interface Options {
   readonly onlyUp?: boolean;
   readonly cells: number;
   readonly testSeconds: number;
-  readonly replicatedLog?: boolean;
   readonly stackConfig: string;
   readonly engine: "local" | "current" | "both";
 }
@@ -48,7 +47,7 @@ interface Options {
  * because a machine's speed varies over time. docs/contributing/benchmarks.md describes the method.
  */
 async function main(rounds: number, options: Options): Promise<void> {
-  const { only, onlyUp, cells, testSeconds, replicatedLog, engine } = options;
+  const { only, onlyUp, cells, testSeconds, engine } = options;
   const chosen: readonly Part[] = onlyUp === true ? ["cluster"] : only;
   if (engine !== "current") await measureHere(rounds, chosen, options);
   if (engine === "local") return;
@@ -60,7 +59,6 @@ async function main(rounds: number, options: Options): Promise<void> {
   await node("packages/toolchain/setup.js", "--only", "lab-testing");
   await node("packages/toolchain/compile.js");
   const flags = ["--only", chosen.join(","), "--cells", `${cells}`, "--test-seconds", `${testSeconds}`];
-  if (replicatedLog === true) flags.push("--replicated-log");
   await node("dist/test/lab/current-bench.js", `${rounds}`, ...flags);
 }
 
@@ -81,12 +79,12 @@ async function node(script: string, ...args: string[]): Promise<void> {
 }
 
 async function measureHere(rounds: number, chosen: readonly Part[], options: Options): Promise<void> {
-  const { cells, testSeconds, replicatedLog = false } = options;
+  const { cells, testSeconds } = options;
   const started = new Date().toISOString();
   const machine = `${os.availableParallelism()} processors (${os.cpus()[0]?.model ?? "unknown"})`;
   const heading =
     `Docker ${(await engineVersion()).Version}, ${machine}, ${started.slice(0, 10)}. ` +
-    `${cells} cells, waiting tests of ${testSeconds} s${replicatedLog ? ", replicated log" : ""}. Median and range of ${rounds} ${rounds === 1 ? "round" : "rounds"}:`;
+    `${cells} cells, waiting tests of ${testSeconds} s. Median and range of ${rounds} ${rounds === 1 ? "round" : "rounds"}:`;
   const results = (): string => `${heading}\n\n${table(samples, cells)}\n`;
   const saved = path.join(packageRoot, ".mesos-matrix", "bench", started.replace(/\D/g, "").slice(0, 14));
   mkdirSync(saved, { recursive: true });
@@ -105,7 +103,6 @@ async function measureHere(rounds: number, chosen: readonly Part[], options: Opt
     rounds,
     cells,
     testSeconds,
-    replicatedLog,
     stackConfig: options.stackConfig,
     name: `bench-${process.pid}`,
     folder,
@@ -138,7 +135,6 @@ void new Command("npm run bench --")
   .option("--only <parts>", `a list from ${allParts.join(",")}`, partsOf, usualParts)
   .option("--cells <count>", "the size of the matrix; scale runs ten times as many", positive, 8)
   .option("--test-seconds <count>", "how long each test of the part waiting takes", positive, 30)
-  .option("--replicated-log", "include the random time that three masters take to initialise their log")
   .option(
     "--stack-config <file>",
     "the stack of the part pulumi, on this machine's engine",

@@ -11,9 +11,9 @@ import { cli, cliProgram, execute, limits, progress, specOf, text } from "./comm
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { watchMemory } from "./memory";
 import { alternate, fewRounds } from "./rounds";
-import { median, timed, type Bench } from "./samples";
+import { timed, type Bench } from "./samples";
 
-const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
+const cluster = { mesos: { version: "1.11.0", image: "apache" } };
 
 /** A test, and how many of them run at once. */
 interface Tests {
@@ -22,19 +22,14 @@ interface Tests {
 }
 
 /**
- * Measures `mesos-matrix run`, with and without recording. Each round also times a baseline that creates the same
+ * Measures `mesos-matrix run`. Each round also times a baseline that creates the same
  * clusters with the plain docker client and runs the same test.
  */
 export async function measureRun(bench: Bench): Promise<void> {
   const plans = await prepareBoth(bench);
-  const coldRun = async (suffix: string, record: boolean): Promise<void> => {
-    const report = await timeColdRun(bench, record, `run${suffix}`);
-    bench.samples.add(`a cell${suffix}`, median(report.cells.map(({ seconds }) => seconds)));
-  };
   await alternate("run", bench, [
     () => matrixByDocker(bench, plans, "docker client: matrix", quick),
-    () => coldRun("", false),
-    () => coldRun(", recorded", true),
+    () => timeColdRun(bench, "run"),
   ]);
 }
 
@@ -48,7 +43,7 @@ export async function measureWaiting(bench: Bench): Promise<void> {
   ] as const) {
     const tests = { command: ["sleep", `${testSeconds}`], slots } as const;
     const ours = async (): Promise<void> => {
-      const { peak } = await timeRun(bench, runArguments(bench, true, tests), `waiting tests, ${how}`);
+      const { peak } = await timeRun(bench, runArguments(bench, tests), `waiting tests, ${how}`);
       samples.add(`the tests alone, ${how}`, Math.ceil(cells / slots) * testSeconds);
       samples.add(`waiting tests, ${how}: peak MB, all our processes`, peak.total);
     };
@@ -71,7 +66,7 @@ async function prepareBoth(bench: Bench): Promise<ClusterPlan[]> {
 export async function measureScale(bench: Bench): Promise<void> {
   const cells = 10 * bench.cells;
   progress(`scale: ${cells} cells`);
-  await timeColdRun({ ...bench, cells }, false, `run of ${cells} cells`);
+  await timeColdRun({ ...bench, cells }, `run of ${cells} cells`);
 }
 
 /** Measures `run --reuse` and `run --watch` on clusters that an earlier run has left running. */
@@ -137,13 +132,13 @@ function inProject(bench: Bench, args: readonly string[]): PromiseWithChild<{ st
   });
 }
 
-function runArguments(bench: Bench, record = false, { command, slots } = quick): string[] {
+function runArguments(bench: Bench, { command, slots } = quick): string[] {
   const file = path.join(bench.folder, "matrix.yaml");
   const matrix = {
     name: bench.name,
     cluster,
     axes: { "masters.env.CELL": cellsOf(bench) },
-    test: { command, record, untested: "warn" },
+    test: { command, untested: "warn" },
   };
   writeFileSync(file, text("Matrix", matrix));
   return ["run", file, "--concurrency", `${slots}`, "--out", path.join(bench.folder, "runs"), "--json"];
@@ -153,23 +148,20 @@ async function timeRun(
   bench: Bench,
   args: readonly string[],
   what: string,
-): Promise<{ report: RunReport; seconds: number; cpu: number; peak: { total: number; main: number } }> {
+): Promise<{ seconds: number; cpu: number; peak: { total: number; main: number } }> {
   const running = inProject(bench, args);
   const peak = watchMemory(running.child.pid ?? NaN);
-  const { result, seconds, cpu } = await timed(() => running).finally(peak);
+  const { seconds, cpu } = await timed(() => running).finally(peak);
   bench.samples.add(what, seconds, cpu);
-  return { report: reportOf(result), seconds, cpu, peak: peak() };
+  return { seconds, cpu, peak: peak() };
 }
 
-async function timeColdRun(bench: Bench, record: boolean, what: string): Promise<RunReport> {
+async function timeColdRun(bench: Bench, what: string): Promise<void> {
   const { cells, samples } = bench;
-  const { report, seconds, cpu, peak } = await timeRun(bench, runArguments(bench, record), what);
-  if (!record) {
-    samples.add(`${cells} cells: per cell`, seconds / cells, cpu / cells);
-    samples.add(`${cells} cells: peak MB, all our processes`, peak.total);
-    samples.add(`${cells} cells: peak MB, main process`, peak.main);
-  }
-  return report;
+  const { seconds, cpu, peak } = await timeRun(bench, runArguments(bench), what);
+  samples.add(`${cells} cells: per cell`, seconds / cells, cpu / cells);
+  samples.add(`${cells} cells: peak MB, all our processes`, peak.total);
+  samples.add(`${cells} cells: peak MB, main process`, peak.main);
 }
 
 async function matrixByDocker(

@@ -69,8 +69,6 @@ export interface Bench {
   readonly cells: number;
   /** How long each test of the part `waiting` takes. */
   readonly testSeconds: number;
-  /** Whether three masters keep their registry in the replicated log, whose first start takes a random time. */
-  readonly replicatedLog: boolean;
   /** The config file of the part `pulumi`. It must have no secret. */
   readonly stackConfig: string;
   /** The prefix for the names of the benchmark's clusters. */

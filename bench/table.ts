@@ -13,8 +13,6 @@ function timeRows(cells: number): Row[] {
     ]),
     ["clone to verdict, cached", "clone to verdict, no cache"],
     ["run", "docker client: matrix"],
-    ["run, recorded", "run"],
-    ["a cell, recorded", "a cell"],
     ["run --reuse, after the resets", "docker client: matrix"],
     ["run --reuse, at once", "docker client: matrix"],
     ["save to test, after the resets"],
