@@ -14,7 +14,7 @@ import { ghostAgents, observe, planted } from "./observer";
 import { dataWarningIn, forecastOf, Repository, type Tool } from "./repository";
 import { Site } from "./site";
 
-const lastRelease = "817ba83a";
+const lastRelease = "6c02ebd3";
 
 /** Plays rounds on one cluster. If a round cannot be finished, the next gets a new cluster. */
 export async function playHistory(tool: Tool, rounds: readonly Round[]): Promise<void> {

@@ -117,6 +117,7 @@ describe("a stack's full name", () => {
       "2c877740",
       "2c877740/cloud",
       "817ba83a",
+      "6c02ebd3",
     ].map((release) => ({
       release,
       files: ["cluster.json", "up-state.json"],

@@ -51,6 +51,7 @@ for (const release of releases) {
           ce47dd5c: /TASK_STARTING/,
           "2c877740": /TASK_STARTING/,
           "817ba83a": /TASK_STARTING/,
+          "6c02ebd3": /TASK_STARTING/,
         }[release] ?? /has no exchange\.jsonl/;
       assert.match(cli("compare", `old/${failed.displayName}`, `old/${passed.displayName}`), expected);
     });

@@ -124,6 +124,7 @@ const releases = [
   { release: "ce47dd5c", name: "stored-identity", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "2c877740", name: "stored-path-disk", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
   { release: "817ba83a", name: "stored-image-volume", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
+  { release: "6c02ebd3", name: "stored-named-volume", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
 ];
 
 for (const { release, name, mesos, containers, failed } of releases) {
