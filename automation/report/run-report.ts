@@ -145,9 +145,9 @@ const testCase = z.strictObject({
   suite: caseName.describe("The name of the case's suite."),
   classname: caseName.describe("The case's class or module."),
   name: caseName.describe("The case's own name."),
-  outcome: z.enum(["passed", "failed", "error", "skipped"]).describe("How the case ended."),
   started: time.optional().describe("An estimate of when the case began, if the file allows one."),
   seconds: z.number().min(0).describe("How long the case took, according to the test's tool."),
+  outcome: z.enum(["passed", "failed", "error", "skipped"]).describe("How the case ended."),
   message: quote.describe("Why the case failed or was skipped."),
   detail: quote.describe("A failure's text, such as a stack trace. Long texts are cut."),
   flaky: z
