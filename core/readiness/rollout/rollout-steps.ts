@@ -41,13 +41,18 @@ export const idleCommand: Choice = ["", "sh", "-c", "exec sleep infinity"];
  * is the last running master to change, so that there is only one election. New masters join one at a time, after the
  * running masters know the new quorum size. If too few masters are running to form that quorum, new masters start from
  * a copy of the registry. Without the copy, the registry would be lost or no leader could be elected.
- * @param cluster the planned number of masters, and the current leader
+ * @param cluster the planned number of masters, the current leader, and the first master that needs no change
  */
 export function rolloutSteps<Change extends ProgramChange>(
   changes: readonly Change[],
-  cluster: { readonly masters: number; readonly leader: string | undefined; readonly agentsFirst?: boolean },
+  cluster: {
+    readonly masters: number;
+    readonly leader: string | undefined;
+    readonly agentsFirst?: boolean;
+    readonly settled?: Change | undefined;
+  },
 ): RolloutStep<Change>[] {
-  const { masters, leader, agentsFirst = false } = cluster;
+  const { masters, leader, agentsFirst = false, settled } = cluster;
   const alone = (change: Change): RolloutStep<Change> => ({ changes: [change], copied: false });
   const agents = changes.filter(({ node }) => node.role === "agent").map(alone);
   const withAgents = (steps: readonly RolloutStep<Change>[]): RolloutStep<Change>[] =>
@@ -58,8 +63,8 @@ export function rolloutSteps<Change extends ProgramChange>(
     .toSorted((a, b) => Number(a.node.key === leader) - Number(b.node.key === leader));
   const copies = Math.max(0, majorityOf(masters) - (masters - joining.length));
   if (copies === 0 || joining.length === 0) return withAgents([...running, ...joining].map(alone));
-  // `source` is undefined if an earlier rollout was interrupted after it had already copied the registry.
-  const [source, ...others] = running;
+  // A master whose container was replaced has the new quorum size already, but the others still need its registry.
+  const [source = settled, ...others] = running;
   const together = {
     changes: [...(source === undefined ? [] : [source]), ...joining.slice(0, copies)],
     copied: source !== undefined,

@@ -32,7 +32,10 @@ interface KeptNode extends ReadinessNode {
   readonly program: ProgramPlan;
 }
 
-type Change = ProgramChange<KeptNode>;
+interface Change extends ProgramChange<KeptNode> {
+  /** False if the node runs its planned program already. */
+  readonly isPending: boolean;
+}
 
 interface RolloutOptions {
   readonly onProgress: (line: string) => void;
@@ -72,7 +75,8 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
     async (links) => {
       await joinMembers(plan, links, options.onProgress);
       const found = await Promise.all(nodes.map((node) => changeOf(node, links)));
-      const changes = found.filter((change) => change !== undefined);
+      const running = found.filter((change) => change !== undefined);
+      const changes = running.filter(({ isPending }) => isPending);
       if (changes.length === 0) return undefined;
       const { value: seen } = await waitFor(
         async () => {
@@ -96,8 +100,9 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
       if (refusal !== undefined)
         return { kind: "not-ready", message: refusal, missing: [refusal], blame: undefined };
       const masters = plan.nodes.filter(({ role }) => role === "master").length;
+      const settled = running.find(({ node, isPending }) => node.role === "master" && !isPending);
       let pending = changes;
-      for (const step of rolloutSteps(changes, { masters, leader, agentsFirst })) {
+      for (const step of rolloutSteps(changes, { masters, leader, agentsFirst, settled })) {
         pending = pending.filter(({ node }) => step.changes.every((change) => change.node !== node));
         const awake = { ...plan, nodes: runningNodes(plan.nodes, pending) };
         const agent = step.changes.find(({ node }) => node.role === "agent")?.node;
@@ -129,7 +134,7 @@ export function pendingAgents(plan: ReadinessPlan): Promise<Map<string, Choice>>
     const pending = new Map<string, Choice>();
     for (const node of agents) {
       const change = await changeOf(node, links);
-      if (change !== undefined) pending.set(node.key, change.from);
+      if (change?.isPending === true) pending.set(node.key, change.from);
     }
     return pending;
   });
@@ -209,7 +214,7 @@ async function pendingChange(node: KeptNode, links: HostLinks): Promise<Change |
   const { image, words: program, folder } = node.program;
   const own = made.Config.Labels?.[LABEL.image] === image;
   const to = [own ? "" : `${folder}/.mesos-releases/${image.split(":").at(-1) ?? ""}`, ...program];
-  return rested === undefined && from.join("\0") === to.join("\0") ? undefined : { node, from, to };
+  return { node, from, to, isPending: rested !== undefined || from.join("\0") !== to.join("\0") };
 }
 
 async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotReady | undefined> {
@@ -271,7 +276,8 @@ async function pidOf({ node }: NodeObservation, links: HostLinks): Promise<strin
   return docker(process, linkOf(links, node.host)).catch(() => "");
 }
 
-function describeChange({ node: { key, version = "" }, from, to }: Change): string {
+function describeChange({ node: { key, version = "" }, from, to, isPending }: Change): string {
+  if (!isPending) return `${key} restarts, so that its registry can be copied`;
   if (isWaiting({ from })) return `${key} joins the masters`;
   return `${key} ${from[0] === to[0] ? "gets other flags" : `becomes Mesos ${version}`}, its container stays`;
 }

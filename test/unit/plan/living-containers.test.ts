@@ -237,6 +237,21 @@ describe("rollout order of an in-place change", () => {
     ]);
   });
 
+  it("copies it from a master that was recreated with the new quorum size, and so needs no change", () => {
+    const steps = rolloutSteps(["master-2", "master-3"].map(waiting), {
+      masters: 3,
+      leader: undefined,
+      settled: running("master-1"),
+    });
+    assert.deepEqual(
+      steps.map(({ changes, copied }) => [changes.map(({ node }) => node.key), copied]),
+      [
+        [["master-1", "master-2"], true],
+        [["master-3"], false],
+      ],
+    );
+  });
+
   it("allows exactly one leader at every step of 100 random resize sequences", async () => {
     const sizes = fc.array(fc.constantFrom(1, 3, 5), { minLength: 2, maxLength: 6 });
     await fc.assert(
