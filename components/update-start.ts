@@ -16,7 +16,7 @@ export interface HostSteps {
   readonly noteContainers: (key: string) => Promise<void>;
 }
 
-/** What a Pulumi program does before it changes a resource. */
+/** The steps that a Pulumi program takes before it changes a resource. */
 export interface UpdateSteps extends HostSteps {
   /** Counts the cluster's updates that had steps to take, including this one if it has any. */
   readonly number: number;
