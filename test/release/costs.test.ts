@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync, readFileSync, watch, writeFileSync } from "n
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
 import * as path from "node:path";
+import { buffer } from "node:stream/consumers";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { plannedCluster } from "../../components/cluster";
 import { planCluster } from "../../core/plan/cluster";
@@ -90,11 +91,16 @@ describe("mesos-matrix resource usage", () => {
     incoming.pipe(call);
   });
   // `docker run --interactive`, which starts a cell's capture, takes over its connection.
-  engine.on("upgrade", ({ method = "", url = "", rawHeaders }, client, rest) => {
+  engine.on("upgrade", (incoming, client, rest) => {
+    const { method = "", url = "", rawHeaders } = incoming;
     const upstream = connect({ path: engineSocket, allowHalfOpen: true });
     const headers = rawHeaders.map((text, i) => (i % 2 === 0 ? `${text}: ` : `${text}\r\n`)).join("");
-    upstream.write(Buffer.concat([Buffer.from(`${method} ${url} HTTP/1.1\r\n${headers}\r\n`), rest]));
-    client.on("error", () => upstream.destroy()).pipe(upstream);
+    client.on("error", () => upstream.destroy());
+    // `docker exec` sends a body before it takes over.
+    void buffer(incoming).then((body) => {
+      upstream.write(Buffer.concat([Buffer.from(`${method} ${url} HTTP/1.1\r\n${headers}\r\n`), body, rest]));
+      client.pipe(upstream);
+    });
     upstream.on("error", () => client.destroy()).pipe(client);
   });
   const stacks = folder("state", "mesos-matrix", "pulumi", ".pulumi", "stacks", "mesos-matrix");
