@@ -125,6 +125,7 @@ const subjects = {
   "core/checks/": [named("host-facts workplace namesakes subnet-race")],
   "core/checks/holdings": [named("true-previews"), "previews"],
   "core/checks/engine-": engines,
+  "core/checks/lasting-ports": [named("lasting-addresses")],
   "core/config/": [...basics, named("bad-input check"), "api", "explore"],
   "core/config/compose/": [named("compose")],
   "core/config/containers/": [containers],
