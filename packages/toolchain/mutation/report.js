@@ -4,12 +4,12 @@
 /** @typedef {import("./instrument").Mutant} Mutant */
 /**
  * Only a failed test kills a mutant. A timeout may be the fault of a busy machine. A mutant is inconclusive if it ended
- * the process, or if its test then failed without it too.
- * @typedef {"killed" | "survived" | "not covered" | "timed out" | "inconclusive"} Status
+ * the process, or if its test then failed without it too. It is unfinished if time ran out before its slowest tests.
+ * @typedef {"killed" | "survived" | "not covered" | "timed out" | "inconclusive" | "unfinished"} Status
  */
 
 /** @type {Status[]} */
-const columns = ["killed", "survived", "not covered", "timed out", "inconclusive"];
+const columns = ["killed", "survived", "not covered", "timed out", "inconclusive", "unfinished"];
 const requiredScore = 85;
 
 /**

@@ -15,24 +15,32 @@ const { Tester } = require("./tester");
 
 /** @typedef {import("./instrument").Mutant} Mutant */
 /** @typedef {import("./report").Status} Status */
+/** @typedef {{mutant: Mutant, file: string} & import("./worker").Coverage} Trial a mutant, and the tests of one file that reach it */
 
-const usage = `usage: npm run test:mutation [-- [--shard K/N] PATH...]
+const usage = `usage: npm run test:mutation [-- [--shard K/N] [--minutes N] PATH...]
 
 A source file or folder selects modules; the default is every module that changed since the last release.
 A file or folder in test/unit adds tests to the ones nearest to each module.
---shard takes the Kth of N equal parts of the modules.`;
+--shard takes the Kth of N equal parts of the modules.
+--minutes starts no test after that time, and reports. The quickest tests run first.`;
 
 /** @param {string[]} args @returns {Promise<number>} the exit code */
 async function main(args) {
   const { values, positionals } = parseArgs({
     args,
     allowPositionals: true,
-    options: { help: { type: "boolean" }, shard: { type: "string", default: "1/1" } },
+    options: {
+      help: { type: "boolean" },
+      shard: { type: "string", default: "1/1" },
+      minutes: { type: "string", default: "Infinity" },
+    },
   });
   if (values.help === true) {
     console.log(usage);
     return 0;
   }
+  const deadline = Number(values.minutes) * 60_000;
+  if (!(deadline > 0)) throw new Error(`--minutes takes a positive number, not ${values.minutes}`);
   process.chdir(root);
   const [own, count] = parseShard(values.shard);
   const selected = selectModules(positionals.map((place) => path.relative(".", place)));
@@ -48,15 +56,18 @@ async function main(args) {
   /** @type {Map<Mutant, Status>} */
   const statuses = new Map(mutants.map((mutant) => [mutant, "not covered"]));
   try {
-    // A module's own tests come first, so that few mutants are left for the slower ones.
-    const testFiles = [...modules.values()]
-      .flatMap((files) => files.map((file, rank) => ({ file, rank })))
-      .toSorted((a, b) => a.rank - b.rank);
-    for (const file of new Set(testFiles.map((one) => one.file))) {
-      const alive = mutants.filter(
-        (mutant) => statuses.get(mutant) !== "killed" && modules.get(mutant.module)?.includes(file),
-      );
-      if (alive.length > 0) await tryMutants(tester, file, alive, statuses);
+    /** @type {Trial[][]} */
+    const byFile = [];
+    for (const file of new Set([...modules.values()].flat())) {
+      const nearest = [...modules.keys()].filter((module) => modules.get(module)?.includes(file));
+      byFile.push(await trialsIn(tester, file, mutants, nearest));
+    }
+    // Most mutants fail a quick test, so few are left for the slow ones.
+    for (const trial of byFile.flat().toSorted((a, b) => a.seconds - b.seconds)) {
+      const earlier = statuses.get(trial.mutant);
+      if (earlier === "killed") continue;
+      const status = performance.now() > deadline ? "unfinished" : await tryMutant(tester, trial);
+      if (status !== "survived" || earlier === "not covered") statuses.set(trial.mutant, status);
     }
   } finally {
     tester.stop();
@@ -65,34 +76,40 @@ async function main(args) {
 }
 
 /**
- * Runs each mutant against those tests of a file that reach it, and updates its status.
- * @param {InstanceType<typeof Tester>} tester @param {string} file @param {Mutant[]} mutants @param {Map<Mutant, Status>} statuses
+ * Runs a test file without a mutant, to learn which of its tests reach each one.
+ * @param {InstanceType<typeof Tester>} tester @param {string} file @param {Mutant[]} mutants
+ * @param {string[]} reload the modules for which the file was chosen. It also tries those of the others that its tests
+ *   call, but not those that it only loads, each of whose mutants would cost a run of the whole file.
+ * @returns {Promise<Trial[]>}
  */
-async function tryMutants(tester, file, mutants, statuses) {
-  const reload = [...new Set(mutants.map(({ module }) => module))];
-  const baseline = await tester.run({ file, reload, isBaseline: true }, 600);
-  if (baseline.end !== "passed") {
-    console.error(`${file} ${baseline.end} without a mutant, so it kills none\n${baseline.failure ?? ""}`);
-    return;
+async function trialsIn(tester, file, mutants, reload) {
+  const { end, failure = "", coverage, seconds } = await tester.run({ file, reload, isBaseline: true }, 600);
+  if (end !== "passed") {
+    console.error(`${file} ${end} without a mutant, so it kills none\n${failure}`);
+    return [];
   }
-  const covered = mutants.filter(({ id }) => id in baseline.coverage);
-  console.error(`${file}: trying ${covered.length} of ${mutants.length} mutants`);
+  const trials = mutants.flatMap((mutant) => {
+    const reached = coverage[mutant.id];
+    if (reached === undefined || (reached.titles === undefined && !reload.includes(mutant.module))) return [];
+    return { mutant, file, ...reached };
+  });
+  console.error(`${file} reaches ${trials.length} mutants in ${seconds.toFixed(1)} s`);
+  return trials;
+}
 
-  const timeout = 10 + 3 * baseline.seconds;
-  for (const mutant of covered) {
-    const { titles, hits } = /** @type {import("./worker").Coverage} */ (baseline.coverage[mutant.id]);
-    const control = { file, titles, reload: titles === undefined ? [mutant.module] : [] };
-    const active = { id: mutant.id, hitLimit: 1000 + 100 * hits };
-    const { end, failedTitle } = await tester.run({ ...control, mutant: active }, timeout);
-    if (end === "passed") {
-      if (statuses.get(mutant) === "not covered") statuses.set(mutant, "survived");
-    } else if (end === "failed") {
-      // An earlier mutant may have left something behind, so the test must pass again without this one.
-      const again = await tester.run({ ...control, titles: failedTitle ? [failedTitle] : titles }, timeout);
-      statuses.set(mutant, again.end === "passed" ? "killed" : "inconclusive");
-      if (again.end !== "passed") tester.stop();
-    } else statuses.set(mutant, end === "timed out" ? end : "inconclusive");
-  }
+/** @param {InstanceType<typeof Tester>} tester @param {Trial} trial @returns {Promise<Status>} */
+async function tryMutant(tester, { mutant, file, titles, hits, seconds }) {
+  const timeout = 10 + 3 * seconds;
+  const control = { file, titles, reload: titles === undefined ? [mutant.module] : [] };
+  const active = { id: mutant.id, hitLimit: 1000 + 100 * hits };
+  const { end, failedTitle } = await tester.run({ ...control, mutant: active }, timeout);
+  if (end === "passed") return "survived";
+  if (end !== "failed") return end === "timed out" ? end : "inconclusive";
+  // An earlier mutant may have left something behind, so the test must pass again without this one.
+  const again = await tester.run({ ...control, titles: failedTitle ? [failedTitle] : titles }, timeout);
+  if (again.end === "passed") return "killed";
+  tester.stop();
+  return "inconclusive";
 }
 
 main(process.argv.slice(2)).then(

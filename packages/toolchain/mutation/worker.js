@@ -17,7 +17,12 @@ const { root } = require("../../../core/launch/layout");
  * @property {true} [isBaseline] asks for the coverage
  * @property {{id: string, hitLimit: number}} [mutant] it throws when it has run too often, which ends an endless loop
  */
-/** @typedef {{hits: number, titles?: string[]}} Coverage without titles, the mutant also runs while the file loads */
+/**
+ * @typedef {object} Coverage
+ * @property {number} hits
+ * @property {string[]} [titles] without them, the mutant also runs while the file loads
+ * @property {number} seconds how long those tests take
+ */
 /**
  * @typedef {object} Outcome
  * @property {"passed" | "failed" | "timed out" | "crashed"} end
@@ -35,6 +40,9 @@ const { root } = require("../../../core/launch/layout");
  */
 const stryker = { mutantCoverage: { static: {}, perTest: {} } };
 Object.assign(globalThis, { __stryker__: stryker });
+
+/** The seconds that each test and suite of the current file took, by its title. @type {Map<string, number>} */
+const durations = new Map();
 
 process.once("message", (/** @type {{compiled: Record<string, string>}} */ { compiled }) => {
   const sources = new Map(
@@ -72,6 +80,7 @@ async function runFile({ file, titles, reload, isBaseline, mutant }) {
   stryker.hitLimit = mutant?.hitLimit;
   stryker.hitCount = mutant && 0;
 
+  durations.clear();
   unload([file, ...reload]);
   if (!isBaseline) process.channel?.unref();
   const result = await runMocha(file, titles).catch(failed);
@@ -80,7 +89,8 @@ async function runFile({ file, titles, reload, isBaseline, mutant }) {
   stryker.activeMutant = undefined;
   if (mutant !== undefined) unload(reload);
 
-  return { ...result, seconds: (performance.now() - started) / 1000, coverage: isBaseline ? coverage() : {} };
+  const seconds = (performance.now() - started) / 1000;
+  return { ...result, seconds, coverage: isBaseline ? coverage(seconds) : {} };
 }
 
 /** @typedef {Omit<Outcome, "seconds" | "coverage">} Result */
@@ -103,10 +113,23 @@ function runMocha(file, titles) {
     runner.on("suite", enter).on("test", enter);
     runner.on("suite end", (suite) => enter(suite.parent)).on("test end", (test) => enter(test.parent));
     runner.on("test end", () => clearTimeout(deadlock));
+    recordDurations(runner);
     runner.once("fail", (test, error) => {
       result = test.type === "test" ? { ...failed(error), failedTitle: test.fullTitle() } : failed(error);
     });
   });
+}
+
+/** Mocha's own durations leave out hooks and suites. @param {Mocha.Runner} runner */
+function recordDurations(runner) {
+  /** @type {Map<Mocha.Suite | Mocha.Test, number>} */
+  const starts = new Map();
+  const start = (/** @type {Mocha.Suite | Mocha.Test} */ part) => starts.set(part, performance.now());
+  const end = (/** @type {Mocha.Suite | Mocha.Test} */ part) => {
+    const now = performance.now();
+    durations.set(part.fullTitle(), (now - (starts.get(part) ?? now)) / 1000);
+  };
+  runner.on("suite", start).on("test", start).on("suite end", end).on("test end", end);
 }
 
 /** @param {Error & {code?: unknown}} error @returns {Result} */
@@ -120,16 +143,17 @@ function startsWithOneOf(titles) {
   return titles.length === 0 ? /(?!)/ : new RegExp(`^(${patterns.join("|")})`);
 }
 
-/** @returns {Record<string, Coverage>} */
-function coverage() {
+/** @param {number} seconds of the whole file @returns {Record<string, Coverage>} */
+function coverage(seconds) {
   const { static: whileLoading, perTest } = stryker.mutantCoverage;
   /** @type {Record<string, Coverage>} */
-  const all = Object.fromEntries(Object.entries(whileLoading).map(([id, hits]) => [id, { hits }]));
+  const all = Object.fromEntries(Object.entries(whileLoading).map(([id, hits]) => [id, { hits, seconds }]));
   for (const [title, reached] of Object.entries(perTest))
     for (const [id, hits] of Object.entries(reached)) {
-      const entry = (all[id] ??= { hits: 0, titles: [] });
+      const entry = (all[id] ??= { hits: 0, titles: [], seconds: 0 });
       entry.hits += hits;
       entry.titles?.push(title);
+      entry.seconds = Math.min(seconds, entry.seconds + (durations.get(title) ?? 0));
     }
   return all;
 }
