@@ -33,11 +33,7 @@ export async function leftCopies(): Promise<LeftCopy[]> {
 }
 
 /** @param mounted the paths that the machine's containers mount */
-export function judgeEarlier(
-  volumes: readonly DockerVolume[],
-  mounted: readonly string[],
-  now: number,
-): LeftCopy[] {
+function judgeEarlier(volumes: readonly DockerVolume[], mounted: readonly string[], now: number): LeftCopy[] {
   const byCopy = Map.groupBy(volumes, ({ Name }) => Name.split(earlier.marker)[0] ?? Name);
   return [...byCopy].flatMap(([copy, group]) => {
     const isInUse =

@@ -5,6 +5,7 @@ import { ownProcess } from "../../../core/system/process-name";
 import { LABEL } from "../../../core/model/labels";
 import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import type { FakeObject } from "../fake/docker";
+import { dead, useGc } from "../clusters/run-gc";
 
 /** Writes an undo journal entry as if a drill had paused the master, and returns the path of the entry. */
 function journal(machine: FakeMachine, process: string): string {
@@ -14,11 +15,9 @@ function journal(machine: FakeMachine, process: string): string {
   return machine.file("mesos-matrix/stacks/c/drills/entry.json", entry);
 }
 
-/** A process id that is treated as dead, because it has the current pid but a different start time. */
-const dead = ownProcess().replace(/\.\d+@/, ".1@");
-
 describe("mesos-matrix gc after a drill", () => {
   const machine = useFakeMachine();
+  const gc = useGc(machine);
   let master: FakeObject;
   beforeEach(
     () => (master = machine.add("c-master-1", { labels: { [LABEL.role]: "master" }, state: "paused" })),
@@ -26,21 +25,23 @@ describe("mesos-matrix gc after a drill", () => {
 
   it("undoes the injected fault if the drill's process was killed", async () => {
     const entry = journal(machine, dead);
-    assert.match((await machine.run("gc")).stdout, /^c: stays: .*\nc: undone: .*master-1 is thawed$/m);
+    assert.match((await gc({ dryRun: true })).stdout, /^c: would be undone/m);
+    assert.equal(master.state, "paused");
+    assert.match((await gc()).stdout, /^c: stays: .*\nc: undone: .*master-1 is thawed$/m);
     assert.equal(master.state, "running");
     assert.ok(!existsSync(entry));
   });
 
   it("does not touch a drill that is still running", async () => {
     const entry = journal(machine, ownProcess());
-    assert.doesNotMatch((await machine.run("gc")).stdout, /undone/);
+    assert.doesNotMatch((await gc()).stdout, /undone/);
     assert.ok(existsSync(entry));
   });
 
   it("keeps the drill's undo journal if the fault cannot be undone", async () => {
     machine.fail(/^docker unpause/, "busy");
     const entry = journal(machine, dead);
-    assert.match((await machine.run("gc")).stdout, /^c: could not be undone: .*docker unpause: busy$/m);
+    assert.match((await gc()).stdout, /^c: could not be undone: .*docker unpause: busy$/m);
     assert.ok(existsSync(entry));
   });
 });

@@ -23,6 +23,8 @@ export interface FakeObject extends Pick<ClusterObject, "kind" | "id" | "name" |
   /** The lines of a container's log. */
   log?: readonly string[];
   subnet?: string;
+  /** The folder with a volume's files. */
+  mountpoint?: string;
   /** The names of the containers on a network. */
   attached?: readonly string[];
   /** The error with which the engine refuses to remove it. */
@@ -43,7 +45,8 @@ const stateAfter: Readonly<Record<string, string>> = {
 /** Carries out a command on an engine that has these objects. An unknown command succeeds and changes nothing. */
 export function runDocker(objects: FakeObject[], args: readonly string[]): Reply {
   const [first = "", verb] = args;
-  const values = (option: string): string[] => args.filter((_, i) => args[i - 1] === option);
+  const values = (option: string): string[] =>
+    args.flatMap((arg, i) => (args[i - 1] === option ? arg : arg.split(`${option}=`).slice(1)));
   const kind = ["network", "volume", "image"].includes(first) ? first : "container";
   const ofKind = objects.filter((one) => one.kind === kind);
   const named = ofKind.filter(({ id, name }) => args.includes(id) || args.includes(name));
@@ -112,7 +115,14 @@ function inspected(one: FakeObject): DockerContainer | DockerNetwork {
   if (one.kind !== "container") {
     const IPAM = { Config: one.subnet === undefined ? [] : [{ Subnet: one.subnet }] };
     const Containers = Object.fromEntries(attached.map((Name) => [Name, { Name }]));
-    return { ...common, Name: name, Labels: labels, IPAM, Containers };
+    return {
+      ...common,
+      Name: name,
+      Labels: labels,
+      IPAM,
+      Containers,
+      ...(one.mountpoint && { Mountpoint: one.mountpoint }),
+    };
   }
   const bindings = (all: Readonly<Record<number, number>> = {}) =>
     Object.fromEntries(Object.entries(all).map(([own, at]) => [`${own}/tcp`, [{ HostPort: `${at}` }]]));

@@ -1,15 +1,23 @@
 import assert from "node:assert/strict";
-import { judgeStamped } from "../../../core/lifetime/garbage";
-import { accountId } from "../../../core/placement/gcp";
-import { cloudGroups, type CloudResource, contentsOfGroup } from "../../../core/gcp/groups";
+import * as projects from "../../../automation/clusters/machines/project";
+import { tidyProject } from "../../../automation/runs/machines/cloud-garbage";
+import { GoogleError } from "../../../core/gcp/google-apis";
+import type { CloudKind, CloudResource } from "../../../core/gcp/groups";
 import { parseStamp, type Stamp, stampOf, stampText } from "../../../core/gcp/stamp";
-import type { Liveness } from "../../../core/system/process-name";
+import { newIdentity } from "../../../core/lifetime/ownership";
+import { accountId } from "../../../core/placement/gcp";
+import * as plugins from "../../../core/pulumi/plugins";
+import { holdCluster } from "../../../core/records/holds/hold";
 import type { ClusterRecord } from "../../../core/records/record-kinds";
+import { ownProcess } from "../../../core/system/process-name";
+import { replace } from "../../helpers/replace";
+import { useEnv } from "../../helpers/scratch";
+import { dead, type GcRequest, useGc } from "../clusters/run-gc";
+import { useFakeMachine } from "../fake/machine";
+import { future, past, poolRecord } from "../state/fixtures";
 
-const network = "mesos-hosts-1a2b3c4d-abcdef";
-const past = "2027-01-01T00:00:00.000Z";
-const now = "2027-01-02T00:00:00.000Z";
-const future = "2027-01-03T00:00:00.000Z";
+const pool = "hosts-1a2b3c4d";
+const network = `mesos-${pool}-abcdef`;
 const ownership = {
   run: "5e6f7a8b",
   cell: "hosts",
@@ -18,16 +26,53 @@ const ownership = {
   creator: "jane@laptop",
 };
 
-function resources(change: Partial<Stamp> = {}): CloudResource[] {
-  const description = stampText({ ...stampOf(network, ownership), ...change });
-  const labels = { "mesos-matrix-cluster": "hosts-1a2b3c4d" };
+type Resource = Omit<CloudResource, "path">;
+
+/** Returns the resources of a pool, by default that of a dead runner on this machine. */
+function resources(change: Partial<Stamp> = {}): Resource[] {
+  const ours = { ...ownership, ...newIdentity(), owner: dead };
+  const description = stampText({ ...stampOf(network, ours), ...change });
   return [
-    { kind: "machine", name: `${network}-h1`, path: "", labels, networks: [network] },
-    { kind: "network", name: network, path: "", description },
-    { kind: "subnetwork", name: network, path: "", description },
-    { kind: "firewall rule", name: `${network}-ssh`, path: "", description: `ssh; ${description}` },
-    { kind: "service account", name: accountId(network), path: "", description },
+    { kind: "machine", name: `${network}-h1`, labels: { "mesos-matrix-cluster": pool }, networks: [network] },
+    { kind: "network", name: network, description },
+    { kind: "subnetwork", name: network, description },
+    { kind: "firewall rule", name: `${network}-ssh`, description: `ssh; ${description}` },
+    { kind: "service account", name: accountId(network), description },
   ];
+}
+
+const collections: Readonly<Record<CloudKind, string>> = {
+  machine: "/aggregated/instances",
+  network: "/global/networks",
+  subnetwork: "/aggregated/subnetworks",
+  "firewall rule": "/global/firewalls",
+  "service account": "/serviceAccounts",
+};
+
+/** Answers a request to Google's APIs for a project that has these resources. A list has one on each page. */
+function answer(all: Resource[], url: string, method?: string): object {
+  const [path, page = 0] = url.split("?pageToken=");
+  const operation = { selfLink: "/operation", status: "DONE" };
+  const pathOf = ({ kind, name }: Resource): string =>
+    `${collections[kind]}/${name}${kind === "service account" ? "@p.example" : ""}`;
+  if (method === "DELETE") {
+    const [one] = all.filter((each) => pathOf(each) === path);
+    if (one === undefined) throw new GoogleError("not found", 404);
+    const users = { network: ["machine", "subnetwork", "firewall rule"], subnetwork: ["machine"] }[
+      one.kind as string
+    ];
+    if (all.some(({ kind }) => users?.includes(kind))) throw new GoogleError("in use", 400);
+    all.splice(all.indexOf(one), 1);
+  }
+  if (method !== undefined || path === operation.selfLink) return operation;
+  const [one, next] = all.filter(({ kind }) => collections[kind] === path).slice(Number(page));
+  if (one === undefined) return {};
+  const networkInterfaces = one.networks?.map((name) => ({ network: `https://google/networks/${name}` }));
+  const items = [{ ...one, selfLink: `https://google/projects/p${pathOf(one)}`, networkInterfaces }];
+  const nextPageToken = next && `${Number(page) + 1}`;
+  if (one.kind === "service account") return { accounts: [{ ...one, email: `${one.name}@p.example` }] };
+  const [, aggregated] = path!.split("/aggregated/");
+  return { items: aggregated ? { empty: {}, zone: { [aggregated]: items } } : items, nextPageToken };
 }
 
 describe("the stamp in a Google Cloud description", () => {
@@ -47,97 +92,161 @@ describe("the stamp in a Google Cloud description", () => {
   });
 });
 
-describe("our resources in a Google Cloud project", () => {
-  const contents = (all: CloudResource[]): string[] => cloudGroups(all).map(contentsOfGroup);
-
-  it("are grouped by their network, even once that is deleted", () => {
-    assert.deepEqual(contents(resources()), [
-      "1 machine, 1 network, 1 subnetwork, 1 firewall rule and 1 service account",
-    ]);
-    assert.deepEqual(contents(resources().slice(-1)), ["1 service account"]);
-  });
-
-  it("expire as their ssh rule says, whose stamp follows a change of ttl", () => {
-    const description = stampText(stampOf(network, { ...ownership, lifetime: {} }));
-    const all = resources().map((one) => (one.kind === "firewall rule" ? { ...one, description } : one));
-    assert.deepEqual(
-      cloudGroups(all).map(({ stamp }) => stamp.expires),
-      [undefined],
-    );
-  });
-
-  it("exclude a copy of our description, and a name like ours without one", () => {
-    assert.deepEqual(contents(resources().map((one) => ({ ...one, name: `${one.name}-copy` }))), []);
-    assert.deepEqual(contents(resources().map((one) => ({ ...one, description: "mesos-matrix" }))), []);
-  });
-
-  it("exclude the stack of an earlier release that has replaced its subnetwork since", () => {
-    assert.deepEqual(
-      contents(resources().map((one) => (one.kind === "network" ? { ...one, description: "" } : one))),
-      [],
-    );
-  });
-});
-
 describe("gc in a Google Cloud project", () => {
+  const machine = useFakeMachine();
+  const gc = useGc(machine);
+  useEnv(() => ({ GOOGLE_PROJECT: "selected" }));
+  let inProject: Resource[];
+  let visited: string[];
+  let refusal: RegExp | undefined;
+
+  beforeEach(() => {
+    [inProject, visited, refusal] = [resources(), [], undefined];
+    replace(plugins, "installPlugins", () => undefined);
+    replace(plugins, "isInstalled", () => true);
+    replace(projects, "openProject", (project) => {
+      visited.push(project);
+      const call = <Answer>(url: string, _?: object, method?: string): Promise<Answer> =>
+        Promise.try(() => {
+          if (refusal?.test(`${method ?? "GET"} ${url}`)) throw new GoogleError("denied", 403);
+          return answer(inProject, url, method) as Answer;
+        });
+      return { project, compute: call, iam: call };
+    });
+  });
+
+  function record(change: Partial<ClusterRecord>): void {
+    const { run, cell } = ownership;
+    const own = { name: pool, project: "recorded", ownership: { run, cell, expires: future } };
+    machine.record(poolRecord(undefined, { ...own, ...change }));
+  }
+
+  const elsewhere = { owner: ownership.owner, creator: ownership.creator };
   const lasting = { owner: undefined, expires: past };
-  const withoutMachine = (change: Partial<Stamp>): CloudResource[] => resources(change).slice(1);
-  const stranger = { kind: "machine", name: `${network}-h2`, path: "", networks: [network] } as const;
-  const keptRule = resources({ kept: true }).slice(3, 4);
-  const cases: [string, boolean, RegExp, CloudResource[], Liveness, Partial<ClusterRecord>?][] = [
-    ["the pool of a dead runner", true, /process 42, is dead/, resources(), "dead"],
-    ["an expired pool from elsewhere", true, /expired/, resources({ expires: past }), "elsewhere"],
-    ["an expired pool that was kept", true, /expired/, resources({ expires: past, kept: true }), "dead"],
-    ["an expired cluster without machines", true, /expired/, withoutMachine(lasting), "dead"],
-    ["the expired pool of a live runner", false, /alive/, resources({ expires: past }), "lives"],
-    ["a pool from elsewhere", false, /jane@laptop may use it until/, resources(), "elsewhere"],
+  const withoutMachine = (change: Partial<Stamp>): Resource[] => resources(change).slice(1);
+  const withRule = (change: Partial<Stamp>, all: Resource[]): Resource[] =>
+    all.with(3, resources(change)[3]!);
+  const stranger = { kind: "machine", name: `${network}-h2`, networks: [network] } as const;
+  const ofGcpHosts = stampOf(network, { run: "r", cell: "c", expires: past });
+  const ofCli = stampOf(network, { run: "r", cell: "c", expires: past, creator: "jane@laptop" });
+  const otherRun = { ownership: { run: "other", cell: "c", expires: future }, kept: true };
+  const cases: [what: string, output: RegExp, Resource[], Partial<ClusterRecord>?][] = [
     [
-      "a pool from a clone of this machine",
-      false,
-      /may use it/,
-      resources({ creator: "jane@clone" }),
-      "dead",
+      "the pool of a dead runner",
+      /removed: .*is dead \(1 machine, 1 network, 1 subnetwork, 1 firewall rule and 1 service account in/,
+      resources(),
     ],
-    ["a pool with an unreadable expiry", false, /may use it/, resources({ expires: "soon" }), "elsewhere"],
-    ["a pool whose rule says that it is kept", false, /kept/, [...resources(), ...keptRule], "dead"],
-    ["a pool that is recorded as kept", false, /kept/, resources(), "dead", { kept: true }],
-    ["a pool that is recorded as extended", false, /kept/, resources(), "dead", { extended: future }],
+    ["what is left of it without its network", /removed: .*\(1 service account in/, resources().slice(-1)],
+    ["a pool whose name another run has kept", /removed: .*is dead/, resources(), otherRun],
+    ["an expired pool from elsewhere", /removed: it expired/, resources({ ...elsewhere, expires: past })],
     [
-      "a network with someone else's machine",
-      false,
-      /-h2, which we did not/,
-      [...resources(), stranger],
-      "dead",
-    ],
-    ["an expired cluster that has a machine", false, /mesos-matrix down/, resources(lasting), "dead"],
-    [
-      "an expired cluster whose stack is here",
-      false,
-      /mesos-matrix down/,
-      withoutMachine(lasting),
-      "dead",
-      {},
+      "an expired pool that was kept",
+      /removed: it expired/,
+      resources({ owner: ownProcess(), expires: past, kept: true }),
     ],
     [
-      "a cluster without an expiry",
-      false,
-      /down/,
-      withoutMachine({ ...lasting, expires: undefined }),
-      "dead",
+      "an expired cluster without machines",
+      /removed: it expired/,
+      withoutMachine({ ...ofCli, owner: undefined }),
     ],
     [
-      "a program's cluster",
-      false,
-      /pulumi destroy/,
-      withoutMachine({ ...lasting, isOfProgram: true }),
-      "dead",
+      "the expired pool of a live runner",
+      /stays: .*alive/,
+      resources({ owner: ownProcess(), expires: past }),
+    ],
+    ["a pool from elsewhere", /stays: .*jane@laptop may use it until/, resources(elsewhere)],
+    ["a pool from a clone of this machine", /stays: .*may use it/, resources({ creator: "jane@clone" })],
+    ["a pool with an unreadable expiry", /stays: .*may use it/, resources({ ...elsewhere, expires: "soon" })],
+    ["a pool whose rule says that it is kept", /stays: it is kept/, withRule({ kept: true }, resources())],
+    [
+      "a pool whose ssh rule has a later ttl",
+      /stays: .*until 2999/,
+      withRule(elsewhere, resources({ ...elsewhere, expires: past })),
+    ],
+    ["a pool that is recorded as kept", /stays: it is kept/, resources(), { kept: true }],
+    ["a pool that is recorded as extended", /stays: it is kept/, resources(), { extended: future }],
+    ["a network with someone else's machine", /stays: .*-h2, which we did not/, [...resources(), stranger]],
+    ["an expired cluster that has a machine", /stays: .*mesos-matrix down/, resources(lasting)],
+    ["an expired cluster whose stack is here", /stays: .*mesos-matrix down/, withoutMachine(lasting), {}],
+    ["a cluster without an expiry", /stays: .*down/, withoutMachine({ ...lasting, expires: undefined })],
+    [
+      "the expired network of a GcpHosts",
+      /stays: .*pulumi destroy/,
+      withoutMachine({ ...ofGcpHosts, owner: undefined, creator: undefined }),
+    ],
+    ["a copy of our description", /^$/, resources().map((one) => ({ ...one, name: `${one.name}-copy` }))],
+    [
+      "names like ours without a stamp",
+      /^$/,
+      resources().map((one) => ({ ...one, description: "mesos-matrix" })),
+    ],
+    [
+      "an earlier release's stack with a new subnetwork",
+      /^$/,
+      resources().with(1, { kind: "network", name: network }),
     ],
   ];
-  for (const [what, remove, why, all, life, record] of cases)
-    it(`${remove ? "removes" : "leaves"} ${what}`, () => {
-      const here = { record: record as ClusterRecord | undefined, creator: "jane@laptop" };
-      const decision = judgeStamped(cloudGroups(all)[0]!, here, new Date(now), () => life);
-      assert.equal(decision.remove, remove);
-      assert.match(decision.why, why);
+  for (const [what, output, all, recorded] of cases) {
+    const removes = output.source.startsWith("removed");
+    it(`${removes ? "removes" : "leaves"} ${what}`, async () => {
+      inProject = [...all];
+      if (recorded) record(recorded);
+      const { stdout, removed, code } = await gc({ project: "p" });
+      assert.match(stdout, output);
+      assert.deepEqual([inProject, removed, code], [removes ? [] : all, [], 0]);
+    });
+  }
+
+  const requests: [GcRequest, projects: string, resourcesLeft: number, code: number][] = [
+    [{}, "recorded,selected", 0, 0],
+    [{ run: ownership.run }, "recorded", 0, 0],
+    [{ run: "other" }, "", 5, 0],
+    [{ project: "p", run: "other" }, "p", 5, 0],
+    [{ project: "p", dryRun: true }, "p", 5, 0],
+    [{ project: "p", isInterrupted: true }, "p", 5, 130],
+    [{ project: "p", left: ["its stack"] }, "p", 0, 1],
+  ];
+  for (const [request, ...expected] of requests)
+    it(`with ${JSON.stringify(request)} visits [${expected[0]}], and leaves ${expected[1]} resources`, async () => {
+      record({});
+      const { removed, code } = await gc(request);
+      assert.deepEqual([visited.join(), inProject.length, code], expected);
+      assert.deepEqual(removed, inProject.length === 0 ? [pool] : []);
+    });
+
+  it("leaves a pool that a command is using", async () => {
+    record({});
+    using _hold = holdCluster(pool, "update");
+    assert.match((await gc({ project: "p" })).stdout, /stays: process \d+ is using it/);
+    assert.equal(inProject.length, 5);
+  });
+
+  it("keeps the stack, and fails, if Google refuses a deletion", async () => {
+    record({});
+    refusal = /DELETE .*firewalls/;
+    const { stdout, removed, code } = await gc();
+    assert.match(stdout, /could not be removed: .*the removal failed: .*denied/s);
+    assert.deepEqual([removed, code], [[], 1]);
+  });
+
+  it("fails if it cannot list a project only if the user has named that", async () => {
+    refusal = /GET/;
+    await assert.rejects(gc({ project: "p" }), /project p could not be listed/);
+    assert.match((await gc()).stderr, /project selected could not be listed/);
+  });
+
+  for (const [what, all, left, expected] of [
+    ["removes a dead runner's pool", resources(), 0, /of another run: removed/],
+    ["names a pool that may be abandoned", resources(elsewhere), 5, /of another run: stays/],
+    ["is silent about a live runner's pool", resources({ owner: ownProcess() }), 5, /^$/],
+    ["leaves an expired cluster to gc", withoutMachine(lasting), 4, /^$/],
+  ] as const)
+    it(`is also part of a run, which ${what}`, async () => {
+      inProject = [...all];
+      const lines: string[] = [];
+      const { signal } = new AbortController();
+      await tidyProject("p", { onProgress: (line) => void lines.push(line), signal, giveUp: signal });
+      assert.match(lines.join(), expected);
+      assert.equal(inProject.length, left);
     });
 });

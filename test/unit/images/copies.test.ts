@@ -8,7 +8,6 @@ import { outermost, pathInCopies, planCopies } from "../../../core/images/copies
 import { type Differences, differencesOf } from "../../../core/images/copies/differences";
 import {
   type Manifest,
-  manifestChanges,
   manifestText,
   namesBelow,
   openEntry,
@@ -17,8 +16,6 @@ import {
 } from "../../../core/images/copies/manifest";
 import { packSnapshot } from "../../../core/images/copies/snapshot";
 import { parseUse } from "../../../core/images/copies/watch";
-import { judgeOwned } from "../../../core/lifetime/garbage";
-import { judgeEarlier } from "../../../core/lifetime/left-copies";
 import { useScratch, useStateFolder } from "../../helpers/scratch";
 
 const manifestOf = async (top: string): Promise<Manifest> => readManifest(top, await namesBelow(top));
@@ -83,21 +80,6 @@ describe("a copy on another machine", () => {
       assert.equal(Buffer.concat([...entry.content()]).toString(), content);
       project.file("log", content);
       assert.equal(entry.fingerprint(), (await manifestOf(file)).get(""));
-    });
-
-  for (const [what, after, toDelete, toSend] of [
-    ["nothing if nothing changed", {}, [], []],
-    ["a changed file", { "d/b": "2" }, ["d/b"], ["d/b"]],
-    ["a new file", { c: "1" }, [], ["c"]],
-    ["all of a folder whose rights changed", { d: "other" }, ["d"], ["d", "d/b"]],
-    ["everything if the top changed", { "": "other" }, [""], ["", "a", "d", "d/b"]],
-  ] as const)
-    it(`gets ${what}`, () => {
-      const before = { "": "folder", a: "1", d: "folder", "d/b": "1" };
-      assert.deepEqual(
-        manifestChanges(new Map(Object.entries(before)), new Map(Object.entries({ ...before, ...after }))),
-        { toDelete, toSend },
-      );
     });
 
   it("is not made of the kernel's files, unless they are a secret or in the project", () => {
@@ -212,42 +194,6 @@ describe("the differences between a test's files and its cluster's copy", () => 
         },
       );
     });
-});
-
-describe("the files that a run has left on another machine", () => {
-  const now = Date.parse("2026-01-31T12:00:00Z");
-  const inMinutes = (minutes: number): string => new Date(now + minutes * 60_000).toISOString();
-
-  for (const [life, minutes, remove] of [
-    ["lives", -1, false],
-    ["dead", 1, true],
-    ["elsewhere", 1, false],
-    ["elsewhere", -1, true],
-  ] as const)
-    it(`are ${remove ? "removed" : "left"} if its process is ${life}, and they expire in ${minutes} minutes`, () => {
-      const volume = { owner: "7.1@a", expires: inMinutes(minutes) };
-      assert.equal(judgeOwned(volume, new Date(now), () => life)?.remove, remove);
-    });
-
-  it("are removed if release 0.10 made them, unless they are mounted or were used within the hour", () => {
-    const ages = {
-      old: 90,
-      "old-used-1": 70,
-      recent: 90,
-      "recent-used-1": 50,
-      mounted: 90,
-      "mounted-used-1": 90,
-    };
-    const volumes = Object.entries(ages).map(([Name, age]) => ({
-      Name,
-      Mountpoint: "",
-      Labels: { "mesos-matrix.copied": inMinutes(-age) },
-    }));
-    assert.deepEqual(
-      judgeEarlier(volumes, ["/volumes/mounted/_data/copy"], now).map(({ name }) => name),
-      ["old-used-1", "old"],
-    );
-  });
 });
 
 describe("what we read from another machine", () => {

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
 import { wrapped } from "../../../automation/terminal/wrap";
 import { emptyPlan, changesBetween } from "../../../core/update/changes/changes";
-import { differingParts } from "../../../core/update/rows/values";
 import { harmSummary, type Harm, harms } from "../../../core/update/rows/harm";
 import { type Row, rowsOf } from "../../../core/update/rows/rows";
 import { rowLines } from "../../../core/update/rows/text";
@@ -161,6 +160,35 @@ describe("the keys in a row", () => {
     assert.ok(rows[0]?.losses.some(({ what }) => what === "app-tasks"));
   });
 
+  const etc = { source: "/etc", target: "/a", readOnly: false };
+  const mounts = (...all: object[]) => ({ agents: [{ mounts: all }] });
+  const resources = (text: string) => ({ agents: [{ resources: text }] });
+  const app = (more: object) => ({ marathon: shop.marathon, apps: [{ ...web, ...more }] });
+  const check = (path: string) => ({ healthChecks: [{ protocol: "MESOS_HTTP", port: 80, path }] });
+  const long = "serve --first-option --second-option";
+  for (const [before, after, expected] of [
+    [mounts(etc), mounts({ ...etc, readOnly: true }), "agents[0].mounts etc -> etc:ro"],
+    [
+      mounts(etc),
+      mounts(etc, { source: "/usr/lib", target: "/b", readOnly: true }),
+      "agents[0].mounts gains lib:ro",
+    ],
+    [mounts(etc), mounts({ ...etc, target: "/b" }), "agents[0].mounts changed"],
+    [resources("cpus:1"), resources("cpus:1;mem:64"), "agents[0].resources gains mem:64"],
+    [resources("cpus:1;mem:64"), resources("cpus:1"), "agents[0].resources mem:64 removed"],
+    [resources("cpus:1;mem:64"), resources("cpus:2;mem:64"), "agents[0].resources cpus:1 -> cpus:2"],
+    [app(check("/a")), app(check("/b")), "healthChecks[0].path /a -> /b"],
+    [app({}), app(check("/b")), "healthChecks added"],
+    [app({ user: "jane", disk: 2 }), app({ user: "" }), 'disk 2 removed, user jane -> ""'],
+    [app({ cmd: '{"a":1,"b":2}' }), app({ cmd: '{"a":1,"b":3}' }), "cmd.b 2 -> 3"],
+    [app({ uris: [] }), app({ uris: ["/a", "/b"] }), "uris none -> /a /b"],
+    [app({ cmd: `${long} a b c` }), app({ cmd: `${long} a x b c` }), "cmd …a b… -> …a x b…"],
+    [app({ cmd: "a".repeat(99) }), app({ cmd: `${"a".repeat(99)}2` }), "cmd …aaaaaaaa -> …aaaaaaaa2"],
+    [app({ cmd: `${"a".repeat(99)}1` }), app({ cmd: `${"a".repeat(99)}2` }), "cmd …aaaaaaaa1 -> …aaaaaaaa2"],
+  ] as const)
+    it(`show ${expected}`, () =>
+      assert.equal(/\((.*)\)$/.exec(shown(after, before)[1] ?? "")?.[1], expected));
+
   it("are the user's, even if a flag has the value that fast timings would give it", () => {
     const [row] = rowsAfter({ masters: { flags: { allocation_interval: "200ms" } } }, {});
     assert.deepEqual(row?.settings, [{ key: "masters.flags.allocation_interval", to: "200ms" }]);
@@ -276,12 +304,5 @@ describe("the summary of rows", () => {
           const summary = harmSummary(rows, isComplete);
           assert.ok(summary.length <= 60 && !summary.endsWith("nothing is lost"), summary);
         }
-  });
-});
-
-describe("the differing parts of two long values", () => {
-  it("differ, also inside one long word", () => {
-    const { from, to } = differingParts(`${"a".repeat(99)}1`, `${"a".repeat(99)}2`);
-    assert.deepEqual([from, to], ["…aaaaaaaa1", "…aaaaaaaa2"]);
   });
 });

@@ -13,6 +13,7 @@ import { preparedCluster } from "../../helpers/prepared-cluster";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, image, marathon, planInputs } from "../fixtures";
 import { useFakeMachine } from "../fake/machine";
+import { specOf } from "../plan/edits";
 
 const images = { ...planInputs().images, "agents[0]": { ...image("agent"), keeper: true } } as const;
 const prepared = preparedCluster(clusterSpec({ name: "c", readyTimeout: 0 }), planInputs(1, { images }));
@@ -198,6 +199,46 @@ describe("on a cluster with a leading master,", () => {
       const change = changeWith(older, [{ kind: "container", operation: "replace", key: "db" }]);
       await assert.rejects(begin(change), /not changed: masters of Mesos 1\.7\.3 would refuse/);
       assert.deepEqual(machine.changes, []);
+    });
+
+    describe("that replaces a container with an anonymous volume", () => {
+      const anonymous = "a".repeat(64);
+      const spec = specOf({ containers: { db: { image: "postgres:16" } } });
+      const db = { ...image("db"), volumes: ["/data"] };
+      const inputs = planInputs(1, { images: { ...images, "containers.db": db } });
+      const withDb = preparedCluster({ ...prepared.spec, containers: spec.containers! }, inputs).plan;
+      const { name: volume } = withDb.volumes.at(-1)!;
+      const update = (operation: string): Promise<void> =>
+        begin(changeWith({ plan: withDb }, [{ kind: "container", key: "db", operation }]));
+      beforeEach(() => {
+        const mounts = ["/data", "/other"].map((Destination) => ({ Destination, Name: anonymous }));
+        machine.add("c-db", { mounts });
+        machine.add(volume, { kind: "volume", labels: { left: "by a failed copy" } });
+      });
+
+      it("stops it, and copies the volume's contents to the top of an empty one", async () => {
+        await update("replace");
+        const [stop, , , , copy, ...more] = machine.changes;
+        assert.deepEqual([stop, more], ["docker stop --time 2 c-db", []]);
+        const mounts = `--volume ${anonymous}:/copy/from:ro --volume ${volume}:/copy/to`;
+        assert.equal(
+          copy?.replace(/.* --user/, "--user"),
+          `--user 0 --network none ${mounts} --entrypoint cp image-of-c-master-1 -a /copy/from/. /copy/to`,
+        );
+        const { labels } = machine.engines.local!.find(({ name }) => name === volume)!;
+        assert.deepEqual(labels, { ...withDb.labels, [LABEL.role]: "user" });
+      });
+
+      it("starts it again, and ends, if the copy fails", async () => {
+        machine.fail(/--entrypoint cp/, "no space left");
+        await assert.rejects(update("replace"), /db was not replaced, because its \/data .*no space left/);
+        assert.equal(machine.changes.at(-1), "docker start c-db");
+      });
+
+      it("copies nothing if the container stays after all", async () => {
+        await update("update");
+        assert.deepEqual(machine.changes, []);
+      });
     });
 
     it("kills what still runs in a stopped node", async () => {

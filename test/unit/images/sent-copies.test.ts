@@ -1,0 +1,153 @@
+// The fake engine runs the copies' scripts on this machine. test/integration/copies.test.ts runs them in containers.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { setTimeout } from "node:timers/promises";
+import * as dockerApi from "../../../core/engine/docker-api";
+import { fillCopy, planCopies, restoreCopies } from "../../../core/images/copies/cluster-copy";
+import { removeCopiedMounts, withCopiedMounts } from "../../../core/images/copies/mounts";
+import { removeSent, senderFor, sendFolder } from "../../../core/images/copies/send";
+import { takeSnapshot } from "../../../core/images/copies/snapshot";
+import { quietOptions } from "../../helpers/harness";
+import { needsLinux } from "../../helpers/needs";
+import { replace } from "../../helpers/replace";
+import type { Call, Reply } from "../fake/programs";
+import { useFakeMachine } from "../fake/machine";
+import { agentGroup, clusterSpec } from "../fixtures";
+
+/** Lists a folder's entries with their modes, and their contents or targets. */
+function listing(top: string): string {
+  const script = "find . -printf '%p %m %l\\n' -type f -exec md5sum {} + | sort";
+  return spawnSync("sh", ["-c", script], { cwd: top, encoding: "utf8" }).stdout;
+}
+
+needsLinux.describe("the files that are sent to another machine", () => {
+  const machine = useFakeMachine();
+  const write = (name: string, content: string | Buffer = "1"): string =>
+    machine.file(`project/${name}`, content);
+  let project: string;
+  let sentMegabytes: number[];
+
+  function createVolume(name: string, labels = {}): { Name: string; Mountpoint: string } {
+    const mountpoint = machine.at(`volumes/${name}/_data`);
+    fs.mkdirSync(mountpoint, { recursive: true });
+    if (!machine.namesOn("local").includes(name))
+      (machine.engines.local ??= []).push({ kind: "volume", id: name, name, labels, mountpoint });
+    return { Name: name, Mountpoint: mountpoint };
+  }
+
+  /** Runs the script of a `docker run` in a folder that has a link for each of its mounts. */
+  function runScript({ args, input }: Call): Reply {
+    const root = fs.mkdtempSync(machine.at("container-"));
+    for (const mount of args.filter((_, i) => args[i - 1] === "--volume")) {
+      const [source = "", target = ""] = mount.split(":");
+      fs.symlinkSync(path.isAbsolute(source) ? source : createVolume(source).Mountpoint, root + target);
+    }
+    const script = args.at(-1)!.replaceAll(/(?<=[ <'])\/(?:to|from|parent)\b/g, `${root}$&`);
+    const options = { cwd: root, input: Buffer.from(input, "latin1"), encoding: "latin1" } as const;
+    const { status, stdout, stderr } = spawnSync("sh", ["-ec", script], options);
+    return { code: status ?? 1, stdout, stderr };
+  }
+
+  beforeEach(() => {
+    [project, sentMegabytes] = [machine.at("project"), []];
+    machine.hasImages = true;
+    // No container protects this machine from a script that names a wrong path.
+    const guard = `for one; do case $one in "${machine.path}"/*) ;; /*) exit 1;; esac; done`;
+    machine.program("bin/rm", `#!/bin/sh\n${guard}\nexec /bin/rm "$@"`);
+    machine.on(/^docker run /, runScript);
+    replace(dockerApi, "engineRequest", (_method, _path, body) => {
+      const { Name, Labels } = body as { Name: string; Labels: object };
+      return JSON.stringify(createVolume(Name, Labels));
+    });
+  });
+
+  /** Does what a run does for a cluster, and returns the path of its copy. */
+  async function provide(isRestorable = true): Promise<string> {
+    const onProgress = (line: string): void => void sentMegabytes.push(Number(/\d+/.exec(line)?.[0]));
+    const options = { ...quietOptions, onProgress };
+    using snapshot = await takeSnapshot(project, [], undefined);
+    const sent = await sendFolder(project, Promise.resolve(snapshot), senderFor("r"), options);
+    const [copy] = planCopies(clusterSpec({ name: "c" }), [sent]);
+    await fillCopy(copy!, { labels: {}, isRestorable }, options);
+    await removeSent("r");
+    return copy!.path;
+  }
+
+  /** Lets a test run a script in the copy, and then resets the cluster. */
+  async function useAndReset(copy: string, script: string): Promise<void> {
+    // A file's times advance only with the kernel's tick.
+    await setTimeout(20);
+    assert.equal(spawnSync("sh", ["-ec", script], { cwd: copy }).status, 0);
+    await restoreCopies(machine.engines.local!, quietOptions);
+  }
+
+  it("follow the user's edits, of which only the changes travel, and lose a test's writes in a reset", async () => {
+    write("large", randomBytes(1e6));
+    for (const name of ["edited", "gone/a", "kind", "closed/a", "same/a"]) write(name);
+    const copy = await provide();
+    assert.equal(listing(copy), listing(project));
+    await useAndReset(copy, "echo 3 >edited; rm same/a; mkdir new; touch new/file");
+    assert.equal(listing(copy), listing(project));
+
+    for (const name of ["gone", "kind"]) fs.rmSync(`${project}/${name}`, { recursive: true });
+    for (const name of ["edited", "kind/now a folder"]) write(name, "2");
+    fs.chmodSync(`${project}/closed`, 0o700);
+    fs.symlinkSync("edited", `${project}/link`);
+    assert.deepEqual([await provide(), listing(copy), sentMegabytes], [copy, listing(project), [1, 0]]);
+    const { ctimeMs } = fs.statSync(`${copy}/large`);
+    await useAndReset(copy, "echo 3 >edited; mv same other; ln -sfn other link");
+    assert.deepEqual([listing(copy), fs.statSync(`${copy}/large`).ctimeMs], [listing(project), ctimeMs]);
+    assert.equal(machine.namesOn("local").length, 1);
+  });
+
+  it("are left alone by a reset if the cluster is not warm", async () => {
+    write("a");
+    const copy = await provide(false);
+    await useAndReset(copy, "touch written");
+    assert.deepEqual(fs.readdirSync(copy), ["a", "written"]);
+  });
+
+  it("are all sent again if the warm cluster is removed meanwhile, and leave no empty volume of its name", async () => {
+    write("large", randomBytes(1e6));
+    const copy = await provide();
+    machine.on(/flock --shared/, () => {
+      machine.engines.local!.shift();
+      fs.rmSync(path.dirname(copy), { recursive: true });
+      return undefined;
+    });
+    assert.deepEqual([listing(await provide()), sentMegabytes], [listing(project), [1, 1]]);
+    await useAndReset(copy, "touch written");
+    assert.equal(listing(copy), listing(project));
+  });
+
+  it("are named if the machine cannot store them", async () => {
+    write("a");
+    machine.fail(/gunzip/, "no space left");
+    await assert.rejects(provide(), /project cannot be copied to the machine: .*no space left/s);
+  });
+
+  it("take the place of a lasting cluster's mounts, are sent only once, and go with their cluster", async () => {
+    const mount = (source: string) => ({ source, target: "/m", readOnly: true });
+    const [conf, kernel] = [mount(write("etc/conf", "ours")), mount("/sys/fs")];
+    const { masters } = clusterSpec();
+    const spec = clusterSpec({
+      masters: { ...masters, mounts: [conf, kernel] },
+      agents: [agentGroup({ mounts: [mount(`${project}/etc`)] })],
+    });
+    const ownership = { run: "r", cell: "c", expires: undefined };
+    const moved = await withCopiedMounts(spec, ownership, quietOptions);
+    const folder = moved.agents[0]!.mounts![0]!.source;
+    assert.deepEqual(moved.masters.mounts, [mount(`${folder}/conf`), kernel]);
+    write("etc/conf", "edited");
+    assert.deepEqual(await withCopiedMounts(spec, ownership, quietOptions), moved);
+    assert.equal(fs.readFileSync(`${folder}/conf`, "utf8"), "ours");
+
+    const other = await withCopiedMounts({ ...spec, name: "other" }, ownership, quietOptions);
+    assert.equal(listing(other.agents[0]!.mounts![0]!.source), listing(`${project}/etc`));
+    await removeCopiedMounts(spec.name, ownership);
+    assert.match(machine.namesOn("local").join(), /^other-copy-\w+$/);
+  });
+});
