@@ -11,7 +11,7 @@ import {
   type Job,
   type UpJob,
 } from "./worker/protocol";
-import type { UpOutcome } from "../core/pulumi/up-outcome";
+import type { UpOutcome } from "../core/model/cluster-change";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { checkedApiVariable } from "../core/engine/docker";
 import { expectedFailure } from "../core/connection/failure";

@@ -16,9 +16,9 @@ import { disposable, isProtected } from "./protection";
 import { orphanRemoval, taskRemoval } from "./removal-commands";
 import type { HostSteps } from "./update-start";
 import { COMMAND, groundType, hostId } from "../core/model/logical-names";
-import { hostNetworks, type HostNetwork } from "../core/placement/host-networks";
+import { hostNetworks, type HostNetwork } from "../core/model/host-networks";
 import { isPrecondition } from "../core/connection/failure";
-import { refusal } from "../core/pulumi/program-refusal";
+import { refusal } from "./program/refusal";
 import { awaitNetwork } from "../core/engine/networks";
 import { hostTag } from "../core/model/identity";
 

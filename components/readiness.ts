@@ -8,7 +8,7 @@ import { type HostConnection, withLogins } from "./hosts/connection";
 import { withoutResources } from "./known-value";
 import { withoutStdout } from "./quiet-command";
 import { rerunOn } from "./protection";
-import { digestEnvironment } from "../core/pulumi/short-diff";
+import { digestEnvironment } from "../core/model/short-diff";
 import { COMMAND } from "../core/model/logical-names";
 
 export interface ReadinessArgs {

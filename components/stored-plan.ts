@@ -11,7 +11,7 @@ import type { ClusterPlan } from "../core/model/plan";
 import { knownValue, storedInput, withoutResources } from "./known-value";
 import { disposable } from "./protection";
 import type { Readiness } from "./readiness";
-import { digestEnvironment } from "../core/pulumi/short-diff";
+import { digestEnvironment } from "../core/model/short-diff";
 import type { ProgramUpdate } from "./update-start";
 
 /** A cluster whose resources are declared. */

@@ -2,7 +2,7 @@
 import "../../core/launch/require-node";
 import "../../core/system/patches";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
-import { withoutPassword } from "../../core/pulumi/backend-url";
+import { withoutPassword } from "../../core/pulumi/backend-choice";
 import { repeatBackend } from "../../core/system/invocation";
 import { missingVariables } from "../../core/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";

@@ -1,5 +1,5 @@
 import { advise } from "../../core/base/advice";
-import { withoutPassword } from "../../core/pulumi/backend-url";
+import { withoutPassword } from "../../core/pulumi/backend-choice";
 
 /** Returns this process's command line with extra options added, ready to paste into a shell. */
 export function currentCommandLine(

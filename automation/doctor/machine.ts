@@ -7,7 +7,7 @@ import { type EngineChoice, engineChoice } from "../../core/engine/engine-choice
 import { errorMessage } from "../../core/base/errors";
 import { answersPing, engineInfo, engineVersion } from "../../core/engine/docker-queries";
 import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../core/engine/podman";
-import { pulumiProgram } from "../../core/engine/pulumi-cli";
+import { pulumiProgram } from "../../core/system/pulumi-program";
 import { runProgram } from "../../core/system/program";
 import { cgroupV1Boot } from "../../core/mesos/host-needs";
 import { firstAnswerSeconds } from "../../core/checks/engine-review";

@@ -8,7 +8,7 @@ import { PreconditionError } from "../../core/base/errors";
 import { beforeAll, type Earlier } from "../../core/drills/earlier";
 import { marathonFlag } from "../../core/model/node-settings";
 import type { ClusterPlan } from "../../core/model/plan";
-import { located } from "../../core/records/host-addresses";
+import { located } from "../../core/records/host-record";
 import { stackFolder } from "../../core/pulumi/stack-folder";
 import { livenessOf, ownProcess } from "../../core/system/process-name";
 import { replaceFile } from "../../core/system/replace-file";

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { rethrowForThisShell } from "../../core/system/invocation";
 import { registryOf } from "../../core/images/registry/look-up";
-import { located } from "../../core/records/host-addresses";
+import { located } from "../../core/records/host-record";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import {

@@ -1,7 +1,7 @@
 // Creates or updates a named cluster, in two steps. Between them, the caller decides about the change's dangers.
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import type { TestLibmesos } from "../../core/model/test-libmesos";
-import type { ClusterChange, PreparedCluster } from "../../core/model/cluster-change";
+import type { ClusterChange, PreparedCluster, UpOutcome } from "../../core/model/cluster-change";
 import { engineFacts } from "../../core/checks/engine-review";
 import { planChange } from "../../core/change/change";
 import { acceptedLosses } from "../../core/change/danger-text";
@@ -22,17 +22,17 @@ import { requireEndpoints } from "../clusters/access/connect";
 import { requireNeverWarm } from "../clusters/warm/blueprint";
 import { newOwnership } from "../../core/lifetime/ownership";
 import { updatedOwnership } from "../../core/lifetime/planned-expiry";
-import { after } from "../../core/records/expiry";
+import { after } from "../../core/model/identity";
 import { extendCluster } from "../../core/lifetime/lease";
 import { holdCluster, requireHoldable } from "../../core/records/holds/hold";
-import { located } from "../../core/records/host-addresses";
+import { located } from "../../core/records/host-record";
 import type { UpJob } from "../worker/protocol";
-import { concurrentChangeOutcome, type UpOutcome } from "../../core/pulumi/up-outcome";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import type { Endpoints } from "../clusters/access/endpoints";
 import type { Caller } from "./caller";
 import type { GivenCluster } from "../../core/records/record-kinds";
+import { concurrentChangeText } from "../../core/pulumi/stack-lock";
 
 export interface UpRequest {
   /** Where the spec came from, so that `upgrade` can read it again. Undefined for a script's settings. */
@@ -207,7 +207,8 @@ async function upgrade(
   const { name, masters } = change.after.spec;
   // Each stage's worker holds the cluster too, but only until that stage ends.
   using _hold = holdCluster(name, "update");
-  if ((await unchangedStack(name, change.before)) === undefined) return concurrentChangeOutcome(name);
+  if ((await unchangedStack(name, change.before)) === undefined)
+    return { kind: "locked", message: concurrentChangeText(name) };
   return await applyInStages(change, stages, {
     to: masters.commit ?? masters.version,
     apply,

@@ -1,4 +1,4 @@
-import type { Stack } from "@pulumi/pulumi/automation";
+import { Stack } from "@pulumi/pulumi/automation";
 import { stackOfFile } from "../../core/config/files/load";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import type { Change, PlanChanges } from "../../core/model/changes";
@@ -18,15 +18,15 @@ import { refreshVariable } from "../../components/program/plan-in-program";
 import { readDeployed, readSnapshotIn } from "../../core/inventory/deployed";
 import { newOwnership } from "../../core/lifetime/ownership";
 import { ownershipInStack, updatedOwnership } from "../../core/lifetime/planned-expiry";
-import { located } from "../../core/records/host-addresses";
-import { catchRefusal } from "../../core/pulumi/program-refusal";
-import { configuredOwnership, findStack } from "../../core/pulumi/stack";
+import { located } from "../../core/records/host-record";
+import { catchRefusal, findStack } from "../../core/pulumi/stack";
 import { requireOwnProject } from "../../core/inventory/origin";
 import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 import { crowdingNotes } from "../../core/placement/crowding";
 import type { Review } from "../../core/model/spec/rule";
+import { project } from "../../core/pulumi/state";
 
 /** A proposed cluster compared with an earlier one. */
 export interface ClusterComparison {
@@ -187,4 +187,18 @@ async function statesOf(
     ),
   );
   return new Map(found.flat());
+}
+
+/** Reads the ownership labels, if any, from the config of a `pulumi up` stack. */
+async function configuredOwnership(stack: Stack, otherwise: Ownership): Promise<Ownership> {
+  const { config = {} } = await stack.workspace.stackSettings(stack.name);
+  const kept = (key: keyof Ownership): string | undefined => {
+    const value: unknown = config[`${project}:${key}`];
+    return typeof value === "string" ? value : undefined;
+  };
+  return {
+    run: kept("run") ?? otherwise.run,
+    cell: kept("cell") ?? otherwise.cell,
+    expires: kept("expires") ?? otherwise.expires,
+  };
 }

@@ -9,7 +9,7 @@ import { changedKeysOf } from "../../core/update/rows/values";
 import { renameEdit, renamingInStack } from "../../core/update/changes/cluster-removal";
 import { same } from "../../core/base/same";
 import type { Change } from "../../core/model/changes";
-import { hostsOf } from "../../core/placement/host-choice";
+import { hostsOf } from "../../core/placement/placed-nodes";
 import type { PlanInputs, RemoteHost } from "../../core/model/inputs";
 import type { ClusterPlan } from "../../core/model/plan";
 import { planCluster } from "../../core/plan/cluster";

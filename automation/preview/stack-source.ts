@@ -6,7 +6,7 @@ import { projectNames } from "../../core/config/stack/project-config";
 import { orUndefined } from "../../core/base/errors";
 import { valueAt } from "../../core/base/json";
 import { readSource } from "../../core/config/yaml/source";
-import { shortName } from "../../core/pulumi/stack-name";
+import { shortName } from "../../core/pulumi/backend-choice";
 
 /** Returns the path of a stack's config, which need not exist. Pulumi gives it the extension of the project's file. */
 export function stackFile(stack: string, folder = "."): string {

@@ -1,7 +1,7 @@
 // The jobs of a worker process, and the messages between it and its parent.
 import type { DrillSpec } from "../../core/model/spec/drill-spec";
 import type { ClusterSpec, TestSpec } from "../../core/model/spec/spec";
-import type { ClusterChange } from "../../core/model/cluster-change";
+import type { ClusterChange, UpFailure, UpOutcome } from "../../core/model/cluster-change";
 import type { Learned } from "../../core/redaction/filter";
 import type { PlanInputs } from "../../core/model/inputs";
 import type { TestLibmesos } from "../../core/model/test-libmesos";
@@ -10,8 +10,7 @@ import type { StackOfCluster } from "../../core/inventory/find-stack";
 import type { Removal, RemoveOptions } from "../clusters/removal/remove-cluster";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
-import type { PoolOrder } from "../../core/gcp/hosts-order";
-import type { UpFailure, UpOutcome } from "../../core/pulumi/up-outcome";
+import type { PoolOrder } from "../clusters/machines/machines-stack";
 import type { Build } from "../report/report-types.generated";
 import type { Warning } from "../report/warnings";
 import type { ConnectedMachine } from "../../core/system/machine-selection";

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "./connection";
 import { clientEngine } from "../../core/engine/provider-settings";
 import { filesToStore } from "../../core/hosts/logins";
-import { localHost } from "../../core/placement/host-choice";
+import { localHost } from "../../core/model/logical-names";
 import { portableLogin } from "../../core/model/logins";
 import type { PreparedCluster } from "../../core/model/cluster-change";
 import { engineUrl, openBridges, providerOptions } from "../../core/hosts/provider-connections";

@@ -1,13 +1,28 @@
 import { Config, rootStackResource, type Output, type Resource } from "@pulumi/pulumi";
 import type { GcpHosts, PoolHost } from "./gcp-hosts";
 import { PreconditionError } from "../../core/base/errors";
-import { after, extendedExpiry } from "../../core/records/expiry";
+import { after, extendedExpiry } from "../../core/model/identity";
 import type { Ownership } from "../../core/model/inputs";
-import { planGcp } from "../../core/placement/gcp";
-import { sshRanges } from "../../core/gcp/ports";
-import { checkProject } from "../../core/gcp/project-check";
+import { type GcpMachinePlan, planGcp } from "../../core/placement/gcp";
+import { sshRanges } from "../../core/gcp/ssh-rule";
+import { checkProject } from "./project/check";
 import { projectOfEnvironment } from "../../core/gcp/refusals";
-import type { HostsOrder } from "../../core/gcp/hosts-order";
+import type { GcpTargetSpec } from "../../core/model/spec/spec";
+
+/** The settings in which a pool's machines may differ from their target, by the machines' keys. */
+export type Placements = Readonly<Record<string, Pick<GcpMachinePlan, "zone" | "ttl">>>;
+
+/** A request for machines. */
+export interface HostsOrder {
+  /** The name of the stack. */
+  readonly name: string;
+  readonly target: GcpTargetSpec;
+  readonly ownership: Ownership;
+  /** Whether a cluster on these machines needs cgroup v1. Defaults to true. */
+  readonly cgroupV1?: boolean;
+  /** Default: the target's zones in turn, and its `ttl`. */
+  readonly placements?: Placements | undefined;
+}
 
 /** Declares the resources of a hosts stack, and returns its outputs. Called from a Pulumi program. */
 export type MakeHosts = (order: HostsOrder) => Promise<{ readonly hosts: Output<PoolHost[]> }>;

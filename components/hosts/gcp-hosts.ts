@@ -13,7 +13,7 @@ import type { GcpMachinesArgs } from "../settings/inputs";
 import { type GcpHostsArgs, type GcpValue, machineValue, projectOf } from "./gcp-value";
 import { asUser, script } from "../../core/hosts/script";
 import { COMMAND, poolType } from "../../core/model/logical-names";
-import { Account, PrivateKey } from "../../core/gcp/google-sdk";
+import { Account, PrivateKey } from "./google-sdk";
 
 /** Describes a created machine, using the same fields as a host of the `ssh` target. */
 export interface MadeHost {

@@ -1,10 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { gcpUser, startupVariables, type GcpMachinePlan, type GcpPlan } from "../../core/placement/gcp";
-import { hasSecureBoot } from "../../core/gcp/policies";
+import { type GcpMachinePlan, type GcpPlan, gcpUser, hasSecureBoot } from "../../core/placement/gcp";
 import type { ChildNames } from "../child-names";
 import { type GcpValue, machineValue, projectOf } from "./gcp-value";
-import { script } from "../../core/hosts/script";
-import { Instance } from "../../core/gcp/google-sdk";
+import { script, startupVariables } from "../../core/hosts/script";
+import { Instance } from "./google-sdk";
 
 export interface GcpMachineArgs {
   readonly plan: GcpPlan;

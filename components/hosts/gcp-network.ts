@@ -5,7 +5,7 @@ import { stampOf, stampText } from "../../core/gcp/stamp";
 import type { ChildNames } from "../child-names";
 import { evaluator } from "../program/evaluation";
 import { type GcpValue, projectOf } from "./gcp-value";
-import { Firewall, Network, Subnetwork } from "../../core/gcp/google-sdk";
+import { Firewall, Network, Subnetwork } from "./google-sdk";
 
 interface GcpNetworkArgs {
   readonly plan: GcpPlan;

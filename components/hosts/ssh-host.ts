@@ -3,12 +3,19 @@ import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../core/system/helper-command";
 import type { ScriptOrder } from "../../core/ssh/script-main";
 import { sshHostType } from "../../core/ssh/stored-login";
-import { firewallVariables } from "../../core/placement/firewall";
-import { checkVariables, prepareVariables } from "../../core/placement/preparation";
 import { aliasesFromParent } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine, RemoteShell } from "./connection";
-import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
+import {
+  asRoot,
+  asUser,
+  checkVariables,
+  firewallVariables,
+  prepareVariables,
+  script,
+  type ScriptName,
+  sshPort,
+} from "../../core/hosts/script";
 import type { FirewallPlan, HostNeeds } from "../../core/model/plan";
 
 export interface SshHostArgs {

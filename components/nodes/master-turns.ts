@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { PreconditionError } from "../../core/base/errors";
 import { expectedFailure } from "../../core/connection/failure";
-import { located } from "../../core/records/host-addresses";
+import { located } from "../../core/records/host-record";
 import type { PreparedCluster } from "../../core/model/cluster-change";
-import { refusal } from "../../core/pulumi/program-refusal";
+import { refusal } from "../program/refusal";
 import { awaitOtherMasters, turnsOf } from "../../core/readiness/rollout/master-turns";
 import type { NotReady } from "../../core/readiness/prove";
 import { knownValue } from "../known-value";

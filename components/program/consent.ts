@@ -11,7 +11,7 @@ import type { DeclaredData } from "../../core/inventory/undeclared-data";
 import type { ClusterChange } from "../../core/model/cluster-change";
 import { guardOwner, scopedName } from "../../core/model/logical-names";
 import type { ClusterPlan } from "../../core/model/plan";
-import { refusal } from "../../core/pulumi/program-refusal";
+import { refusal } from "./refusal";
 import { forThisShell } from "../../core/system/invocation";
 import { removalFromStack, renamingInStack } from "../../core/update/changes/cluster-removal";
 import { unconfirmedDangers } from "../../core/update/changes/dangers";

@@ -4,7 +4,7 @@ import { isMapping } from "../../core/base/json";
 import { formatPath, type Path } from "../../core/validation/fault";
 import { ConfigError, problemAt } from "../../core/validation/problem";
 import { isClusterSpec } from "../../core/config/cluster/settings";
-import { refusal } from "../../core/pulumi/program-refusal";
+import { refusal } from "./refusal";
 import { noteProblems } from "./preview-notes";
 import { createHash } from "node:crypto";
 import { nearestName } from "../../core/validation/name";

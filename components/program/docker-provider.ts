@@ -2,7 +2,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { inspectNetworks } from "../../core/engine/docker-queries";
 import { errorMessage, PreconditionError } from "../../core/base/errors";
-import { localHost } from "../../core/placement/host-choice";
+import { localHost } from "../../core/model/logical-names";
 import { isMocked } from "./mocked-cluster";
 import type { ResourceArgs } from "../cluster-args";
 

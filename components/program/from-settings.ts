@@ -8,7 +8,7 @@ import { ConfigError } from "../../core/validation/problem";
 import { expectedFailure } from "../../core/connection/failure";
 import type { ClusterInputs } from "../cluster-inputs";
 import { rememberState } from "../../core/inventory/deployed";
-import { refusal } from "../../core/pulumi/program-refusal";
+import { refusal } from "./refusal";
 import type { StackSettings } from "./stack-config";
 import { type Component, configRefusal, isGcpHosts } from "./constructor-checks";
 import { declareName } from "./declared-clusters";

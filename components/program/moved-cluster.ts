@@ -3,7 +3,7 @@ import { knownValue } from "../known-value";
 import { clusterType, typeAndName } from "../../core/model/logical-names";
 import { dockerUrnsOf } from "../../core/inventory/resource-history";
 import { isInState } from "../../core/inventory/deployed";
-import { refusal } from "../../core/pulumi/program-refusal";
+import { refusal } from "./refusal";
 import { isMocked } from "./mocked-cluster";
 
 /**

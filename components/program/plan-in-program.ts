@@ -27,7 +27,7 @@ import { ownershipIn } from "../../core/model/identity";
 import type { Ownership } from "../../core/model/inputs";
 import { recovered, recoveryRefusal } from "./plan-recovery";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/change/notes";
-import { refuseDeadAgent } from "../../core/pulumi/ssh-agent";
+import { refuseDeadAgent } from "../../core/pulumi/environment";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
 import { requireConsent, requireConsentToRenaming } from "./consent";

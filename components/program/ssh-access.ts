@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { providerCredentials } from "../../core/gcp/client-config";
+import { providerCredentials } from "../hosts/project/credentials";
 import { type GoogleApis, googleApis } from "../../core/gcp/google-apis";
-import { sshRanges } from "../../core/gcp/ports";
-import { admitSsh, sshRuleIn } from "../../core/gcp/ssh-rule";
+import { admitSsh, sshRanges, sshRuleIn } from "../../core/gcp/ssh-rule";
 import { googleFirewalls } from "../../core/inventory/resource-history";
 import type { GcpTargetSpec } from "../../core/model/spec/spec";
 

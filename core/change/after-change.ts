@@ -1,5 +1,5 @@
 import { PreconditionError } from "../base/errors";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import type { ClusterChange } from "../model/cluster-change";
 import { proveReady } from "../readiness/prove";
 import { dismissFormerAgents } from "./vacate";

@@ -15,7 +15,7 @@ import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
 import type { ClusterPlan, HostPlan } from "../model/plan";
 import { registryOf } from "../images/registry/look-up";
 import { pull } from "../images/registry/pull";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { awaitApps } from "./app-readiness";
 
 /**

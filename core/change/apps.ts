@@ -10,7 +10,7 @@ import type { AppPlan } from "../model/plan";
 import { withHosts } from "../connection/host-links";
 import { PreconditionError } from "../base/errors";
 import { remainingPlan } from "../inventory/deployed";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { fileOfNode, hasGeneratedLogins, passwordsIn } from "../security/passwords";
 import { readContents } from "../system/secrets";
 import { flagFilePath } from "../model/node-paths";

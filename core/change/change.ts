@@ -25,13 +25,14 @@ import type { Copy } from "../images/copies/cluster-copy";
 import { hostsWithImages } from "../images/on-hosts";
 import { resolveImages } from "../images/resolve";
 import { readRecord } from "../records/cluster-record";
-import { noteNewAddresses } from "../records/host-addresses";
+import { noteNewAddresses } from "../records/host-record";
 import { hasUniqueName, requireFreeName } from "../inventory/name-reservation";
 import { withoutIdResets } from "../plan/agent-identity";
 import { assessChange } from "../update/assessment";
 import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
 import { draftPlan, draftRefusal, finishPlan, lostNodes, reusablePlan } from "../update/draft";
-import { localHost, sshHostPlan } from "../placement/host-choice";
+import { localHost } from "../model/logical-names";
+import { sshHostPlan } from "../placement/placed-nodes";
 import { barredHosts } from "../placement/host-setups";
 import { imageOf, type PlanInputs } from "../model/inputs";
 import {
@@ -58,6 +59,7 @@ import { reachLeavingHosts, requireCleanNewHosts, withWayPastDeadHosts } from ".
 import { selectedMachine } from "../system/machine-selection";
 import type { Review } from "../model/spec/rule";
 import { logsKeys } from "../model/node-settings";
+import { gcpPorts } from "../placement/ports";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */
@@ -241,10 +243,8 @@ async function reserveAddresses(
     case "local":
       await prepareAccess(spec, work);
       return { subnet: await chooseSubnet(spec), remote: undefined };
-    case "gcp": {
-      const { gcpPorts } = await import("../gcp/ports.js");
+    case "gcp":
       return { subnet: undefined, remote: gcpPorts(spec, before) };
-    }
     case "ssh": {
       const { prepareRemote } = await import("../hosts/prepare.js");
       return { subnet: undefined, remote: await prepareRemote(spec, work, before, running) };

@@ -5,7 +5,7 @@ import { type DownNode, findDownNodes } from "../checks/stopped-nodes";
 import { expectedFailure } from "../connection/failure";
 import { withHosts } from "../connection/host-links";
 import { programCluster } from "../inventory/advised-cluster";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { type ClusterChange, readdressedIn } from "../model/cluster-change";
 import { logicalName } from "../model/logical-names";
 import type { NodeObservation } from "../observation/observation";

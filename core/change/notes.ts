@@ -7,7 +7,7 @@ import { upgradedCell } from "../config/matrix/test-upgrade";
 import { isUnlisted, rulesOf } from "../mesos/versions";
 import { flagNotes } from "../plan/containers/user-flags";
 import { billingNote } from "../placement/gcp";
-import { machinePools } from "../placement/pools";
+import { machinePools } from "../placement/needs";
 import type { ClusterChange } from "../model/cluster-change";
 import { isPortable } from "../config/images/image-source";
 import { replacedNodes } from "../update/changes/stages";

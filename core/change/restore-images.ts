@@ -10,7 +10,7 @@ import { deliver } from "../images/deliver";
 import { findPinned } from "../images/on-hosts";
 import { registryOf } from "../images/registry/look-up";
 import { onHosts } from "../inventory/all-engines";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { hostId } from "../model/logical-names";
 
 type Image = Pick<ResolvedImage, "id" | "reference">;

@@ -5,7 +5,7 @@ import type { ClusterChange } from "../model/cluster-change";
 import { LABEL } from "../model/labels";
 import type { ClusterPlan, HostPlan } from "../model/plan";
 import { membersProgram } from "../plan/containers/zookeeper-members";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { hostsWithSurplus, isSurplus } from "./relocation";
 import type { StepOptions } from "./step";
 

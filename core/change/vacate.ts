@@ -16,7 +16,7 @@ import { isVoting } from "../readiness/judge";
 import { observe } from "../observation/observe";
 import { waitFor } from "../base/wait";
 import { isServing } from "../readiness/rollout/zookeeper-members";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { remainingPlan } from "../inventory/deployed";
 import { stopLeavingAgents } from "./leaving-agents";
 import { reachLeavingHosts } from "./leaving-hosts";

@@ -5,7 +5,7 @@ import type { AgentGroupSpec, ClusterSpec } from "../model/spec/spec";
 import { imageTraits } from "../mesos/images/image-quirks";
 import { isVendor } from "../mesos/images/images";
 import type { DockerInputs, PlanInputs } from "../model/inputs";
-import { localHost } from "../placement/host-choice";
+import { localHost } from "../model/logical-names";
 import { bindMountArgs, docker, DockerError, type WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import type { ClusterPlan, ContainerPlan } from "../model/plan";

@@ -3,7 +3,7 @@ import { HostError } from "../ssh/link";
 import { withHosts } from "../connection/host-links";
 import { observe } from "../observation/observe";
 import { waitUntil } from "../base/wait";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 
 /**
  * How many seconds to wait for a node to respond. This allows for an in-place upgrade, during which an agent is

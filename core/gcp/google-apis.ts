@@ -3,6 +3,7 @@ import { parseJson } from "../base/json";
 import { failureMessage } from "../connection/failure";
 import { type Download, download } from "../images/proxy/download";
 import { googleRefusalsIn } from "./refusals";
+import { waitUntil } from "../base/wait";
 
 /**
  * Calls a Google API method under the project's path. By default it uses POST if there is a body, and GET otherwise.
@@ -79,4 +80,37 @@ async function patiently(send: () => Promise<Download>): Promise<Download> {
 /** Describes a failed request to Google, with the remedy if we know one. */
 export function googleFailure(error: unknown, project: string): string {
   return googleRefusalsIn(failureMessage(error), project).join("\n") || failureMessage(error);
+}
+
+export interface GoogleOperation {
+  readonly selfLink: string;
+  readonly status: string;
+  readonly httpErrorStatusCode?: number;
+  readonly error?: { readonly errors: readonly { readonly message: string }[] };
+}
+
+const operationSeconds = 600;
+
+/** Waits for an operation. @throws GoogleError if it fails */
+export async function finish(
+  { compute }: GoogleApis,
+  started: GoogleOperation,
+  signal?: AbortSignal,
+): Promise<void> {
+  const { ended, value } = await waitUntil(
+    // A failed poll says nothing about the operation.
+    () => compute<GoogleOperation>(belowProject(started.selfLink)).catch(() => started),
+    ({ status }) => status === "DONE",
+    { timeoutSeconds: operationSeconds, pauseMilliseconds: 2000, signal },
+  );
+  if (ended === "deadline") throw new Error(`Google's operation timed out after ${operationSeconds} s`);
+  if (value.error !== undefined)
+    throw new GoogleError(
+      value.error.errors.map(({ message }) => message).join("; "),
+      value.httpErrorStatusCode,
+    );
+}
+
+export function belowProject(link: string): string {
+  return link.replace(/^.*?\/projects\/[^/]+/, "");
 }

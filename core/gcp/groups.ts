@@ -1,33 +1,7 @@
 // Recognises our resources in a Google Cloud project, without any state. Pure.
 import { groupBy } from "../base/collections";
-import { count, list } from "../base/text";
 import { accountId, firewallKeys, ownerOfNetwork } from "../placement/gcp";
-import { parseStamp, type Stamp } from "./stamp";
-
-export type CloudKind = "machine" | "firewall rule" | "subnetwork" | "service account" | "network";
-
-/** A resource as Google lists it. */
-export interface CloudResource {
-  readonly kind: CloudKind;
-  /** For a service account, the part of its email before the `@`. */
-  readonly name: string;
-  /** Its path in the API, below the project's. */
-  readonly path: string;
-  readonly description?: string | undefined;
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** The names of the networks that a machine is attached to. */
-  readonly networks?: readonly string[];
-}
-
-/** The resources that one stack has created. */
-export interface CloudGroup {
-  /** The name of the cluster or pool. */
-  readonly name: string;
-  readonly stamp: Stamp;
-  readonly resources: readonly CloudResource[];
-  /** The names of machines in the group's network that are not ours. */
-  readonly strangers: readonly string[];
-}
+import { type CloudGroup, type CloudKind, type CloudResource, parseStamp } from "./stamp";
 
 /** Groups the resources that are provably ours: both the stamp or label and the name must fit. */
 export function cloudGroups(all: readonly CloudResource[]): CloudGroup[] {
@@ -58,11 +32,6 @@ export function cloudGroups(all: readonly CloudResource[]): CloudGroup[] {
       strangers: attached.filter((one) => !machines.includes(one)).map((one) => one.name),
     };
   });
-}
-
-/** For example `2 machines, 1 network and 1 service account`. */
-export function contentsOfGroup({ resources }: CloudGroup): string {
-  return list([...groupBy(resources, ({ kind }) => kind)].map(([kind, all]) => count(all.length, kind)));
 }
 
 function namesFor(kind: CloudKind, network: string): string[] {

@@ -2,7 +2,6 @@
 // that fixes the problem.
 import { list } from "../base/text";
 import type { GcpTargetSpec, TargetSpec } from "../model/spec/spec";
-import { exhaustedZone } from "./zones";
 
 const noCredentials =
   "Google Cloud has no valid credentials for you.\n  gcloud auth application-default login";
@@ -62,6 +61,15 @@ export function googleRefusalText(refusals: readonly string[]): string {
       ]
     : [];
   return [...new Set(refusals), ...otherWay].join("\n");
+}
+
+/** Returns the zone that an error of Google's reports as out of machines. */
+export function exhaustedZone(error: string): string | undefined {
+  const [, usual, detailed] =
+    /The zone '(?:[^']*\/)?([\w-]+)' does\s+not have enough resources|is\s+currently unavailable in the ([\w-]+) zone/.exec(
+      error,
+    ) ?? [];
+  return usual ?? detailed;
 }
 
 /** Builds the message for zones that are out of machines. */

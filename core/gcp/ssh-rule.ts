@@ -1,14 +1,16 @@
-// Planning and refreshing a cluster log in to its machines, so they cannot wait for Pulumi to update the firewall rule that
-// admits ssh.
-import { PreconditionError } from "../base/errors";
+// The firewall rule that admits ssh, and its address ranges. Planning and refreshing a cluster log in to its machines, so
+// they cannot wait for Pulumi to update the rule.
+import { isIPv4 } from "node:net";
+import { Resolver } from "node:dns/promises";
+import { errorMessage, PreconditionError } from "../base/errors";
 import { belongsTo, typeAndName } from "../model/logical-names";
 import { namePrefix } from "../placement/gcp";
 import type { OwnResource } from "../pulumi/program-state";
-import { type GoogleApis, GoogleError, googleFailure } from "./google-apis";
-import { finish, type GoogleOperation } from "./stamped-resources";
+import { finish, type GoogleApis, GoogleError, googleFailure, type GoogleOperation } from "./google-apis";
+import type { GcpTargetSpec } from "../model/spec/spec";
 
 /** The rule as the stack last saw it (components/hosts/gcp-network.ts). */
-export interface SshRule {
+interface SshRule {
   readonly project: string;
   readonly name: string;
   readonly sourceRanges: readonly string[];
@@ -52,4 +54,37 @@ export async function admitSsh(
       { cause: error },
     );
   }
+}
+
+/** Returns the address ranges that may connect over SSH. If none are configured, returns this machine's address. */
+export async function sshRanges({ sshFrom }: GcpTargetSpec): Promise<readonly string[]> {
+  return sshFrom ?? [await callerRange()];
+}
+
+/**
+ * Google's name server (ns1.google.com), and a special DNS name. Querying the name's TXT record returns the
+ * caller's public address.
+ */
+const server = "216.239.32.10";
+const question = "o-o.myaddr.l.google.com";
+
+/**
+ * Finds this machine's public address as Google sees it, and returns it as a /32 range.
+ * @throws PreconditionError if the server does not respond
+ */
+async function callerRange(): Promise<string> {
+  const resolver = new Resolver({ timeout: 3000, tries: 2 });
+  resolver.setServers([server]);
+  let detail: string;
+  try {
+    const texts = (await resolver.resolveTxt(question)).map((parts) => parts.join(""));
+    const address = texts.find(isIPv4);
+    if (address !== undefined) return `${address}/32`;
+    detail = texts.join(", ");
+  } catch (error) {
+    detail = errorMessage(error);
+  }
+  throw new PreconditionError(
+    `target gcp allows ssh only from this machine's address, but Google did not report that address (${detail})\nwrite your public address under sshFrom:, such as [203.0.113.7/32]`,
+  );
 }

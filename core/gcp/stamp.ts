@@ -1,6 +1,8 @@
 // Networks, firewall rules and service accounts take no labels, so their descriptions say who owns them. Pure.
 import { expiryIn } from "../model/identity";
 import type { Ownership } from "../model/inputs";
+import { groupBy } from "../base/collections";
+import { count, list } from "../base/text";
 
 /** The ownership that a description records. */
 export interface Stamp extends Pick<Ownership, "run" | "expires" | "owner" | "creator"> {
@@ -10,6 +12,31 @@ export interface Stamp extends Pick<Ownership, "run" | "expires" | "owner" | "cr
   readonly kept?: boolean;
   /** Whether the stack is that of a user's Pulumi program. */
   readonly isOfProgram?: boolean;
+}
+
+export type CloudKind = "machine" | "firewall rule" | "subnetwork" | "service account" | "network";
+
+/** A resource as Google lists it. */
+export interface CloudResource {
+  readonly kind: CloudKind;
+  /** For a service account, the part of its email before the `@`. */
+  readonly name: string;
+  /** Its path in the API, below the project's. */
+  readonly path: string;
+  readonly description?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  /** The names of the networks that a machine is attached to. */
+  readonly networks?: readonly string[];
+}
+
+/** The resources that one stack has created. */
+export interface CloudGroup {
+  /** The name of the cluster or pool. */
+  readonly name: string;
+  readonly stamp: Stamp;
+  readonly resources: readonly CloudResource[];
+  /** The names of machines in the group's network that are not ours. */
+  readonly strangers: readonly string[];
 }
 
 /** Google's limit for a service account's description. */
@@ -57,6 +84,11 @@ export function parseStamp(description = ""): Stamp | undefined {
 /** Whether a stamp names this creator. */
 export function isCreatedBy(stamp: Stamp, creator = ""): boolean {
   return stamp.creator === ascii(creator);
+}
+
+/** For example `2 machines, 1 network and 1 service account`. */
+export function contentsOfGroup({ resources }: CloudGroup): string {
+  return list([...groupBy(resources, ({ kind }) => kind)].map(([kind, all]) => count(all.length, kind)));
 }
 
 function ascii(text: string): string {

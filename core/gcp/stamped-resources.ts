@@ -1,10 +1,10 @@
 // Lists and deletes our resources through Google's APIs, for when no stack is at hand.
 import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../base/errors";
-import { allWhenSettled, waitUntil } from "../base/wait";
-import { type CloudGroup, cloudGroups, type CloudKind, type CloudResource } from "./groups";
-import { stampText } from "./stamp";
-import { type GoogleApis, GoogleError } from "./google-apis";
+import { allWhenSettled } from "../base/wait";
+import { cloudGroups } from "./groups";
+import { type CloudGroup, type CloudKind, type CloudResource, stampText } from "./stamp";
+import { belowProject, finish, type GoogleApis, GoogleError, type GoogleOperation } from "./google-apis";
 
 interface Item extends Pick<CloudResource, "name" | "description" | "labels"> {
   readonly selfLink: string;
@@ -16,13 +16,6 @@ interface Page {
   /** An aggregated list has an entry for each zone or region. */
   readonly items?: Item[] | Record<string, { readonly instances?: Item[]; readonly subnetworks?: Item[] }>;
   readonly accounts?: readonly { readonly email: string; readonly description?: string }[];
-}
-
-export interface GoogleOperation {
-  readonly selfLink: string;
-  readonly status: string;
-  readonly httpErrorStatusCode?: number;
-  readonly error?: { readonly errors: readonly { readonly message: string }[] };
 }
 
 const computeLists = [
@@ -38,8 +31,6 @@ const deletionOrder: readonly (readonly CloudKind[])[] = [
   ["firewall rule", "subnetwork", "service account"],
   ["network"],
 ];
-
-const operationSeconds = 600;
 
 export async function listGroups({ compute, iam }: GoogleApis): Promise<CloudGroup[]> {
   const accounts = async (): Promise<CloudResource[]> =>
@@ -98,26 +89,6 @@ async function deleteResource(
   }
 }
 
-/** Waits for an operation. @throws GoogleError if it fails */
-export async function finish(
-  { compute }: GoogleApis,
-  started: GoogleOperation,
-  signal?: AbortSignal,
-): Promise<void> {
-  const { ended, value } = await waitUntil(
-    // A failed poll says nothing about the operation.
-    () => compute<GoogleOperation>(belowProject(started.selfLink)).catch(() => started),
-    ({ status }) => status === "DONE",
-    { timeoutSeconds: operationSeconds, pauseMilliseconds: 2000, signal },
-  );
-  if (ended === "deadline") throw new Error(`Google's operation timed out after ${operationSeconds} s`);
-  if (value.error !== undefined)
-    throw new GoogleError(
-      value.error.errors.map(({ message }) => message).join("; "),
-      value.httpErrorStatusCode,
-    );
-}
-
 async function pagesOf(call: GoogleApis["compute"], path: string): Promise<Page[]> {
   const pages = [await call<Page>(path)];
   for (let token = pages[0]?.nextPageToken; token; token = pages.at(-1)?.nextPageToken)
@@ -135,8 +106,4 @@ function resourceOf(kind: CloudKind, item: Item): CloudResource {
   const { name, selfLink, description, labels, networkInterfaces = [] } = item;
   const networks = networkInterfaces.map(({ network }) => network.replace(/^.*\//, ""));
   return { kind, name, path: belowProject(selfLink), description, labels, networks };
-}
-
-function belowProject(link: string): string {
-  return link.replace(/^.*?\/projects\/[^/]+/, "");
 }

@@ -1,6 +1,5 @@
-import { script } from "./script";
+import { checkVariables, script } from "./script";
 import type { ClusterSpec } from "../model/spec/spec";
-import { checkVariables } from "../placement/preparation";
 import { hostNeeds } from "../placement/needs";
 import { HostError, type SshLink } from "../ssh/link";
 import { where } from "../ssh/login";

@@ -6,7 +6,7 @@ import { writeLoginFile } from "../records/login-files";
 import { PreconditionError } from "../base/errors";
 import { useStackOf } from "../inventory/find-stack";
 import { backendOf, backendText } from "../pulumi/backend-choice";
-import { requireKnown } from "../pulumi/stack-state";
+import { requireKnown } from "../pulumi/failure";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
 const hostsSchema = z.array(z.object({ privateKey: z.string().optional() }).loose()).min(1);

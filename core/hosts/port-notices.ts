@@ -3,10 +3,10 @@
 // Any user can read those, and they end with the ssh connection, so that a killed run leaves nothing behind.
 // A lasting cluster announces nothing, so it can still collide with a cluster that another machine plans at the same time.
 import { shellQuoted } from "../base/shell";
-import { overlap, type Range } from "../model/spec/port-ranges";
+import { overlap, portRangeText, type Range, rangeFrom } from "../model/spec/port-ranges";
 import { HostError, SshLink } from "../ssh/link";
 import type { Reachable } from "../ssh/login";
-import { type HeldPorts, rangeFrom, portRangeText } from "../placement/port-claims";
+import type { HeldPorts } from "../placement/port-claims";
 
 /** Keeps a cluster's ports on one host until it is disposed of. */
 export interface PortNotice extends AsyncDisposable {

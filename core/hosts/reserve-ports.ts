@@ -5,6 +5,7 @@ import type { ClusterSpec } from "../model/spec/spec";
 import { throwCombined } from "../connection/host-links";
 import { HostError } from "../ssh/link";
 import { where } from "../ssh/login";
+import { rangeFrom, portRangeText } from "../model/spec/port-ranges";
 import {
   type ClaimingNode,
   claimingNodes,
@@ -14,11 +15,9 @@ import {
   clashText,
   type HeldPorts,
   portsTakenBy,
-  rangeFrom,
-  portRangeText,
 } from "../placement/port-claims";
-import type { RemoteHost, RemoteInputs } from "../model/inputs";
-import { choosePorts, covers, deployedPorts, type PortTaken, type TakenPorts } from "../placement/ports";
+import type { PortsOf, RemoteHost, RemoteInputs } from "../model/inputs";
+import { choosePorts, deployedPorts, type PortTaken, type TakenPorts } from "../placement/ports";
 import type { ClusterPlan } from "../model/plan";
 import { lockReservations, reservationsOf, reserve, type ReservedKind } from "../system/reservation";
 import { type HostedNode, portsHeldBy } from "./neighbours";
@@ -163,4 +162,9 @@ function portTaken(
       ? withRemedy(problem, `stop the process that listens on it, or ${otherHost}`)
       : withRemedy(`${problem} by ${holder}`, otherHost),
   );
+}
+
+/** Whether a container uses a port, either to listen on or as part of the range that it offers to tasks. */
+function covers({ listen, tasks }: PortsOf, port: number): boolean {
+  return listen.includes(port) || (tasks !== undefined && tasks[0] <= port && port <= tasks[1]);
 }

@@ -1,10 +1,9 @@
 // A host loses its rules when they are flushed. Pulumi cannot see that, and would bring the cluster back with its ports open.
-import { asRoot, script, sshPort } from "./script";
+import { asRoot, firewallVariables, script, sshPort } from "./script";
 import { ifReachable, withLink } from "../connection/host-links";
 import { HostError, type SshLink } from "../ssh/link";
 import type { CommandResult } from "../ssh/session";
-import { firewallVariables } from "../placement/firewall";
-import { bridgeOf } from "../placement/user-container-addresses";
+import { bridgeOf } from "../model/host-networks";
 import { guardNetwork, removeGuards } from "../engine/network-guard";
 import { withStdin } from "../base/shell";
 import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../model/plan";

@@ -3,7 +3,7 @@ import { machineDescription } from "../placement/gcp";
 import type { ResolvedImage } from "../model/inputs";
 import type { ClusterPlan, SshHostPlan } from "../model/plan";
 import { onHosts } from "../inventory/all-engines";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { buildPrefix } from "./build/docker-build";
 import { type EngineImage, findImage } from "./engine-images";
 

@@ -4,11 +4,11 @@ import type { AdvisedCluster, ProgramCluster } from "../base/advice";
 import {
   backendAt,
   defaultBackend,
-  isSameBackend,
   isPrivate,
+  isSameBackend,
+  isService,
   requestedBackend,
 } from "../pulumi/backend-choice";
-import { isService } from "../pulumi/stack-name";
 import { readRecord } from "../records/cluster-record";
 import { programPlace, programPlan } from "../records/program-record";
 import { readWarm } from "../records/warm-record";

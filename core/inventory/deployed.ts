@@ -14,18 +14,26 @@ import { unseenText } from "./unseen-stack";
 import { onlyOn, sshHostsOf } from "../model/host-moves";
 import { ownershipIn, unlabelled, withIdentity } from "../model/identity";
 import type { Lifetime } from "../model/inputs";
-import { clusterType, hostId, isSameHost, logicalName, ownerOf, resourceName } from "../model/logical-names";
+import {
+  clusterType,
+  hostId,
+  isSameHost,
+  localHost,
+  logicalName,
+  ownerOf,
+  resourceName,
+} from "../model/logical-names";
 import type { ClusterPlan } from "../model/plan";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { OwnResource } from "../pulumi/program-state";
-import { privateState, requireKnown } from "../pulumi/stack-state";
+import { requireKnown } from "../pulumi/failure";
+import { privateState } from "../pulumi/stack-state";
 import { hostsWithResources, type StackState } from "../pulumi/state";
 import { recordedPlan } from "../records/cluster-record";
 import { findCluster, type FoundCluster, requireChangeable, stackOf, usable } from "./find-cluster";
 import { type FindOptions, useStackOf, type StackOfCluster } from "./find-stack";
 import { requireRestorable } from "./damaged-state";
-import { located } from "../records/host-addresses";
-import { noteStoredHosts } from "../records/host-record";
+import { located, noteStoredHosts } from "../records/host-record";
 import { instancesOf } from "./stored-machines";
 import { snapshotIn } from "./remains";
 import { snapshotInState } from "./stack-remains";
@@ -43,7 +51,6 @@ import {
 } from "./stored-plans";
 import { type DeclaredData, undeclaredData } from "./undeclared-data";
 import { readWarm } from "../records/warm-record";
-import { localHost } from "../placement/host-choice";
 import { requireFreeName } from "./name-reservation";
 import { isPool } from "../records/record-kinds";
 

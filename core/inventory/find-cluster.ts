@@ -4,12 +4,16 @@ import { advise } from "../base/advice";
 import { PreconditionError } from "../base/errors";
 import { namesNoEngine, otherEngineProblem } from "./own-engine";
 import { identityIn } from "../model/identity";
-import { backendAt, backendText, defaultBackend, localBackend } from "../pulumi/backend-choice";
-import { withoutPassword } from "../pulumi/backend-url";
+import {
+  backendAt,
+  backendText,
+  defaultBackend,
+  localBackend,
+  withoutPassword,
+} from "../pulumi/backend-choice";
 import { sshHostsOf } from "../model/host-moves";
 import { shellWord } from "../base/shell";
-import { warnOf } from "../pulumi/backend-search";
-import type { Unknown } from "../pulumi/stack-state";
+import { type Unknown, warnOf } from "../pulumi/failure";
 import { unseenText, type UnseenStack } from "./unseen-stack";
 import { type FindOptions, fromRecord, type StackOfCluster, useStackOf } from "./find-stack";
 import { type RecordedHost, recordedHosts } from "../records/host-record";
@@ -17,9 +21,8 @@ import { labelledClusters } from "./labelled-clusters";
 import { programPlan } from "../records/program-record";
 import { type FoundObjects, lookFor } from "./sighting";
 import { plural, printable } from "../base/text";
-import { localHost } from "../placement/host-choice";
 import type { ClusterPlan, SshHostPlan } from "../model/plan";
-import { hostId, isSameHost } from "../model/logical-names";
+import { hostId, isSameHost, localHost } from "../model/logical-names";
 import { isPool } from "../records/record-kinds";
 import { namesakeText } from "./namesakes";
 import { hasCluster } from "../pulumi/state";

@@ -5,17 +5,18 @@ import {
   backendAt,
   backendText,
   defaultBackend,
+  fullName,
+  givenFullName,
   isSameBackend,
+  isService,
   localBackend,
   pointerTo,
   requestedBackend,
   useBackend,
 } from "../pulumi/backend-choice";
-import { backendWithPassword, projectAround, warnOf } from "../pulumi/backend-search";
-import { type Located, locateStack } from "../pulumi/locate-stack";
+import { backendWithPassword, type Located, locateStack, projectAround } from "../pulumi/locate-stack";
 import type { ProgramStack } from "../pulumi/stack-folder";
-import { fullName, givenFullName, isService } from "../pulumi/stack-name";
-import type { Unknown } from "../pulumi/stack-state";
+import { type Unknown, warnOf } from "../pulumi/failure";
 import { hasCluster, project, type StackState } from "../pulumi/state";
 import { readRecord, type RecordedPlan, recordedPlan, recordStack } from "../records/cluster-record";
 import { noteStoredHosts, recordedHosts } from "../records/host-record";

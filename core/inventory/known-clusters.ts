@@ -11,11 +11,10 @@ import type { Identity, Lifetime } from "../model/inputs";
 import { lifetimeIn } from "./stored-plans";
 import { programPlan } from "../records/program-record";
 import { groupBy } from "../base/collections";
-import type { Holder } from "../records/holds/purpose";
 import { warmStatus, type WarmStatus } from "../records/warm-record";
 import { NoEngineError } from "../engine/docker";
 import { selectedMachine } from "../system/machine-selection";
-import { type ClusterRecord, isPool } from "../records/record-kinds";
+import { type ClusterRecord, type Holder, isPool } from "../records/record-kinds";
 
 /** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
 export interface KnownCluster extends Identity {

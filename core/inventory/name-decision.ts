@@ -1,6 +1,6 @@
 // Pure.
 import { byOwner, type Labelled, type OwnIds } from "../model/identity";
-import type { StartedPulumi } from "../pulumi/lock-decision";
+import type { Liveness } from "../system/process-name";
 
 /** The label that names the process which made a reservation. */
 export const reserverLabel = "mesos-matrix.reserved-by";
@@ -14,7 +14,7 @@ export interface NameFacts<Seen> {
   readonly ownIds: OwnIds;
   /** Whether an ISO time has passed. */
   readonly isPast: (time: string) => boolean;
-  readonly life: (process: string) => StartedPulumi["life"];
+  readonly life: (process: string) => Liveness;
 }
 
 export interface NameDecision<Seen> {

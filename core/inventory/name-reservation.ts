@@ -5,14 +5,13 @@
 import { docker } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { judgeName, type NameDecision, reserverLabel, untilLabel } from "./name-decision";
-import type { OwnIds } from "../model/identity";
+import { after, type OwnIds } from "../model/identity";
 import type { ClusterPlan, HostPlan } from "../model/plan";
 import { livenessOf, ownProcess } from "../system/process-name";
 import { type HostEngine, onHosts } from "./all-engines";
 import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
 import { namesakesAmong } from "./sighting";
 import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
-import { after } from "../records/expiry";
 import { hostId } from "../model/logical-names";
 import { sshHostsOf } from "../model/host-moves";
 import { type Namesake, namesakeText, withoutStateCommand } from "./namesakes";

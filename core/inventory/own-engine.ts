@@ -2,7 +2,7 @@ import { realpathSync } from "node:fs";
 import { advise } from "../base/advice";
 import { clientAddress } from "../engine/docker-address";
 import { orUndefined, PreconditionError, refuseWith } from "../base/errors";
-import { localHost } from "../placement/host-choice";
+import { localHost } from "../model/logical-names";
 import { shellWord } from "../base/shell";
 import { readRecord } from "../records/cluster-record";
 import { leftoversOf } from "./engine-labels";

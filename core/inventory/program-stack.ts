@@ -5,19 +5,20 @@ import * as path from "node:path";
 import type { UnseenStack } from "./unseen-stack";
 import { ownerOf } from "../model/logical-names";
 import { unlessDiskFull } from "../system/full-disk";
-import { backendText, pointerTo } from "../pulumi/backend-choice";
+import { backendText, isService, namesOrganization, pointerTo, shortName } from "../pulumi/backend-choice";
 import {
   backendWithPassword,
-  type PulumiProject,
+  type Located,
+  locateStack,
   projectAround,
+  type PulumiProject,
   type Search,
   searchBackends,
   usersBackend,
-} from "../pulumi/backend-search";
-import { type Located, locateStack } from "../pulumi/locate-stack";
+} from "../pulumi/locate-stack";
 import type { ProgramStack } from "../pulumi/stack-folder";
-import { isService, namesOrganization, shortName } from "../pulumi/stack-name";
-import { listStacks, type Unknown } from "../pulumi/stack-state";
+import type { Unknown } from "../pulumi/failure";
+import { listStacks } from "../pulumi/stack-state";
 import { project as ownProject, type StackState, type StateResource } from "../pulumi/state";
 import { programPlace, type ProgramPlace, recordProgramPlace } from "../records/program-record";
 import { clusterIn } from "./stored-identity";

@@ -2,14 +2,12 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../base/errors";
 import { unseenText } from "./unseen-stack";
-import { backendText } from "../pulumi/backend-choice";
-import { projectAround, warnOf } from "../pulumi/backend-search";
-import { locateStack } from "../pulumi/locate-stack";
+import { backendText, givenFullName, namesOrganization, shortName } from "../pulumi/backend-choice";
+import { locateStack, projectAround } from "../pulumi/locate-stack";
 import { openProjectStack } from "../pulumi/stack";
-import { givenFullName, namesOrganization, shortName } from "../pulumi/stack-name";
 import { findCluster } from "./find-cluster";
 import { programClusterNames, programPlace } from "../records/program-record";
-import { requireKnown } from "../pulumi/stack-state";
+import { requireKnown, warnOf } from "../pulumi/failure";
 
 /**
  * Returns undefined if the project has no such stack. The stack runs that project's program rather than an inline one.

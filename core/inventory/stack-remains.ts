@@ -1,7 +1,8 @@
 // Reads a cluster's resources from a stack that another process changes. A program reads its own with `readSnapshot`.
 import { isMapping } from "../base/json";
 import { backendOf, nameInPulumi } from "../pulumi/backend-choice";
-import { exportWithSecrets, readStack, requireKnown } from "../pulumi/stack-state";
+import { requireKnown } from "../pulumi/failure";
+import { exportWithSecrets, readStack } from "../pulumi/stack-state";
 import type { StackState } from "../pulumi/state";
 import { snapshotIn } from "./remains";
 import type { Snapshot } from "../model/cluster-change";

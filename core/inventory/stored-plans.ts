@@ -1,6 +1,6 @@
 import { plansInOutputs } from "../../legacy/data/plan-outputs";
 import type { AppInput } from "../apps/input";
-import { hasDigest } from "../pulumi/short-diff";
+import { hasDigest } from "../model/short-diff";
 import { noteVariable } from "../engine/orphans";
 import { type AppliedPlan, storedPlanType } from "./applied-plan";
 import type { Deployed } from "../model/cluster-change";

@@ -19,7 +19,8 @@ const bundles = {
 
 /** The modules that are replaced by a bundle of the packages that they import, with a credit. Their first comments say why. */
 const inlined = {
-  "core/gcp/google-sdk": "parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0",
+  "components/hosts/google-sdk":
+    "parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0",
   "automation/terminal/string-width":
     "string-width and its dependencies, by Sindre Sorhus, under the MIT licence",
 };

@@ -1,7 +1,7 @@
 import { unseenText } from "../inventory/unseen-stack";
 import { identityOf } from "../model/identity";
 import { backendAt, defaultBackend, isPrivate, pointerTo } from "../pulumi/backend-choice";
-import type { Unknown } from "../pulumi/stack-state";
+import type { Unknown } from "../pulumi/failure";
 import { readRecord } from "../records/cluster-record";
 import { findCluster, hasSilentHost, stackOf } from "../inventory/find-cluster";
 import type { StackOfCluster } from "../inventory/find-stack";

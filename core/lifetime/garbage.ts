@@ -1,14 +1,12 @@
 import { advise } from "../base/advice";
 import { nameRule } from "../validation/name";
 import { list } from "../base/text";
-import type { CloudGroup } from "../gcp/groups";
-import { isCreatedBy } from "../gcp/stamp";
+import { type CloudGroup, isCreatedBy } from "../gcp/stamp";
 import type { KnownCluster } from "../inventory/known-clusters";
-import { purposeText, type Holder } from "../records/holds/purpose";
-import type { Unknown } from "../pulumi/stack-state";
+import type { Unknown } from "../pulumi/failure";
 import { holderText } from "../system/lock-file";
 import { livenessOf, pidOf, type Liveness } from "../system/process-name";
-import { type ClusterRecord, isBusy } from "../records/record-kinds";
+import { type ClusterRecord, type Holder, isBusy, purposeText } from "../records/record-kinds";
 import { withoutStateCommand } from "../inventory/namesakes";
 
 /** Whether to remove a cluster, and why. */

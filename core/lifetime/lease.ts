@@ -4,7 +4,7 @@ import { docker } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
 import { onHosts } from "../inventory/all-engines";
 import { recordedHosts } from "../records/host-record";
-import { extendedExpiry } from "../records/expiry";
+import { extendedExpiry } from "../model/identity";
 import { holdCluster } from "../records/holds/hold";
 import { findCluster, usable } from "../inventory/find-cluster";
 import { inventory, type KnownCluster, knownOf } from "../inventory/known-clusters";

@@ -10,7 +10,7 @@ import { environment } from "../system/own-environment";
 import { newRunId } from "../system/names";
 import { ownProcess } from "../system/process-name";
 import { readRecord } from "../records/cluster-record";
-import { cellExpiry, firstExpiry } from "../records/expiry";
+import { cellExpiry, firstExpiry } from "./expiry";
 
 /** Describes a temporary cluster. */
 export interface Temporary {

@@ -6,7 +6,7 @@ import { LABEL } from "../model/labels";
 import { readIdentity } from "../inventory/deployed";
 import { onEngines } from "../inventory/all-engines";
 import { listObjects } from "../inventory/engine-labels";
-import { cameFrom, firstExpiry, withLifetime } from "../records/expiry";
+import { cameFrom, firstExpiry, withLifetime } from "./expiry";
 
 /**
  * Gives an existing cluster the lifetime of its settings. It keeps its labels, so that Pulumi replaces nothing.

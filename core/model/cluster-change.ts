@@ -166,3 +166,22 @@ export interface StoredContainer extends Pick<
   /** The uploaded files' contents by path. They may be secrets. */
   readonly uploads: ReadonlyMap<string, string>;
 }
+
+/** How the creation or update of a stack ended. */
+export type UpOutcome =
+  | {
+      readonly kind: "ready";
+      /** The key of the master that was the leader at the most recent check. */
+      readonly leader?: string | undefined;
+      /** The cluster as it runs, if it had to be planned again because its subnet was taken. */
+      readonly moved?: PreparedCluster;
+    }
+  | {
+      /** `locked` means that the stack must not be touched: another process is working on it, or Pulumi refuses to. */
+      readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";
+      readonly message: string;
+      /** The container whose last lines are part of the message. */
+      readonly quotedContainer?: string;
+    };
+
+export type UpFailure = Exclude<UpOutcome, { kind: "ready" }>;

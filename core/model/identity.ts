@@ -66,6 +66,19 @@ export function expiryIn({ expires, lifetime }: Pick<Ownership, "expires" | "lif
   return lifetime === undefined ? expires : lifetime.expires;
 }
 
+/** Adds `seconds` to `now` and returns the result as an ISO timestamp. */
+export function after(now: Date, seconds: number): string {
+  return new Date(now.getTime() + seconds * 1000).toISOString();
+}
+
+/**
+ * Returns the later of the current expiry and the requested time, `wished`. A cluster that never expires is
+ * not affected.
+ */
+export function extendedExpiry(expires: string | undefined, wished: string): string | undefined {
+  return expires === undefined || expires > wished ? expires : wished;
+}
+
 export function withIdentity(ownership: Ownership, { id, creator }: Identity): Ownership {
   const { id: _id, creator: _creator, ...rest } = ownership;
   return { ...rest, ...(id === undefined ? {} : { id }), ...(creator === undefined ? {} : { creator }) };

@@ -1,5 +1,8 @@
 import type { ClusterPlan, HostPlan, SshHostPlan } from "./plan";
 
+/** The key of this machine, which is the only host when the target is `local`. */
+export const localHost = "local";
+
 /** Identifies a host for as long as it is in the cluster, whatever its address becomes. */
 export function hostId({ id, ip }: Pick<SshHostPlan, "id" | "ip">): string {
   return id ?? ip;

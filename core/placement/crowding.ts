@@ -8,7 +8,7 @@ import { hostName, sshHostsOf } from "../model/host-moves";
 
 const nouns = { zookeeper: "ZooKeeper servers", master: "masters" } as const;
 
-export type VotingRole = keyof typeof nouns;
+type VotingRole = keyof typeof nouns;
 
 type Node = Pick<ContainerPlan, "role" | "host">;
 

@@ -4,7 +4,6 @@ import { placements } from "../model/spec/agent-placement";
 import { ipNumber, ipText } from "../model/subnet";
 import type { Deployed } from "../model/cluster-change";
 import type { Ownership } from "../model/inputs";
-import { prepareVariables } from "./preparation";
 import { plural } from "../base/text";
 import { numbers } from "../base/collections";
 
@@ -31,7 +30,7 @@ export interface GcpPlan {
   readonly cgroupV1?: boolean;
 }
 
-export interface GcpFirewallPlan {
+interface GcpFirewallPlan {
   /** The Pulumi resource name. */
   readonly key: string;
   readonly name: string;
@@ -178,6 +177,11 @@ export function billingNote(target: GcpTargetSpec, isLasting = false): string {
   return `Google bills ${machines}${count === 1 ? "" : ", each"} with ${parts}, ${time}`;
 }
 
+/** Whether machines of an image get Secure Boot. */
+export function hasSecureBoot(image: string): boolean {
+  return image.startsWith("debian-cloud/");
+}
+
 /** Describes the immutable settings of the nth machine, counting from 1. */
 export function machineDescription(target: GcpTargetSpec, n: number): string {
   const { project, region, machineType, image, disk, spot } = target;
@@ -214,14 +218,6 @@ export function withTimeLimits(
 /** Returns the usual zone of the nth machine, counting from 1. */
 export function zoneOf({ zones }: GcpTargetSpec, n: number): string {
   return zones[(n - 1) % zones.length] ?? "";
-}
-
-/** The variables for the scripts that prepare a machine at boot (core/hosts/scripts). */
-export function startupVariables(plan: GcpPlan, machine: GcpMachinePlan): Record<string, string> {
-  // Do not require a particular Docker version, because Debian 12's Docker 20.10 runs both old and new image formats.
-  // If another machine image is used, each cluster checks the Docker version itself.
-  const needs = { cgroupV1: plan.cgroupV1 ?? true, engineBelow: undefined };
-  return prepareVariables({ name: machine.name, user: gcpUser, needs }, plan.tag);
 }
 
 /** Our labels, restricted to what Google allows: at most 63 characters from a-z, 0-9, `_` and `-`. */

@@ -1,8 +1,8 @@
+import { createHash } from "node:crypto";
 import { LABEL } from "../model/labels";
 import { portRanges, type Range } from "../model/spec/port-ranges";
 import { agentSetting, usesDocker } from "../model/spec/nodes";
 import type { ClusterSpec } from "../model/spec/spec";
-import { chainOf } from "./firewall";
 import { servicePortRanges } from "./service-ports";
 import { portsFrom } from "./ports";
 import { hostNeeds } from "./needs";
@@ -52,6 +52,14 @@ export function hostSetups(
         }
       : undefined,
   }));
+}
+
+/**
+ * Derives the prefix of a cluster's iptables chain names. It is a hash, because a chain name has at most 28 characters
+ * (XT_EXTENSION_MAXNAMELEN in x_tables.h).
+ */
+export function chainOf(cluster: string): string {
+  return `mesos-${createHash("sha256").update(cluster).digest("hex").slice(0, 12)}`;
 }
 
 /**

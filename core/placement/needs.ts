@@ -1,6 +1,7 @@
+// What clusters need of their hosts: which cgroup and Docker versions, and how many cloud machines.
 import { reviewCluster } from "../config/compatibility/review";
 import type { HostFacts } from "../model/spec/rule";
-import type { ClusterSpec } from "../model/spec/spec";
+import type { CellSpec, ClusterSpec, GcpTargetSpec } from "../model/spec/spec";
 import type { HostNeeds } from "../model/plan";
 
 /** The major Docker versions that removed features needed by old Mesos images (see core/mesos/host-needs.ts). */
@@ -19,6 +20,33 @@ export function hostNeeds(spec: ClusterSpec): HostNeeds {
     cgroupV1: refuses({ cgroup: "v2" }),
     engineBelow: engineSteps.find((major) => refuses({ engine: `${major}.0.0` })),
   };
+}
+
+/** Google Cloud machines that cells of a matrix share. */
+export interface MachinePool {
+  /** The pool's settings. The pool has as many machines as its largest cell needs. */
+  readonly target: GcpTargetSpec;
+  /** Whether any of the cells needs cgroup v1. */
+  readonly cgroupV1: boolean;
+}
+
+/** Groups cells into pools. Cells share a pool if their targets differ only in the number of machines. */
+export function machinePools(cells: readonly Pick<CellSpec, "cluster">[]): MachinePool[] {
+  const pools = new Map<string, MachinePool>();
+  for (const { cluster } of cells) {
+    const { target } = cluster;
+    if (target.kind !== "gcp") continue;
+    const earlier = pools.get(poolKey(target));
+    pools.set(poolKey(target), {
+      target: { ...target, count: Math.max(earlier?.target.count ?? 0, target.count) },
+      cgroupV1: earlier?.cgroupV1 === true || hostNeeds(cluster).cgroupV1,
+    });
+  }
+  return [...pools.values()];
+}
+
+export function poolKey(target: GcpTargetSpec): string {
+  return JSON.stringify({ ...target, count: 0 });
 }
 
 function refusedRules(spec: ClusterSpec, host: HostFacts): string[] {

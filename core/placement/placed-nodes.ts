@@ -1,12 +1,14 @@
-// Keeps the nodes of an existing cluster on their hosts. A host is known by its id, and not by its place in the list.
-import type { ClusterSpec, SshHostSpec } from "../model/spec/spec";
+// Lists a cluster's hosts, and keeps the nodes of an existing cluster on theirs. A host is known by its id, and not by its
+// place in the list.
+import type { ClusterSpec, SshHostSpec, TargetSpec } from "../model/spec/spec";
 import { wantedPorts, type WantedPorts } from "./addresses-and-ports";
-import { placementOf } from "./host-choice";
+import { placementOf } from "../model/spec/agent-placement";
 import type { RemoteHost, RemoteInputs } from "../model/inputs";
-import type { ClusterPlan } from "../model/plan";
+import type { ClusterPlan, SshHostPlan } from "../model/plan";
 import { hostIdOf, sshHostsOf } from "../model/host-moves";
 import { hostId, isSameHost } from "../model/logical-names";
 import { surplusNodes } from "./crowding";
+import { gcpHosts } from "./gcp";
 
 type Listed = Pick<SshHostSpec, "name" | "login" | "omitted"> & {
   readonly ip?: string;
@@ -14,6 +16,22 @@ type Listed = Pick<SshHostSpec, "name" | "login" | "omitted"> & {
   readonly id?: string | undefined;
   readonly privateAddress?: string | undefined;
 };
+
+/** Returns the hosts that a target lists or creates. The `local` target has none. */
+export function hostsOf(target: TargetSpec): readonly SshHostSpec[] {
+  switch (target.kind) {
+    case "local":
+      return [];
+    case "ssh":
+      return target.hosts;
+    case "gcp":
+      return gcpHosts(target);
+  }
+}
+
+export function sshHostPlan({ name, ip, id, login }: RemoteHost): SshHostPlan {
+  return { kind: "ssh", key: name, ip, login, ...(id !== undefined && { id }) };
+}
 
 /**
  * Gives the hosts that the cluster already has their names and their order, and a new host an unused name. Resources are

@@ -118,16 +118,6 @@ export function clashRemedy({ node, range }: Clash): string {
     : "set local_port_min and local_port_max in marathon.flags to a free range";
 }
 
-export function portRangeText([first, last]: Range): string {
-  return first === last ? String(first) : `${first}-${last}`;
-}
-
-/** Parses the result of `portRangeText`. */
-export function rangeFrom(text: string): Range {
-  const [first = "", last = first] = text.split("-");
-  return [Number(first), Number(last)];
-}
-
 function withClaims<Node extends WantedPorts>(
   spec: ClusterSpec,
   nodes: readonly Node[],

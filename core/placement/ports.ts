@@ -3,7 +3,7 @@ import { numbers } from "../base/collections";
 import { overlap, type Range } from "../model/spec/port-ranges";
 import type { PortsOf, RemoteHost, RemoteInputs } from "../model/inputs";
 import { hostIdOf } from "../model/host-moves";
-import { asDeployed, placeNodes } from "./placed-nodes";
+import { asDeployed, hostsOf, placeNodes } from "./placed-nodes";
 import { type ClaimingNode, claimingNodes } from "./port-claims";
 import { LABEL } from "../model/labels";
 import type { ClusterPlan, ContainerPlan } from "../model/plan";
@@ -24,7 +24,7 @@ export interface PortTaken {
   readonly port: number;
 }
 
-export interface ChosenPorts {
+interface ChosenPorts {
   readonly ports: Readonly<Record<string, PortsOf>>;
   readonly taken: readonly PortTaken[];
 }
@@ -104,6 +104,20 @@ export function onEmptyHosts(
   return { ...machines, ports };
 }
 
+/**
+ * Chooses ports for machines that do not exist yet. There is no need to inspect the machines, because all of their
+ * ports will be free and mesos-matrix chooses their addresses.
+ */
+export function gcpPorts(spec: ClusterSpec, deployed?: ClusterPlan): RemoteInputs {
+  const hosts = hostsOf(spec.target).map(({ name, roles, login, privateAddress = "" }) => ({
+    name,
+    roles,
+    ip: privateAddress,
+    login,
+  }));
+  return onEmptyHosts(spec, { hosts, callerIp: "" }, deployed);
+}
+
 /** Returns a node's ports if it is deployed on this host. */
 export function deployedPorts(
   plan: ClusterPlan | undefined,
@@ -133,11 +147,6 @@ export function portsFrom(text: string): PortsOf | undefined {
       .map(Number) ?? [];
   const tasks = from === undefined || to === undefined ? undefined : ([from, to] as const);
   return { listen: [first, ...rest], tasks };
-}
-
-/** Whether a container uses a port, either to listen on or as part of the range that it offers to tasks. */
-export function covers({ listen, tasks }: PortsOf, port: number): boolean {
-  return listen.includes(port) || (tasks !== undefined && tasks[0] <= port && port <= tasks[1]);
 }
 
 function shifted(

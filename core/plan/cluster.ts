@@ -4,7 +4,7 @@ import { leaderProxyOf } from "../model/node-settings";
 import { zookeeperUrlAt } from "../model/service-addresses";
 import { LABEL, type Labels } from "../model/labels";
 import type { AgentGroupSpec, ClusterSpec } from "../model/spec/spec";
-import { logicalName, networkName, workDirKey } from "../model/logical-names";
+import { localHost, logicalName, networkName, workDirKey } from "../model/logical-names";
 import { Addresses } from "../model/subnet";
 import { agentAccess } from "./containers/agent-rights";
 import { appPlans, appTokens } from "./containers/apps";
@@ -26,7 +26,7 @@ import { planResolvers, resolverAddress, usingResolver } from "./containers/reso
 import { secured } from "./containers/security";
 import { unlabelled } from "../model/identity";
 import { machineDescription } from "../placement/gcp";
-import { localHost, sshHostPlan } from "../placement/host-choice";
+import { sshHostPlan } from "../placement/placed-nodes";
 import { hostSetups } from "../placement/host-setups";
 import { nodeKey, placesOf, type NodePlace, type Places } from "../placement/addresses-and-ports";
 import { common, type Planned, published, readinessNode, volumePlan } from "./containers/container";

@@ -8,7 +8,7 @@ import { javaEnvironment } from "../mesos/images/java";
 import type { MesosRole } from "../mesos/flags/flags";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
 import type { PlanInputs, RemoteInputs, ResolvedImage } from "../model/inputs";
-import { hostsOf } from "../placement/host-choice";
+import { hostsOf } from "../placement/placed-nodes";
 import { onEmptyHosts } from "../placement/ports";
 import type { ClusterPlan } from "../model/plan";
 import { subnetBits } from "../model/subnet";

@@ -1,13 +1,11 @@
-// Names backends, and remembers where a stack was found.
+// Says where a stack is: in which backend, and under which name. It also remembers where each stack was found.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { backendVariables } from "../engine/pulumi-cli";
+import { backendVariables } from "../system/pulumi-program";
 import { ownVariables } from "../system/child-process";
 import { backendUrl, folderOf } from "../launch/backend";
 import { accountHome, loginFolder } from "../launch/login";
 import { stateDir } from "../system/paths";
-import { withoutPassword } from "./backend-url";
-import { isService } from "./stack-name";
 
 /** How a record names our own backend, whose folder moves with the record. */
 const local = "local";
@@ -77,6 +75,18 @@ export function backendText(url: string): string {
   return pointerTo(url) === local ? "the local backend" : `the backend ${withoutPassword(url)}`;
 }
 
+// A password may contain unescaped characters, so it reaches to the last `@`. A port is not the start of one.
+const inLogin = /(\b[a-z][a-z0-9+.-]*:\/\/[^\s:/@?]*):(?!\d+[/?&])\S*@/g;
+const inQuery = /([?&])\w*(?:password|secret|token)\w*=[^&\s"']*(&?)/gi;
+
+/** Removes the password from every URL in a text. PostgreSQL's has one, which only Pulumi's environment may get. */
+export function withoutPassword(text: string): string {
+  const shorter = text
+    .replaceAll(inLogin, "$1@")
+    .replaceAll(inQuery, (_, before: string, after: string) => (after === "" ? "" : before));
+  return shorter === text ? text : withoutPassword(shorter);
+}
+
 /** The variables that lead Pulumi to a backend. */
 export function variablesFor(url: string): Record<string, string> {
   const login = isService(url) ? { PULUMI_CREDENTIALS_PATH: loginFolder() } : {};
@@ -103,6 +113,47 @@ export function nameInPulumi(stack: string): string {
 
 export function backendOf(stack: string): string {
   return backendVariables.get(stack)?.PULUMI_BACKEND_URL ?? defaultBackend();
+}
+
+/** Whether a backend is Pulumi Cloud, or a self-hosted copy of it. */
+export function isService(url: string): boolean {
+  return /^https?:/.test(url);
+}
+
+export function shortName(stack: string): string {
+  return stack.slice(stack.lastIndexOf("/") + 1);
+}
+
+/** Whether only Pulumi Cloud can have a stack of this name. */
+export function namesOrganization(stack: string): boolean {
+  return stack.includes("/") && !stack.startsWith("organization/");
+}
+
+/** Completes `organization/name`. A short name stays as it is. */
+function withProject(stack: string, project: string): string {
+  return stack.replace(
+    /^([^/]+)\/([^/]+)$/,
+    (_, owner: string, name: string) => `${owner}/${project}/${name}`,
+  );
+}
+
+/**
+ * Returns the full name, `organization/project/name`, for the one that Pulumi was given. Only Pulumi Cloud has
+ * organizations. In every other backend the first part is the word `organization`, and Pulumi gets the short name,
+ * which is all that an old layout accepts.
+ */
+export function fullName(stack: string, project: string): string {
+  return withProject(stack.includes("/") ? stack : `organization/${stack}`, project);
+}
+
+/**
+ * Returns the full name that the user has given for a stack: in the name itself, or else in PULUMI_STACK.
+ * @param variable the value of PULUMI_STACK, which may be meant for another stack or project
+ */
+export function givenFullName(stack: string, project: string, variable = ""): string | undefined {
+  if (stack.includes("/")) return withProject(stack, project);
+  const named = withProject(variable, project);
+  return named.endsWith(`/${project}/${stack}`) ? named : undefined;
 }
 
 function isOurs(variable: string): boolean {

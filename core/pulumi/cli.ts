@@ -2,7 +2,7 @@
 import { helperVariables } from "../system/helper-command";
 import { PreconditionError } from "../base/errors";
 import { type ProgramOptions, runProgram } from "../system/program";
-import { pulumiProgram } from "../engine/pulumi-cli";
+import { pulumiProgram } from "../system/pulumi-program";
 import { shortened } from "./failure";
 
 interface Call {

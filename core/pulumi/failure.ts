@@ -1,6 +1,14 @@
+// Turns Pulumi's failures into short messages, and a failed read into an `Unknown` answer.
 import { stripVTControlCharacters } from "node:util";
 import { PreconditionError } from "../base/errors";
-import { withoutPassword } from "./backend-url";
+import { backendText, withoutPassword } from "./backend-choice";
+import { failureMessage } from "../connection/failure";
+
+/** The answer to a question that could not be answered. `why` ends with a remedy. */
+export interface Unknown {
+  readonly kind: "unknown";
+  readonly why: string;
+}
 
 /** The details of a failed Pulumi CLI run, as the SDK stores them in a CommandError's `commandResult`. */
 interface CommandResult {
@@ -57,6 +65,35 @@ export function reasonOf(error: unknown): string {
 /** Everything that Pulumi printed before it failed. */
 export function fullOutput(error: Error): string {
   return resultOf(error)?.stderr ?? error.message;
+}
+
+/**
+ * For a caller that cannot go on without an answer. What could not be read must never count as absent.
+ * @throws PreconditionError if the answer is unknown
+ */
+export function requireKnown<Answer extends { readonly kind: string }>(
+  answer: Answer,
+): Exclude<Answer, Unknown> {
+  if (answer.kind === "unknown") throw new PreconditionError((answer as Answer & Unknown).why);
+  return answer as Exclude<Answer, Unknown>;
+}
+
+export function unreadable(what: string, url: string | undefined, error: unknown): Unknown {
+  const where = url === undefined ? "" : ` in ${backendText(url)}`;
+  const lines = [
+    `cannot read ${what}${where}: ${withoutPassword(reasonOf(error) || failureMessage(error))}`,
+    "check your login and connection, or check --backend and PULUMI_BACKEND_URL",
+  ];
+  return { kind: "unknown", why: lines.join("\n") };
+}
+
+const warned = new Set<string>();
+
+/** Tells the user, once, what could not be read and what happens instead. */
+export function warnOf({ why }: Pick<Unknown, "why">, instead: string): void {
+  const text = `warning: ${why.split("\n")[0] ?? ""}\n${instead}\n`;
+  if (!warned.has(text)) process.stderr.write(text);
+  warned.add(text);
 }
 
 function resultOf(error: unknown): CommandResult | undefined {

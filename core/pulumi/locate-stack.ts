@@ -1,8 +1,23 @@
 // Every command finds a stack here, whether it is the CLI's or that of a user's program.
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import type * as Yaml from "yaml";
 import { nameRule } from "../validation/name";
-import { defaultBackend, isPrivate, isSameBackend } from "./backend-choice";
-import { projectAround, type Search, searchBackends, warnOf } from "./backend-search";
-import { givenFullName, isService, namesOrganization, shortName } from "./stack-name";
+import {
+  absoluteBackend,
+  backendAt,
+  defaultBackend,
+  givenFullName,
+  isPrivate,
+  isSameBackend,
+  isService,
+  localBackend,
+  namesOrganization,
+  requestedBackend,
+  shortName,
+} from "./backend-choice";
+import { type Unknown, unreadable, warnOf } from "./failure";
 import {
   type FoundState,
   inDefaultOrganization,
@@ -10,9 +25,23 @@ import {
   listStacks,
   type ReadOptions,
   readStack,
-  type Unknown,
 } from "./stack-state";
 import { project as ownProject, type StackState } from "./state";
+import { loginFolder, mayBeLoggedIn } from "../launch/login";
+import { runPulumi } from "./cli";
+
+export type Search<Stack> =
+  | { readonly kind: "found"; readonly stack: Stack }
+  | { readonly kind: "absent" }
+  | Unknown;
+
+/** A user's Pulumi project. */
+export interface PulumiProject {
+  readonly folder: string;
+  readonly name: string;
+  /** Its `backend.url`. */
+  readonly backend: string | undefined;
+}
 
 export interface Located extends Omit<FoundState, "kind"> {
   readonly url: string;
@@ -106,4 +135,93 @@ async function read(name: string, url: string, options: ReadOptions): Promise<Se
   if (answer.kind !== "found") return answer;
   const { kind, ...found } = answer;
   return { kind, stack: { ...found, url, name } };
+}
+
+export function projectAround(folder = process.cwd()): PulumiProject | undefined {
+  const file = ["yaml", "yml", "json"].map((type) => path.join(folder, `Pulumi.${type}`)).find(existsSync);
+  if (file === undefined)
+    return path.dirname(folder) === folder ? undefined : projectAround(path.dirname(folder));
+  // Most commands and workers have no other use for the parser, which is slow to load.
+  const { parseDocument } = createRequire(__filename)("yaml") as typeof Yaml;
+  const document = parseDocument(readFileSync(file, "utf8"));
+  const backend = document.hasIn(["backend", "url"]) ? String(document.getIn(["backend", "url"])) : undefined;
+  return { folder, name: String(document.get("name")), backend };
+}
+
+/**
+ * The backends in which a stack without a record may be: first the one that Pulumi would use, then ours. The user's own
+ * is `Unknown` if Pulumi cannot open it.
+ */
+export async function searchedBackends(project = projectAround()): Promise<(string | Unknown)[]> {
+  const requested = requestedBackend();
+  if (requested !== undefined) return [requested];
+  const own = (await usersBackend(project)) ?? localBackend();
+  return typeof own === "string" && isPrivate(own) ? [localBackend()] : [own, localBackend()];
+}
+
+/**
+ * Looks for a stack in each of those. One in our local backend is found even if the user's login, which may serve quite
+ * other projects, does not work.
+ */
+export async function searchBackends<Stack>(
+  look: (url: string) => Promise<Search<Stack>>,
+  project = projectAround(),
+): Promise<Search<Stack>> {
+  let unknown: Unknown | undefined;
+  for (const url of await searchedBackends(project)) {
+    const answer = typeof url === "string" ? await look(url) : url;
+    if (answer.kind === "unknown") {
+      if (project?.backend !== undefined) return answer;
+      unknown ??= answer;
+    }
+    if (answer.kind !== "found") continue;
+    if (unknown !== undefined) warnOf(unknown, "using the one in the local backend");
+    return answer;
+  }
+  return unknown ?? { kind: "absent" };
+}
+
+/** Like `backendAt`, but also takes a password from the user's login. */
+export async function backendWithPassword(pointer: string): Promise<string> {
+  const url = backendAt(pointer);
+  if (!url.startsWith("postgres")) return url;
+  const [own] = await searchedBackends();
+  return typeof own === "string" && isSameBackend(own, url) ? own : url;
+}
+
+/** Asks Pulumi which backend it would use without our default. Undefined if the user has none. */
+export async function usersBackend(
+  project: PulumiProject | undefined,
+): Promise<string | Unknown | undefined> {
+  if (project?.backend === undefined && !mayBeLoggedIn()) return undefined;
+  const folder = project?.folder ?? process.cwd();
+  const env = {
+    PULUMI_BACKEND_URL: undefined,
+    PULUMI_CONSOLE_DOMAIN: undefined,
+    PULUMI_CREDENTIALS_PATH: loginFolder(),
+  };
+  const ask = async <Answer>(command: string, cwd: string): Promise<Answer> =>
+    JSON.parse(await runPulumi([command, "--json"], { folder: cwd, env, timeout: 60 })) as Answer;
+  try {
+    const shown = backendShownAs((await ask<{ url: string }>("whoami", folder)).url, folder);
+    // Inside a project, `about` would also list the program's packages, which is slow.
+    const url =
+      shown ?? project?.backend ?? (await ask<{ backend?: { name: string } }>("about", "/")).backend?.name;
+    if (shown === undefined && !isService(url ?? ""))
+      throw new Error("Pulumi does not show the address of its service");
+    return url;
+  } catch (error) {
+    return unreadable("the stacks of your Pulumi backend", undefined, error);
+  }
+}
+
+/**
+ * For Pulumi Cloud, `whoami` shows the user's page, or nothing if the address of a self-hosted service does not begin
+ * with `api.`. Source: pulumi/pulumi pkg/backend/httpstate/client/console.go.
+ * @returns undefined if the page does not reveal the backend
+ */
+function backendShownAs(url: string, folder: string): string | undefined {
+  if (url !== "" && !isService(url)) return absoluteBackend(url, folder);
+  const [, scheme, domain] = /^(https?):\/\/app\.([^/]+)/.exec(url) ?? [];
+  return domain === undefined ? undefined : `${scheme}://api.${domain}`;
 }

@@ -1,5 +1,6 @@
 // Pulumi's lock names a host and a pid. That proves nothing: CI runners and containers share host names, and cannot see
 // each other's processes. So we note each Pulumi process that we start, and release only the locks of those. Pure.
+import type { Liveness } from "../system/process-name";
 
 export interface StackLock {
   readonly id: string;
@@ -24,11 +25,10 @@ export interface StartedPulumi {
   readonly pid: number;
   /** In milliseconds since 1970. */
   readonly started: number;
-  /** `elsewhere`: in another boot or pid namespace. */
-  readonly life: "lives" | "dead" | "elsewhere";
+  readonly life: Liveness;
 }
 
-export type LockDecision =
+type LockDecision =
   | { readonly release: readonly string[] }
   | {
       readonly holder: string;
@@ -48,7 +48,7 @@ export function judgeLocks(
   started: readonly StartedPulumi[],
   isDiskFull = false,
 ): LockDecision {
-  const lifeOf = ({ holder }: StackLock): StartedPulumi["life"] | undefined =>
+  const lifeOf = ({ holder }: StackLock): Liveness | undefined =>
     holder && started.find((one) => hasTaken(one, holder))?.life;
   const held = locks.find((lock) => !(isDiskFull && lock.isCutOff === true) && lifeOf(lock) !== "dead");
   if (held === undefined) return { release: locks.map(({ id }) => id) };

@@ -4,14 +4,13 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync, sy
 import * as path from "node:path";
 import { nameRule } from "../validation/name";
 import { helperVariables } from "../system/helper-command";
-import { pulumiProgram } from "../engine/pulumi-cli";
+import { pulumiProgram } from "../system/pulumi-program";
 import { shellWord } from "../base/shell";
 import { unlessDiskFull } from "../system/full-disk";
 import { accountHome } from "../launch/login";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
-import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-choice";
-import { withoutPassword } from "./backend-url";
+import { backendOf, nameInPulumi, useBackend, variablesFor, withoutPassword } from "./backend-choice";
 import { project, type StackState } from "./state";
 import { environment } from "../system/own-environment";
 import { namesIn } from "../system/try-read";

@@ -7,19 +7,20 @@ import { setTimeout as pause } from "node:timers/promises";
 import { printable } from "../base/text";
 import { PreconditionError } from "../base/errors";
 import { judgeLocks, type StackLock, type StartedPulumi } from "./lock-decision";
-import type { LockFacts } from "./removal-guards";
 import { unlessDiskFull } from "../system/full-disk";
 import { livenessOf, pidOf, processName } from "../system/process-name";
 import { replaceFile } from "../system/replace-file";
-import { backendOf } from "./backend-choice";
+import { backendOf, shortName } from "./backend-choice";
 import { fullOutput } from "./failure";
 import { type ProgramStack, pulumiCommandLine, stackFolder } from "./stack-folder";
-import { shortName } from "./stack-name";
 import { StateFiles } from "./state-files";
 import { namesIn, tryReadJson } from "../system/try-read";
 
 /** Thrown if a process that may be alive has locked a stack. */
 export class StackLockedError extends PreconditionError {}
+
+/** `unseen`: only Pulumi can tell, by trying to take the lock. */
+export type LockFacts = "free" | "unseen" | { readonly refusal: string };
 
 interface Note extends Pick<StartedPulumi, "hostname" | "started"> {
   readonly process: string;
@@ -70,6 +71,10 @@ export async function withStackLock<T>(
     await cancel();
     return withStackLock(name, run, undefined);
   }
+}
+
+export function concurrentChangeText(name: string): string {
+  return `another command changed ${name} while this change was being planned\nrun this command again`;
 }
 
 /** Records Pulumi's process until it exits normally. The SDK hides its pid, so this uses Node's diagnostics channel. */

@@ -5,27 +5,17 @@ import * as path from "node:path";
 import { withoutOverrides } from "../../legacy/data/docker-providers";
 import { withPresentHelpers } from "../../legacy/data/moved-helpers";
 import { failureMessage } from "../connection/failure";
-import { newestCopy } from "./state-recovery";
 import { isNearlyFull } from "../system/full-disk";
 import { stateDir } from "../system/paths";
-import { backendOf, backendText, isPrivate, nameInPulumi, variablesFor } from "./backend-choice";
-import { withoutPassword } from "./backend-url";
+import { backendOf, isPrivate, isService, nameInPulumi, shortName, variablesFor } from "./backend-choice";
 import { runPulumi } from "./cli";
-import { prepareState } from "./environment";
-import { reasonOf } from "./failure";
-import { withoutDeadAgent } from "./ssh-agent";
+import { prepareState, withoutDeadAgent } from "./environment";
+import { reasonOf, type Unknown, unreadable } from "./failure";
 import { prepareStackFolder, type ProgramStack, projectFolder } from "./stack-folder";
 import { withStackLock } from "./stack-lock";
-import { isService, shortName } from "./stack-name";
 import type { StackState } from "./state";
 import { privateStacks, StateFiles } from "./state-files";
 import { PreconditionError } from "../base/errors";
-
-/** The answer to a question that could not be answered. `why` ends with a remedy. */
-export interface Unknown {
-  readonly kind: "unknown";
-  readonly why: string;
-}
 
 export interface FoundState {
   readonly kind: "found";
@@ -34,7 +24,7 @@ export interface FoundState {
   readonly copy?: { readonly file: string | undefined };
 }
 
-export type StackRead = FoundState | { readonly kind: "absent" } | Unknown;
+type StackRead = FoundState | { readonly kind: "absent" } | Unknown;
 
 export interface ListedStack {
   /** In Pulumi Cloud, the full name. */
@@ -81,9 +71,7 @@ export async function readStack(name: string, url: string, options: ReadOptions 
     if (isNotFound(error)) return { kind: "absent" };
     const copies = /checkpoint|JSON|EOF/.test(reasonOf(error)) ? files?.copies() : undefined;
     if (copies === undefined) return unreadable(`the stack ${name}`, url, error);
-    const newest = newestCopy(
-      copies.map((one) => ({ ...one, time: Date.parse(one.state.manifest?.time ?? "") || 0 })),
-    );
+    const [newest] = copies;
     return { kind: "found", state: newest?.state ?? {}, copy: { file: newest?.file } };
   }
 }
@@ -233,26 +221,6 @@ export async function removeStack(stack: KnownStack, isDamaged = false): Promise
 export function lacksRoom(name: string): boolean {
   const files = StateFiles.of(backendOf(name), name);
   return files !== undefined && [files.root, stateDir()].some(isNearlyFull);
-}
-
-/**
- * For a caller that cannot go on without an answer. What could not be read must never count as absent.
- * @throws PreconditionError if the answer is unknown
- */
-export function requireKnown<Answer extends { readonly kind: string }>(
-  answer: Answer,
-): Exclude<Answer, Unknown> {
-  if (answer.kind === "unknown") throw new PreconditionError((answer as Answer & Unknown).why);
-  return answer as Exclude<Answer, Unknown>;
-}
-
-export function unreadable(what: string, url: string | undefined, error: unknown): Unknown {
-  const where = url === undefined ? "" : ` in ${backendText(url)}`;
-  const lines = [
-    `cannot read ${what}${where}: ${withoutPassword(reasonOf(error) || failureMessage(error))}`,
-    "check your login and connection, or check --backend and PULUMI_BACKEND_URL",
-  ];
-  return { kind: "unknown", why: lines.join("\n") };
 }
 
 function isNotFound(error: unknown): boolean {

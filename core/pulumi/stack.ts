@@ -2,7 +2,7 @@
 // therefore load this module lazily, with `import()`.
 import * as path from "node:path";
 import { pathToFileURL } from "node:url";
-import { runtime } from "@pulumi/pulumi";
+import { getStack, RunError, runtime } from "@pulumi/pulumi";
 import {
   type EngineEvent,
   LocalWorkspace,
@@ -11,26 +11,22 @@ import {
   Stack,
   StackAlreadyExistsError,
 } from "@pulumi/pulumi/automation";
-import type { Ownership } from "../model/inputs";
 import { removalVariable, typeAndName } from "../model/logical-names";
-import { prepareState } from "./environment";
-import { isSummary, readableDiagnostic, shortened } from "./failure";
+import { prepareState, withoutDeadAgent } from "./environment";
+import { isSummary, readableDiagnostic, requireKnown, shortened } from "./failure";
 import { requireFinishedPrograms, withCheckedAnswer } from "./finished-program";
 import { PreconditionError } from "../base/errors";
 import { noPulumi } from "./plugins";
 import { helperVariables } from "../system/helper-command";
-import { catchRefusal, takeRefusal } from "./program-refusal";
-import { withoutDeadAgent } from "./ssh-agent";
 import { prepareStackFolder } from "./stack-folder";
-import { backendOf, nameInPulumi, useBackend, variablesFor } from "./backend-choice";
+import { backendOf, isService, nameInPulumi, shortName, useBackend, variablesFor } from "./backend-choice";
 import type { Located } from "./locate-stack";
-import { clearLocks, StackLockedError, withStackLock } from "./stack-lock";
-import { isService } from "./stack-name";
-import { inDefaultOrganization, readStack, requireKnown } from "./stack-state";
-import { concurrentChangeText } from "./up-outcome";
+import { clearLocks, concurrentChangeText, StackLockedError, withStackLock } from "./stack-lock";
+import { inDefaultOrganization, readStack } from "./stack-state";
 import { project, type StackState } from "./state";
 import { guardedFolder } from "../system/temp-folders";
 import { addedVariables, environment } from "../system/own-environment";
+import { isPrecondition } from "../connection/failure";
 
 /** The `run` method of PulumiCommand, which the SDK's type declarations omit. */
 interface Runner {
@@ -46,6 +42,9 @@ interface Read {
 const scratchStack = "Scratch";
 
 const commands = new Map<string | undefined, Promise<PulumiCommand>>();
+
+/** The errors that inline programs threw, keyed by stack name. */
+const refusals = new Map<string, Error>();
 
 /** Returns the Pulumi CLI that was chosen at installation, or else the one on PATH. */
 function pulumiCommand(): Promise<PulumiCommand> {
@@ -78,6 +77,30 @@ function withShortErrors(found: PulumiCommand): PulumiCommand {
   };
   cli.run = (args, ...rest) => withCheckedAnswer(args, (checked) => locking(checked, ...rest));
   return cli;
+}
+
+/**
+ * Wraps an inline program, and saves any PreconditionError that it throws so that `takeRefusal` can return it.
+ * Otherwise Pulumi's SDK would print the error with a stack trace and return only its text.
+ */
+export function catchRefusal<Outputs>(program: () => Promise<Outputs>): () => Promise<Outputs> {
+  return async () => {
+    try {
+      return await program();
+    } catch (error) {
+      if (!isPrecondition(error)) throw error;
+      refusals.set(getStack(), error);
+      throw new RunError("stopped before any change");
+    }
+  };
+}
+
+/** Returns the error that `catchRefusal` saved for the stack named in these Pulumi arguments, if any. */
+function takeRefusal(args: readonly string[]): Error | undefined {
+  const stack = shortName(args[args.indexOf("--stack") + 1] ?? "");
+  const error = refusals.get(stack);
+  refusals.delete(stack);
+  return error;
 }
 
 async function workspaceOf(
@@ -207,20 +230,6 @@ export async function inScratchProgram<Result>(work: () => Promise<Result>): Pro
   await (await Stack.create(scratchStack, workspace)).preview({ suppressOutputs: true });
   if (result === undefined) throw new Error("Pulumi did not run the program");
   return await result;
-}
-
-/** Reads the ownership labels, if any, from the config of a `pulumi up` stack. */
-export async function configuredOwnership(stack: Stack, otherwise: Ownership): Promise<Ownership> {
-  const { config = {} } = await stack.workspace.stackSettings(stack.name);
-  const kept = (key: keyof Ownership): string | undefined => {
-    const value: unknown = config[`${project}:${key}`];
-    return typeof value === "string" ? value : undefined;
-  };
-  return {
-    run: kept("run") ?? otherwise.run,
-    cell: kept("cell") ?? otherwise.cell,
-    expires: kept("expires") ?? otherwise.expires,
-  };
 }
 
 /** The text of an engine error event, prefixed with its resource's name. Undefined for other events. */

@@ -31,14 +31,15 @@ export class StateFiles {
     return state === "damaged" ? undefined : state;
   }
 
-  /** If the state was cut off, as on a full disk, lists its intact copies. Otherwise returns undefined. */
+  /** If the state was cut off, as on a full disk, lists its intact copies, newest first. */
   copies(): { readonly file: string; readonly state: StackState }[] | undefined {
     const [file] = this.#states();
     if (file === undefined || stateIn(file) !== "damaged") return undefined;
-    return [`${file}.bak`, ...entryPaths(this.#folder("backups")).reverse()].flatMap((copy) => {
+    const intact = [`${file}.bak`, ...entryPaths(this.#folder("backups")).reverse()].flatMap((copy) => {
       const state = stateIn(copy);
       return typeof state === "object" ? [{ file: copy, state }] : [];
     });
+    return intact.toSorted((a, b) => timeOf(b.state) - timeOf(a.state));
   }
 
   /** Each lock's id is its file. */
@@ -90,6 +91,11 @@ export class StateFiles {
   #states(): string[] {
     return this.#variants().filter((file) => statSync(file, { throwIfNoEntry: false }) !== undefined);
   }
+}
+
+/** When Pulumi wrote a state. */
+function timeOf({ manifest }: StackState): number {
+  return Date.parse(manifest?.time ?? "") || 0;
 }
 
 function stateIn(file: string): StackState | "damaged" | undefined {

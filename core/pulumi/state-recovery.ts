@@ -1,4 +1,4 @@
-// Pure.
+// Compares a stack's state with what its engines have, after the state was damaged or an update was interrupted. Pure.
 import { listFirst } from "../base/text";
 import { byOwner, type Labelled, type OwnIds } from "../model/identity";
 import { LABEL } from "../model/labels";
@@ -10,25 +10,18 @@ export interface SeenObject extends Labelled {
 }
 
 /** An intact copy of a stack's state. */
-export interface StateCopy {
+interface StateCopy {
   /** The Docker ids of its objects. */
   readonly ids: readonly string[];
   readonly hasPlan: boolean;
 }
 
-export interface RestoreFacts {
+interface RestoreFacts {
   readonly copy: StateCopy;
   /** The objects on the cluster's engines. */
   readonly seen: readonly SeenObject[];
   /** The places that may have more: hosts that do not answer or are unknown, and a cloud. */
   readonly unseen: readonly string[];
-}
-
-/** Chooses by the time at which Pulumi wrote each state. Of two copies with one time, this takes the first. */
-export function newestCopy<Copy extends { readonly time: number }>(
-  copies: readonly Copy[],
-): Copy | undefined {
-  return copies.toSorted((a, b) => b.time - a.time)[0];
 }
 
 /** Returns why a copy must not replace a damaged state, or undefined if it accounts for everything that exists. */

@@ -1,7 +1,7 @@
-// Pure.
-import type { Guard } from "./removal-guards";
+// What a stack's state contains, and what we read from it. Pure.
 import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
 import type { Deployed } from "../model/cluster-change";
+import { listFirst } from "../base/text";
 
 /** The project name in Pulumi.yaml, shared by the stacks of `pulumi up` and of the CLI. */
 export const project = "mesos-matrix";
@@ -29,6 +29,12 @@ export interface StateResource {
   readonly propertyDependencies?: Readonly<Record<string, readonly string[]>>;
 }
 
+/** A resource that Pulumi must not delete. */
+export interface Guard {
+  readonly name: string;
+  readonly option: "protect" | "retainOnDelete";
+}
+
 /** Lists what Pulumi must not delete. Whatever holds data comes first. */
 export function guardsIn(resources: readonly StateResource[] = []): Guard[] {
   const rank = ({ type }: StateResource): number => Number(!/:(?:Volume|Instance)$/.test(type));
@@ -42,6 +48,30 @@ export function guardsIn(resources: readonly StateResource[] = []): Guard[] {
           option,
         })),
     );
+}
+
+/** @param pulumi gives the command line that runs Pulumi on the stack */
+export function guardText(guards: readonly Guard[], pulumi: (args: string) => string): string {
+  const those = (option: Guard["option"]): string[] =>
+    guards.filter((one) => one.option === option).map(({ name }) => name);
+  const protect = those("protect");
+  const retain = those("retainOnDelete");
+  return [
+    ...(protect.length === 0
+      ? []
+      : [
+          `Pulumi protects ${listFirst(protect, 3)}`,
+          "to allow their deletion, run:",
+          `  ${pulumi("state unprotect --all")}`,
+        ]),
+    ...(retain.length === 0
+      ? []
+      : [
+          `retainOnDelete is set for ${listFirst(retain, 3)}`,
+          "to remove the rest of the cluster, run this; a later `down` would delete them too:",
+          `  ${pulumi("destroy")}`,
+        ]),
+  ].join("\n");
 }
 
 /** Drops the `replaceWith` entries that name no resource. Returns undefined if there are none. */

@@ -12,7 +12,7 @@ export interface IntendedFault {
   readonly ended?: string;
 }
 
-export function faultLogOf(cluster: string): string {
+function faultLogOf(cluster: string): string {
   return path.join(workFolder(cluster), "faults.log");
 }
 

@@ -1,12 +1,13 @@
+// Where a cluster's hosts answer: the record on this machine, and what this process has learnt since.
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { hasLoginFiles, hostsInState, isSameLogin, readHostRecord } from "../ssh/stored-login";
 import { hostRecordFile } from "../system/state-folder";
-import type { ClusterPlan, SshHostPlan } from "../model/plan";
+import type { ClusterPlan, HostLogin, HostPlan, SshHostPlan } from "../model/plan";
 import { replaceFile } from "../system/replace-file";
 import { endReservations } from "./login-files";
 import { hostId, isSameHost } from "../model/logical-names";
-import { sshHostsOf } from "../model/host-moves";
+import { readdressedHosts, sshHostsOf } from "../model/host-moves";
 
 /** A cluster's host, as recorded on this machine. */
 export interface RecordedHost extends SshHostPlan {
@@ -21,6 +22,9 @@ export interface RecordedHost extends SshHostPlan {
  * another machine created them. A preview must leave nothing behind, so they are recorded only with an update.
  */
 const unrecorded = new Map<string, readonly RecordedHost[]>();
+
+/** The logins of the hosts that this process has found at a new address, by `keyOf` the host at its old one. */
+const newLogins = new Map<string, HostLogin>();
 
 /** Lets this process reach the hosts in a stack's state, even if this machine has never run the stack. */
 export function noteStoredHosts(cluster: string, resources: Parameters<typeof hostsInState>[0]): void {
@@ -46,9 +50,44 @@ export function noteStoredHosts(cluster: string, resources: Parameters<typeof ho
   else unrecorded.set(cluster, hosts);
 }
 
-/** Lets this process reach hosts at their new addresses, before an update has recorded those. */
-export function noteHosts(cluster: string, hosts: readonly SshHostPlan[]): void {
-  if (hosts.length > 0) unrecorded.set(cluster, merged(hosts, unrecorded.get(cluster) ?? []));
+/** Lets this process reach the hosts of a cluster's earlier plans at the addresses that they have now. */
+export function noteNewAddresses(
+  earlier: readonly (ClusterPlan | undefined)[],
+  { cluster, hosts }: Pick<ClusterPlan, "cluster" | "hosts">,
+): void {
+  // A host may have returned to an old address.
+  for (const host of sshHostsOf({ hosts })) newLogins.delete(keyOf(cluster, host));
+  const moved = readdressedHosts(earlier, { hosts });
+  for (const old of earlier.flatMap(sshHostsOf)) {
+    const now = moved.find((host) => isSameHost(host, old) && host.ip !== old.ip);
+    if (now !== undefined) newLogins.set(keyOf(cluster, old), now.login);
+  }
+  if (moved.length > 0) unrecorded.set(cluster, merged(moved, unrecorded.get(cluster) ?? []));
+}
+
+/**
+ * Gives a plan the logins at which its hosts answer now. If the stack creates its own machines, their addresses are
+ * not yet known when the plan is written. Any other host may have got a new address since.
+ */
+export function located(plan: ClusterPlan): ClusterPlan {
+  const isOutdated = (host: SshHostPlan): boolean =>
+    host.login.address === "" || newLogins.has(keyOf(plan.cluster, host));
+  if (!sshHostsOf(plan).some(isOutdated)) return plan;
+  const known = new Map(recordedHosts(plan.cluster).map(({ key, login }) => [key, login]));
+  const place = (host: HostPlan): HostPlan =>
+    host.kind === "local" || !isOutdated(host)
+      ? host
+      : { ...host, login: newLogins.get(keyOf(plan.cluster, host)) ?? known.get(host.key) ?? host.login };
+  const { readiness } = plan;
+  return {
+    ...plan,
+    hosts: plan.hosts.map(place),
+    readiness: { ...readiness, hosts: readiness.hosts.map(place) },
+  };
+}
+
+function keyOf(cluster: string, host: SshHostPlan): string {
+  return `${cluster} ${hostId(host)} ${host.ip}`;
 }
 
 /**

@@ -1,7 +1,8 @@
-// The type of a cluster's record, and the functions that need only the record. Pure.
+// The types of a cluster's record and of its holds, and the functions that need nothing else. Pure.
 import type { ClusterSpec, RegistrySpec } from "../model/spec/spec";
 import type { Ownership } from "../model/inputs";
 import type { RemoteMachine } from "../system/machine-selection";
+import type { LockFileHolder } from "../system/lock-file";
 
 /**
  * The local record of a cluster that was created from this machine. Reading it needs neither Docker nor
@@ -75,4 +76,31 @@ export type WarmState = "in-use" | "used" | "resetting" | "ready";
 /** Whether the state means that a process is changing the cluster, or died while doing so. */
 export function isBusy(state: WarmState): boolean {
   return state === "in-use" || state === "resetting";
+}
+
+/**
+ * Why a process holds a cluster. `fault` covers causing a fault and repairing one: `drill`, `kill` and `start`.
+ * `extension` changes only the expiry.
+ */
+export type Purpose = "update" | "test" | "reset" | "fault" | "removal" | "extension";
+
+/** A live process that holds a cluster. */
+export interface Holder extends LockFileHolder {
+  readonly purpose: Purpose;
+  /** The lock file, which a user must delete if the process died on another machine. */
+  readonly file: string;
+}
+
+const phrases: Readonly<Record<Purpose, string>> = {
+  update: "an update",
+  test: "a test",
+  reset: "a reset",
+  fault: "a fault",
+  removal: "its removal",
+  extension: "an extension",
+};
+
+/** Describes what a holder does: `a fault (drill leader-dies)`. */
+export function purposeText({ purpose, work }: Pick<Holder, "purpose" | "work">): string {
+  return work === "" || work === purpose ? phrases[purpose] : `${phrases[purpose]} (${work})`;
 }

@@ -5,12 +5,11 @@ import { warmFolder } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
 import { earlierWarmFile } from "../../legacy/data/warm-file";
 import { holdersOf } from "./holds/hold";
-import type { Holder } from "./holds/purpose";
 import { namesIn, tryReadJson } from "../system/try-read";
 import { nameRule } from "../validation/name";
 import { lastingAddress, type RemoteMachine, selectedMachine } from "../system/machine-selection";
 import { clientAddress } from "../engine/docker-address";
-import { isBusy, type WarmState } from "./record-kinds";
+import { type Holder, isBusy, type WarmState } from "./record-kinds";
 
 /** The local record of a warm cluster, which `run --reuse` keeps running between runs. */
 export interface WarmRecord {

@@ -5,7 +5,7 @@ import { parseCredentials } from "../mesos/flags/credentials";
 import { principals } from "../plan/generated";
 import type { PreparedCluster } from "../model/cluster-change";
 import type { ClusterPlan, ContainerPlan } from "../model/plan";
-import { located } from "../records/host-addresses";
+import { located } from "../records/host-record";
 import { flagFilePath } from "../model/node-paths";
 
 type Passwords = Readonly<Record<string, string>>;

@@ -9,12 +9,13 @@ import type { SshLogin } from "../model/spec/spec";
 import { ownFiles } from "../model/logins";
 import { ownerOf } from "../model/logical-names";
 import type { HostLogin, SshHostPlan, StoredIn } from "../model/plan";
-import { backendVariables, queryStacks } from "../engine/pulumi-cli";
+import { backendVariables, pulumiProgram } from "../system/pulumi-program";
 import { hostRecordFile } from "../system/state-folder";
 import { HostError } from "./host-error";
 import { loginFilePath, pinnedLine, type Reachable, where } from "./login";
 import { parseJson } from "../base/json";
 import { orUndefined } from "../base/errors";
+import { runProgram } from "../system/program";
 
 /** A login's files. Stacks store this as JSON. */
 export interface LoginFiles {
@@ -136,8 +137,9 @@ export async function withLoginFiles<T>(
  * user can read. A helper inherits the backend and the passphrase from Pulumi, and an export needs no lock.
  */
 async function exported(host: Reachable, { stack, cluster }: StoredIn): Promise<readonly Resource[]> {
-  const args = ["export", "--show-secrets", "--stack", stack];
-  const { code, stdout, stderr, startError } = await queryStacks(args, backendVariables.get(cluster), 120);
+  const args = ["stack", "export", "--show-secrets", "--stack", stack, "--non-interactive"];
+  const options = { env: backendVariables.get(cluster), timeout: 120 };
+  const { code, stdout, stderr, startError } = await runProgram(pulumiProgram(), args, options);
   if (code === 0)
     return (JSON.parse(stdout) as { deployment: { resources?: Resource[] } }).deployment.resources ?? [];
   const why = startError?.message ?? /^error: (.*)/m.exec(stderr)?.[1] ?? "pulumi stack export failed";

@@ -6,7 +6,7 @@ import { hasFixedEnsemble } from "../plan/living-containers";
 import type { PlanInputs } from "../model/inputs";
 import type { ClusterPlan } from "../model/plan";
 import { hasFixedPorts, withFixedPorts, withPortsOf } from "../placement/fixed-ports";
-import { userAddressesIn } from "../placement/user-container-addresses";
+import { userAddressesIn } from "../placement/addresses-and-ports";
 import type { RequestOptions } from "./request";
 import { workDirsOf } from "./work-dirs";
 

@@ -1,4 +1,4 @@
-import { hasDigest } from "../../core/pulumi/short-diff";
+import { hasDigest } from "../../core/model/short-diff";
 import { same } from "../../core/base/same";
 import { LABEL } from "../../core/model/labels";
 import { kindOf, ownerOf, scopedName, typeAndName } from "../../core/model/logical-names";

@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
-import { asRoot, asUser, script, sshPort, type ScriptName } from "../../core/hosts/script";
-import { firewallVariables } from "../../core/placement/firewall";
-import { checkVariables, prepareVariables } from "../../core/placement/preparation";
+import {
+  asRoot,
+  asUser,
+  checkVariables,
+  firewallVariables,
+  prepareVariables,
+  script,
+  type ScriptName,
+  sshPort,
+} from "../../core/hosts/script";
 import { succeeds } from "../helpers/harness";
 import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";

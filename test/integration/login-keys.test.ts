@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { refuseDeadAgent, withoutDeadAgent } from "../../core/pulumi/ssh-agent";
+import { refuseDeadAgent, withoutDeadAgent } from "../../core/pulumi/environment";
 import { eventually } from "../helpers/mesos";
 import { useEnv, useScratch } from "../helpers/scratch";
 

@@ -17,7 +17,7 @@ import { exchangeFile } from "../../automation/observation/exchange/message";
 import type { Recording } from "../../automation/observation/exchange/recording";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { runChild } from "../../core/system/child-process";
-import type { UpOutcome } from "../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../core/model/cluster-change";
 import { docker } from "../../core/engine/docker";
 import { patient, quietOptions, uniqueName } from "../helpers/harness";
 import { inOrder } from "../helpers/in-order";

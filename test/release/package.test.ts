@@ -82,7 +82,7 @@ describe("the npm package installed in an empty project", function () {
       assert.ok(!existsSync(path.join(project, "node_modules", "@pulumi", sdk)));
     const script = `
       const { runtime } = require("@pulumi/pulumi");
-      const sdk = require("./node_modules/mesos-matrix/dist/core/gcp/google-sdk");
+      const sdk = require("./node_modules/mesos-matrix/dist/components/hosts/google-sdk");
       runtime.setMocks({ newResource: ({ name }) => ({ id: name, state: {} }) }).then(() => {
         const made = [new sdk.Network("network"), new sdk.PrivateKey("key", { algorithm: "ED25519" })];
         console.log(made.map((resource) => resource.__version).join(" "));

@@ -1,5 +1,5 @@
 import { PreconditionError } from "../../../core/base/errors";
-import { after } from "../../../core/records/expiry";
+import { after } from "../../../core/model/identity";
 import { extendCluster } from "../../../core/lifetime/lease";
 import { keepInProject } from "../../clusters/machines/project";
 import { answer } from "../messages";

@@ -1,7 +1,7 @@
 import { PreconditionError } from "../../../core/base/errors";
 import { projectOfEnvironment } from "../../../core/gcp/refusals";
 import { readRecord } from "../../../core/records/cluster-record";
-import type { CloudGroup } from "../../../core/gcp/groups";
+import type { CloudGroup } from "../../../core/gcp/stamp";
 import { installPlugins, isInstalled } from "../../../core/pulumi/plugins";
 import { stackNames } from "../../../core/pulumi/stack-folder";
 import { googleFailure } from "../../../core/gcp/google-apis";

@@ -20,7 +20,7 @@ import { type Confirmed, confirmGarbage } from "../../../core/lifetime/confirm-g
 import { stackRefusal } from "../../clusters/removal/plan-removal";
 import { gatherStackFacts } from "../../clusters/removal/remove-cluster";
 import { findCluster } from "../../../core/inventory/find-cluster";
-import type { Unknown } from "../../../core/pulumi/stack-state";
+import type { Unknown } from "../../../core/pulumi/failure";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
 
 export interface GcCommandOptions extends StorageOptions {

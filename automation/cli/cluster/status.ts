@@ -21,7 +21,7 @@ import type { Interruption } from "../../terminal/interruption";
 import { answer, rest, info, warn, working } from "../messages";
 import { hostStatus } from "./host-status";
 import { readyText } from "./ready-text";
-import { localHost } from "../../../core/placement/host-choice";
+import { localHost } from "../../../core/model/logical-names";
 import { hasFinished, unmetUserConditions } from "../../../core/observation/judge-user";
 import type { ReadinessNode, Role } from "../../../core/model/plan";
 import type { NodeObservation } from "../../../core/observation/observation";

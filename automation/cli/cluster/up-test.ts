@@ -4,7 +4,7 @@ import { localCommand, withAccess } from "../../clusters/access/access";
 import { guardedFolder } from "../../../core/system/temp-folders";
 import { containerWarnings } from "../../runs/test/user-containers";
 import { startTest } from "../../runs/test/test-start";
-import type { UpFailure } from "../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/model/cluster-change";
 import { noFramework } from "../../report/summary";
 import { rest, info, warn, working } from "../messages";
 import { lostLeader, type AppliedUp, type PlannedUp } from "../../operations/up";

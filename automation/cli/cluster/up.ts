@@ -11,7 +11,7 @@ import type { Interruption } from "../../terminal/interruption";
 import { answer, commandCaller, info, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
-import type { UpFailure } from "../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/model/cluster-change";
 import type { ReadyCluster } from "./up-test";
 import { crowdingNotes } from "../../../core/placement/crowding";
 

@@ -1,6 +1,6 @@
 import { addressVariables } from "../../../core/model/spec/container-variables";
 import type { NodeObservation } from "../../../core/observation/observation";
-import { localHost } from "../../../core/placement/host-choice";
+import { localHost } from "../../../core/model/logical-names";
 
 /** The addresses of one of the user's containers. */
 export interface ContainerEndpoints {

@@ -6,7 +6,7 @@ import { linkOf, withHosts } from "../../../core/connection/host-links";
 import { schedulerSslVariables, sslSetting, sslVariables } from "../../../core/mesos/flags/ssl";
 import { usesTls } from "../../../core/model/scheme";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import { accessFolder } from "../../../core/records/program-record";
 import { guardedFolder } from "../../../core/system/temp-folders";
 import type { Endpoints } from "./endpoints";

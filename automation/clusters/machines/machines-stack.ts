@@ -1,20 +1,29 @@
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { valueAt } from "../../../core/base/json";
-import type { MakeHosts } from "../../../components/hosts/declare-machines";
-import { noMachinesIn, refusalOfUpdate } from "../../../core/gcp/refusals";
+import type { HostsOrder, MakeHosts, Placements } from "../../../components/hosts/declare-machines";
+import { exhaustedZone, noMachinesIn, refusalOfUpdate } from "../../../core/gcp/refusals";
 import { recordPool, recordStack } from "../../../core/records/cluster-record";
 import { isPrecondition } from "../../../core/connection/failure";
-import { withoutDeadAgent } from "../../../core/pulumi/ssh-agent";
+import { withoutDeadAgent } from "../../../core/pulumi/environment";
 import { errorText, openStack, skipOutputs } from "../../../core/pulumi/stack";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
 import { exportState } from "../../../core/pulumi/stack-state";
 import type { StateResource } from "../../../core/pulumi/state";
-import type { PoolOrder } from "../../../core/gcp/hosts-order";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
-import { exhaustedZone, placeMachines, type Placements } from "../../../core/gcp/zones";
+import type { UpOutcome } from "../../../core/model/cluster-change";
+import { placeMachines } from "./zones";
 import { scopedName, subjectOf, typeAndName } from "../../../core/model/logical-names";
 import { refreshAndRepair } from "../removal/deleted-machines";
+
+/** A request for the machines of a run. */
+export interface PoolOrder extends HostsOrder {
+  /** The module that exports `makeHosts`, which declares the machines' resources. */
+  readonly program: string;
+  /** The Google Cloud project, for the pool's record. */
+  readonly project?: string | undefined;
+  /** Set if the pool exists, and this machine is lost. `ttl` is the new machine's lifetime in seconds. */
+  readonly replacement?: { readonly host: string; readonly ttl: number };
+}
 
 interface Progress {
   readonly signal: AbortSignal;

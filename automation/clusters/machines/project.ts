@@ -4,7 +4,7 @@ import { type GoogleApis, googleApis, googleFailure } from "../../../core/gcp/go
 import { listGroups, stampAsKept } from "../../../core/gcp/stamped-resources";
 import { readRecord } from "../../../core/records/cluster-record";
 import { gcpHosts } from "../../../core/placement/gcp";
-import type { CloudGroup } from "../../../core/gcp/groups";
+import type { CloudGroup } from "../../../core/gcp/stamp";
 
 /**
  * Connects to a Google Cloud project. Pulumi's provider supplies the token, so that the credentials are those with which
@@ -12,7 +12,7 @@ import type { CloudGroup } from "../../../core/gcp/groups";
  */
 export async function openProject(project: string): Promise<GoogleApis> {
   const { inScratchProgram } = await import("../../../core/pulumi/stack.js");
-  const { providerCredentials } = await import("../../../core/gcp/client-config.js");
+  const { providerCredentials } = await import("../../../components/hosts/project/credentials.js");
   const { accessToken } = await inScratchProgram(() => providerCredentials());
   if (accessToken === "")
     throw new PreconditionError(

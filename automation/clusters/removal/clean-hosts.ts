@@ -2,7 +2,7 @@ import { asRoot, script } from "../../../core/hosts/script";
 import { withLinks } from "../../../core/connection/host-links";
 import { HostError } from "../../../core/ssh/link";
 import type { Reachable } from "../../../core/ssh/login";
-import { chainOf } from "../../../core/placement/firewall";
+import { chainOf } from "../../../core/placement/host-setups";
 import { withStdin } from "../../../core/base/shell";
 import { onHosts, type UnreachableHost } from "../../../core/inventory/all-engines";
 import { removeLeftovers } from "../../../core/inventory/engine-labels";

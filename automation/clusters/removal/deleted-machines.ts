@@ -1,6 +1,5 @@
 import { failureMessage } from "../../../core/connection/failure";
 import { belongsTo, COMMAND, typeAndName } from "../../../core/model/logical-names";
-import { gcpLeftoversMessage, machineUrns } from "../../../core/gcp/leftovers";
 import { removeRecordedHosts, recordedHosts } from "../../../core/records/host-record";
 import { isRefusal } from "../../../core/pulumi/failure";
 import {
@@ -12,6 +11,12 @@ import {
 } from "../../../core/pulumi/stack-state";
 import { withoutDanglingReferences } from "../../../core/pulumi/state";
 import { dropHosts } from "./drop-hosts";
+import { advise } from "../../../core/base/advice";
+import { printable } from "../../../core/base/text";
+import { googleRefusalsIn } from "../../../core/gcp/refusals";
+
+/** The `--target` pattern that selects a stack's machines. */
+const machineUrns = "**:Instance::*";
 
 /**
  * Queries Google Cloud for the cluster's machines. Deleted machines and their resources are dropped from the
@@ -74,4 +79,27 @@ export async function deleteMachines(
       onProgress("the removal failed; trying once more");
     }
   }
+}
+
+/**
+ * Builds a message about the resources that remain in Google Cloud after a failed removal. It explains why they
+ * remain and how to remove them.
+ * @param failure Pulumi's error message
+ */
+async function gcpLeftoversMessage(name: string, failure: string): Promise<string> {
+  const exported = await exportState(name).catch(() => undefined);
+  const left = (exported?.deployment.resources ?? [])
+    .filter(({ type }) => type.startsWith("gcp:"))
+    .map(({ type, outputs }) => {
+      const { name: id = "", email = id, project } = outputs as Record<string, string | undefined>;
+      return { project, text: `${type.replace(/^.*\/|:\w+$/g, "")} ${email}` };
+    });
+  const refusals = googleRefusalsIn(failure, left[0]?.project ?? "PROJECT");
+  return [
+    left.length === 0
+      ? `the machines of ${name}`
+      : `${left.map(({ text }) => text).join(", ")} in Google Cloud`,
+    ...(refusals.length > 0 ? refusals : [printable(failure.split("\n")[0] ?? "")]),
+    `To remove the rest, run: ${advise("down", { name, kind: "lasting" })}`,
+  ].join("\n");
 }

@@ -4,13 +4,12 @@ import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import type { FoundObjects } from "../../../core/inventory/sighting";
-import { guardText, type LockFacts } from "../../../core/pulumi/removal-guards";
+import type { LockFacts } from "../../../core/pulumi/stack-lock";
 import { unseenText, waysToStack } from "../../../core/inventory/unseen-stack";
-import { localHost } from "../../../core/placement/host-choice";
 import type { OwnIds } from "../../../core/model/identity";
-import { hostId } from "../../../core/model/logical-names";
+import { hostId, localHost } from "../../../core/model/logical-names";
 import type { ReadinessNode, SshHostPlan } from "../../../core/model/plan";
-import { dockerUrnsIn, guardsIn, hasCluster } from "../../../core/pulumi/state";
+import { dockerUrnsIn, guardsIn, guardText, hasCluster } from "../../../core/pulumi/state";
 import { isPool } from "../../../core/records/record-kinds";
 import { namesakeText, withoutStateCommand } from "../../../core/inventory/namesakes";
 

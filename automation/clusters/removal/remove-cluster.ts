@@ -26,18 +26,17 @@ import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../co
 import { deleteProgramPlan } from "../../../core/records/program-record";
 import { lookFor, noneIfPool } from "../../../core/inventory/sighting";
 import { changeWarm, deleteWarm, readWarm } from "../../../core/records/warm-record";
-import type { LockFacts } from "../../../core/pulumi/removal-guards";
-import { localHost } from "../../../core/placement/host-choice";
+import { localHost } from "../../../core/model/logical-names";
 import { hostTag, identityOf } from "../../../core/model/identity";
 import { backendOf, defaultBackend, isPrivate, pointerTo } from "../../../core/pulumi/backend-choice";
-import { isPulumiFailure, isRefusal } from "../../../core/pulumi/failure";
+import { isPulumiFailure, isRefusal, requireKnown } from "../../../core/pulumi/failure";
 import {
   pulumiCommandLine,
   removeStackFolder,
   stackFolder,
   stackNames,
 } from "../../../core/pulumi/stack-folder";
-import { clearLocks } from "../../../core/pulumi/stack-lock";
+import { clearLocks, type LockFacts } from "../../../core/pulumi/stack-lock";
 import {
   claimStack,
   destroyStack,
@@ -46,7 +45,6 @@ import {
   lacksRoom,
   removeStack,
   restoreState,
-  requireKnown,
 } from "../../../core/pulumi/stack-state";
 import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
 import { unlessDiskFull } from "../../../core/system/full-disk";

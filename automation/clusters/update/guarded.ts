@@ -2,11 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../../core/base/errors";
-import { guardText } from "../../../core/pulumi/removal-guards";
 import { typeAndName } from "../../../core/model/logical-names";
 import { pulumiCommandLine } from "../../../core/pulumi/stack-folder";
-import { shortName } from "../../../core/pulumi/stack-name";
-import { guardsIn, type StackState } from "../../../core/pulumi/state";
+import { shortName } from "../../../core/pulumi/backend-choice";
+import { guardsIn, guardText, type StackState } from "../../../core/pulumi/state";
 
 /** Pulumi drops an option that the program does not repeat. Commands may lose it, because changes replace them. */
 export function repeatGuards({ resources = [] }: StackState = {}): void {

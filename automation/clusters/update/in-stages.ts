@@ -6,14 +6,13 @@ import {
   stagesOf,
   stageText,
 } from "../../../core/update/changes/stages";
-import type { ClusterChange } from "../../../core/model/cluster-change";
+import type { ClusterChange, UpOutcome } from "../../../core/model/cluster-change";
 import { portablePlan } from "../../../core/model/logins";
 import { judge } from "../../../core/readiness/judge";
 import { observe } from "../../../core/observation/observe";
 import { readWithStack } from "../../../core/inventory/deployed";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import { located } from "../../../core/records/host-addresses";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import { located } from "../../../core/records/host-record";
 import { planChange } from "../../../core/change/change";
 
 export interface StageOptions {

@@ -1,7 +1,11 @@
-import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
+import type {
+  ClusterChange,
+  PreparedCluster,
+  UpFailure,
+  UpOutcome,
+} from "../../../core/model/cluster-change";
 import { type NotReady, proveUserContainers } from "../../../core/readiness/prove";
-import { located } from "../../../core/records/host-addresses";
-import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
+import { located } from "../../../core/records/host-record";
 import { awaitServices } from "../../../core/change/app-readiness";
 import type { UpdateOptions } from "../../../core/change/apply";
 import { deployApps } from "../../../core/change/apps";

@@ -1,11 +1,10 @@
 import type { WorkOptions } from "../../../core/engine/docker";
-import { sshRanges } from "../../../core/gcp/ports";
-import { admitSsh, sshRuleIn } from "../../../core/gcp/ssh-rule";
+import { admitSsh, sshRanges, sshRuleIn } from "../../../core/gcp/ssh-rule";
 import { useStackOf } from "../../../core/inventory/find-stack";
 import { requireOwnProject } from "../../../core/inventory/origin";
 import type { ClusterSpec, GcpTargetSpec } from "../../../core/model/spec/spec";
 import { installPlugins } from "../../../core/pulumi/plugins";
-import { requireKnown } from "../../../core/pulumi/stack-state";
+import { requireKnown } from "../../../core/pulumi/failure";
 import { openProject } from "../machines/project";
 
 /**

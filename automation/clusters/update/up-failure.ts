@@ -8,9 +8,9 @@ import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { NotReady } from "../../../core/readiness/prove";
 import { advisedCluster } from "../../../core/inventory/advised-cluster";
 import { onHosts } from "../../../core/inventory/all-engines";
-import { UncaughtError } from "../../../core/pulumi/lost-program";
+import { UncaughtError } from "./lost-program";
 import { StackLockedError } from "../../../core/pulumi/stack-lock";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 import { notReady } from "./prove-again";
 
 /**

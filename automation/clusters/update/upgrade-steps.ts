@@ -10,7 +10,7 @@ import { judge } from "../../../core/readiness/judge";
 import { observe } from "../../../core/observation/observe";
 import { registryRefusal } from "../../../core/readiness/rollout/registry-refusal";
 import { rolloutSteps as orderOf } from "../../../core/readiness/rollout/rollout-steps";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import { findStages } from "./in-stages";
 import { noteLine } from "../../../core/model/spec/rule";
 

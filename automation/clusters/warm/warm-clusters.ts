@@ -5,7 +5,7 @@ import { overlaps } from "../../../core/model/subnet-choice";
 import type { UpProgress } from "../update/prove-again";
 import { NoSubnetError } from "../../../core/checks/subnet";
 import { localPlan } from "../../../core/inventory/deployed";
-import { after } from "../../../core/records/expiry";
+import { after } from "../../../core/model/identity";
 import { holdCluster, holdWhenIdle, ignoreHeld, type Hold } from "../../../core/records/holds/hold";
 import { newOwnership } from "../../../core/lifetime/ownership";
 import {

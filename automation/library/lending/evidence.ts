@@ -5,16 +5,15 @@ import { keyedFilter, newRedactionKey } from "../../../core/redaction/redact";
 import { contentsOf } from "../../../core/plan/contents";
 import type { SecretFilter } from "../../../core/redaction/filter";
 import { learnPlan, learnVariablesOf } from "../../../core/redaction/in-cluster";
-import type { PreparedCluster } from "../../../core/model/cluster-change";
+import type { PreparedCluster, UpOutcome } from "../../../core/model/cluster-change";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import { redactFolder } from "../../runs/results/redact-results";
 import { filterOrWithhold } from "../../runs/results/withhold";
 import { unknownCause } from "../../report/summary";
 import { rewriteFile } from "../../../core/system/rewrite-file";
 import { generatedSecrets, readContents } from "../../../core/system/secrets";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
 
 /** What is known about a loan that failed. */
 export interface FailedLoan {

@@ -3,7 +3,7 @@ import { DockerTimeoutError, NoEngineError } from "../../../core/engine/docker";
 import { inspectContainers, inspectNetworks } from "../../../core/engine/docker-queries";
 import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import { onHosts } from "../../../core/inventory/all-engines";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import type { EngineStop } from "./facts";
 
 /** Checks whether an engine stopped under a cell's cluster, which explains any other failure. Never rejects. */

@@ -4,7 +4,7 @@ import type { Exchange } from "../exchange/message";
 import type { IntendedFault } from "../../../core/records/fault-log";
 import type { DriverException } from "./driver-exception";
 import type { EngineStop, TestOutcome } from "./facts";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 
 /** One line that a container or a test wrote. */
 export interface LogLine {

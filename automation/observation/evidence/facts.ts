@@ -5,7 +5,7 @@ import type { Crash } from "../exchange/delivery";
 import type { Reach } from "../exchange/recording";
 import type { Differences } from "../../../core/images/copies/differences";
 import type { OtherImage } from "../../../core/images/task-images";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 import type {
   CellAgent,
   CellEvent,

@@ -10,7 +10,7 @@ import { type NodeRequest, send } from "../../../core/observation/ask";
 import { describeStatus, failureReason } from "../../../core/observation/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop } from "./facts";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 import { emptiedAt } from "../../clusters/warm/empty-zookeeper";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {

@@ -9,7 +9,7 @@ import { outcomeWord } from "../../report/claims";
 import { causeLabel } from "../../report/explanation";
 import { unknownCause } from "../../report/summary";
 import type { CellEvent, Claim } from "../../report/run-report";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 import type { LikelyCause, KeptEvidence } from "./facts";
 import { likelyCause } from "./causes/table";
 import { driverException } from "./driver-exception";

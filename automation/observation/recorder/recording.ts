@@ -12,7 +12,7 @@ import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import { findStandby } from "../../clusters/warm/standby-recorders";
 import { keyLogAddress } from "../../../core/model/node-settings";
 

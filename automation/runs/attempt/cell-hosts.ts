@@ -1,8 +1,7 @@
 // Chooses the hosts of a matrix's cell. The cell is then planned like any cluster whose file lists only those. Pure.
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import type { ClusterSpec, Placement, SshHostSpec, SshTarget } from "../../../core/model/spec/spec";
-import { placements } from "../../../core/model/spec/agent-placement";
-import { placementOf } from "../../../core/placement/host-choice";
+import { placementOf, placements } from "../../../core/model/spec/agent-placement";
 import {
   type ClaimingNode,
   claimingNodes,

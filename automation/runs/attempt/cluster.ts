@@ -5,7 +5,7 @@ import { planChange } from "../../../core/change/change";
 import type { PlannedCopy } from "../../../core/images/copies/cluster-copy";
 import { readRecord } from "../../../core/records/cluster-record";
 import { readDeployed } from "../../../core/inventory/deployed";
-import { after as later } from "../../../core/records/expiry";
+import { after as later } from "../../../core/model/identity";
 import { newOwnership } from "../../../core/lifetime/ownership";
 import type { ClusterPlanner } from "../../clusters/warm/reuse";
 import type { Checkout } from "../../clusters/warm/warm-clusters";

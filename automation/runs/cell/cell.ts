@@ -1,7 +1,7 @@
 import { expectedFailure, failureMessage } from "../../../core/connection/failure";
 import type { SecretFilter } from "../../../core/redaction/filter";
 import type { ClusterPlan } from "../../../core/model/plan";
-import type { UpFailure, UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpFailure, UpOutcome } from "../../../core/model/cluster-change";
 import { type IntendedFault, intendedFaults } from "../../../core/records/fault-log";
 import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { Recording } from "../../observation/exchange/recording";

@@ -1,5 +1,5 @@
 import { executorRemedy } from "../../../core/drills/wording";
-import type { UpFailure } from "../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/model/cluster-change";
 import { count } from "../../../core/base/text";
 import { drillProblem } from "../../drills/problem";
 import { failedClaims } from "../../report/claims";

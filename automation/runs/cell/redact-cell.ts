@@ -3,7 +3,7 @@ import { keyedFilter } from "../../../core/redaction/redact";
 import type { SecretFilter } from "../../../core/redaction/filter";
 import { learnPlan, learnVariables, learnVariablesOf } from "../../../core/redaction/in-cluster";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { redactLog } from "../results/redact-results";

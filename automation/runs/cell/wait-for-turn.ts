@@ -3,7 +3,7 @@ import { errorMessage } from "../../../core/base/errors";
 import { keepApps } from "../../../core/change/apps";
 import { readyWithApps } from "../../clusters/update/prove-again";
 import type { CellJob } from "../../worker/protocol";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 import type { JobContext } from "../../worker/serve";
 import { awaitSignature, signatureOf } from "../../clusters/warm/signature";
 

@@ -8,9 +8,8 @@ import {
 import type { ClusterSpec, GcpTargetSpec, SshHostSpec, TestSpec } from "../../../core/model/spec/spec";
 import { HostError } from "../../../core/ssh/link";
 import { logIn } from "../../../core/hosts/log-in";
-import { type MachineSize, sizeOfMachineType } from "../../../core/gcp/machine-types";
-import { hostNeeds } from "../../../core/placement/needs";
-import { type MachinePool, machinePools } from "../../../core/placement/pools";
+import { type MachineSize, sizeOfMachineType } from "./machine-types";
+import { hostNeeds, type MachinePool, machinePools } from "../../../core/placement/needs";
 import { testSlots } from "../scheduling/schedule";
 import { type ChosenCell, clustersOf, isSweep } from "../selection/selection";
 import { type MachineFacts, surveyMachine } from "./machine";

@@ -5,7 +5,7 @@ import { ClusterHeldError, holdCluster } from "../../../core/records/holds/hold"
 import { newIdentity } from "../../../core/lifetime/ownership";
 import type { GoogleApis } from "../../../core/gcp/google-apis";
 import { deleteGroup, listGroups } from "../../../core/gcp/stamped-resources";
-import { type CloudGroup, contentsOfGroup } from "../../../core/gcp/groups";
+import { type CloudGroup, contentsOfGroup } from "../../../core/gcp/stamp";
 import { googleFailure } from "../../../core/gcp/google-apis";
 import { openProject } from "../../clusters/machines/project";
 import { delegateRemoval } from "../../worker/delegate-removal";

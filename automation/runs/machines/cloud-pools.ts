@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import { advise } from "../../../core/base/advice";
 import type { CellSpec, SshTarget } from "../../../core/model/spec/spec";
-import { poolKey, type MachinePool } from "../../../core/placement/pools";
+import { poolKey, type MachinePool } from "../../../core/placement/needs";
 import { keepCluster } from "../../../core/lifetime/lease";
 import { newIdentity, newOwnership } from "../../../core/lifetime/ownership";
-import type { PoolOrder } from "../../../core/gcp/hosts-order";
+import type { PoolOrder } from "../../clusters/machines/machines-stack";
 import { projectOfEnvironment } from "../../../core/gcp/refusals";
 import type { Ownership } from "../../../core/model/inputs";
 import { deletedMachines, keepInProject } from "../../clusters/machines/project";

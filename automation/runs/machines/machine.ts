@@ -1,4 +1,4 @@
-import type { MachineSize } from "../../../core/gcp/machine-types";
+import type { MachineSize } from "./machine-types";
 import type { ListedMachine } from "../../../core/hosts/machines/connect";
 import type { SshLink } from "../../../core/ssh/link";
 import { EngineWatch } from "./engine-watch";

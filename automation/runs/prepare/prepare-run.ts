@@ -7,7 +7,7 @@ import { installPlugins } from "../../../core/pulumi/plugins";
 import { inspectCertificates } from "../../../core/security/certificates";
 import { type Capacity, localCapacity, machineCapacity } from "../../../core/checks/capacity";
 import type { WorkOptions } from "../../../core/engine/docker";
-import { machinePools } from "../../../core/placement/pools";
+import { machinePools } from "../../../core/placement/needs";
 import { hostsProgram, type Pool, type PoolOptions } from "../machines/cloud-pools";
 import { prepareEngine, type PreparedEngine } from "./prepare-engine";
 import type { Run } from "../run-context";

@@ -17,8 +17,8 @@ import { sum } from "../../../core/base/collections";
 import { machinesOf, runOnNotes } from "../../../core/config/targets/run-on";
 import { listMachines } from "../../../core/hosts/machines/connect";
 import { billingNote } from "../../../core/placement/gcp";
-import { type MachineSize, sizeOfMachineType } from "../../../core/gcp/machine-types";
-import { machinePools } from "../../../core/placement/pools";
+import { type MachineSize, sizeOfMachineType } from "../machines/machine-types";
+import { machinePools } from "../../../core/placement/needs";
 import {
   cloudHosts,
   type Demand,

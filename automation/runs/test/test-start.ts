@@ -2,9 +2,9 @@ import type { ClusterPlan } from "../../../core/model/plan";
 import { observeContact } from "../../observation/recorder/contact";
 import { startUserContainers } from "../../clusters/update/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import type { Contact } from "../../report/run-report";
-import type { UpFailure } from "../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/model/cluster-change";
 
 /** A test that has begun. Dispose of it when the test has ended. */
 export interface StartedTest extends Disposable {

@@ -4,7 +4,7 @@ import { apiVariable } from "../../../core/engine/docker";
 import { type ClusterAccess, localCommand, withAccess } from "../../clusters/access/access";
 import { observeContact } from "../../observation/recorder/contact";
 import { recordEarlier } from "../../drills/earlier";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import { warningsWith } from "../../report/warnings";
 import { runChild } from "../../../core/system/child-process";
 import { Newest } from "../../../core/base/collections";

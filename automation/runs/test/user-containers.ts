@@ -8,7 +8,7 @@ import { troubleOf } from "../../../core/observation/user-trouble";
 import { containerStatusOf } from "../../observation/evidence/inspect";
 import type { EngineEvent } from "../../observation/evidence/evidence";
 import { intendedFaults, type IntendedFault } from "../../../core/records/fault-log";
-import { located } from "../../../core/records/host-addresses";
+import { located } from "../../../core/records/host-record";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
 import { crashOutput } from "../../observation/evidence/crash-output";
 

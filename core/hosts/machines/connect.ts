@@ -6,11 +6,10 @@ import type { WorkOptions } from "../../engine/docker";
 import type { RemoteMachine } from "../../system/machine-selection";
 import { HostError, SshLink } from "../../ssh/link";
 import { where } from "../../ssh/login";
-import { prepareVariables } from "../../placement/preparation";
 import { poolHosts } from "../hosts-of-stack";
 import { logIn } from "../log-in";
 import { usableLogin } from "../logins";
-import { asRoot, script } from "../script";
+import { asRoot, prepareVariables, script } from "../script";
 import { MachineConnection } from "./connection";
 
 /** A machine of `runOn`, before its login. */

@@ -4,7 +4,7 @@ import { PreconditionError } from "../../base/errors";
 import { lastingAddress, onMachine, selectedMachine } from "../../system/machine-selection";
 import { HostError } from "../../ssh/host-error";
 import { recordedMachine } from "../../inventory/own-engine";
-import { localHost } from "../../placement/host-choice";
+import { localHost } from "../../model/logical-names";
 
 /** Thrown if the machine on which a run has left a cluster does not answer. */
 export class UnreachableMachineError extends PreconditionError {}

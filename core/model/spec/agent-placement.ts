@@ -1,7 +1,14 @@
-import type { ClusterSpec, TargetSpec } from "./spec";
+import type { ClusterSpec, Placement, TargetSpec } from "./spec";
+import type { Role } from "../plan";
 
 /** The roles that a host can have. */
 export const placements = ["zookeeper", "master", "agent", "marathon", "mesos-dns", "load-balancer"] as const;
+
+/** Returns the role that a host must have for a node. */
+export function placementOf(role: Role): Placement {
+  if (role === "leader-proxy") return "master";
+  return role === "user" || role === "docker-proxy" || role === "resolver" ? "agent" : role;
+}
 
 /**
  * Returns an agent's round-robin index into the list of agent hosts. Negative values count from the end. Even-numbered

@@ -3,6 +3,13 @@ import { offeredResources } from "./resource-list";
 /** An inclusive port range. */
 export type Range = readonly [first: number, last: number];
 
+/**
+ * Linux's ephemeral port range (net.ipv4.ip_local_port_range). The firewall must close this range too, because
+ * executors and libmesos drivers listen in it when LIBPROCESS_PORT is unset. Anyone who can connect to an executor can
+ * start tasks. Source: apache/mesos 3rdparty/libprocess/src/process.cpp.
+ */
+export const anyPorts: Range = [32768, 60999];
+
 /** Whether the resources include `ports`. */
 export function namesPorts(resources: string | undefined): boolean {
   return offeredResources(resources).some(({ name }) => name === "ports");
@@ -24,6 +31,16 @@ export function overlap(a: readonly Range[], b: readonly Range[]): Range | undef
     }
   }
   return undefined;
+}
+
+export function portRangeText([first, last]: Range): string {
+  return first === last ? String(first) : `${first}-${last}`;
+}
+
+/** Parses the result of `portRangeText`. */
+export function rangeFrom(text: string): Range {
+  const [first = "", last = first] = text.split("-");
+  return [Number(first), Number(last)];
 }
 
 /** The total of a scalar resource across all roles, or 0 if it is not listed. */

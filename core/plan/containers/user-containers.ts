@@ -15,7 +15,7 @@ import { generatedUpload, passwordIn } from "../generated";
 import { imageOf, type PlanInputs } from "../../model/inputs";
 import { usesTls } from "../../model/scheme";
 import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } from "../../model/plan";
-import { userPlaces, type UserPlace } from "../../placement/user-container-addresses";
+import { userPlaces, type UserPlace } from "../../placement/addresses-and-ports";
 import { avoidingVarRun } from "../var-run";
 import { common, readinessNode } from "./container";
 import { withTls } from "./security";

@@ -18,13 +18,14 @@ import {
 import { locksFolder, warmFolder } from "../../system/paths";
 import { isAncestor, livenessOf, ownProcess } from "../../system/process-name";
 import { readRecord } from "../cluster-record";
-import { admits, isPurpose, purposeText, type Holder, type Purpose } from "./purpose";
+import { purposeText, type Holder, type Purpose } from "../record-kinds";
+import { admits, isPurpose } from "./purpose";
 import { namesIn } from "../../system/try-read";
 
 /** Lasts until it is released, or its process ends. */
 export interface Hold extends Lock, Disposable {}
 
-export interface HoldOptions {
+interface HoldOptions {
   /** Tells the user of a refused command what this process does, such as `drill leader-dies`. */
   readonly work?: string;
   /**

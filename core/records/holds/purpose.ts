@@ -1,17 +1,5 @@
-import type { LockFileHolder } from "../../system/lock-file";
-
-/**
- * Why a process holds a cluster. `fault` covers causing a fault and repairing one: `drill`, `kill` and `start`.
- * `extension` changes only the expiry.
- */
-export type Purpose = "update" | "test" | "reset" | "fault" | "removal" | "extension";
-
-/** A live process that holds a cluster. */
-export interface Holder extends LockFileHolder {
-  readonly purpose: Purpose;
-  /** The lock file, which a user must delete if the process died on another machine. */
-  readonly file: string;
-}
+// Which holds of a cluster may overlap. Pure.
+import type { Purpose } from "../record-kinds";
 
 /** `inside` admits only a command that the holder's own test runs. */
 type Admission = "always" | "inside";
@@ -38,18 +26,4 @@ export function admits(held: Purpose, wanted: Purpose, inside: boolean): boolean
 
 export function isPurpose(text: string): text is Purpose {
   return Object.hasOwn(admitted, text);
-}
-
-const phrases: Readonly<Record<Purpose, string>> = {
-  update: "an update",
-  test: "a test",
-  reset: "a reset",
-  fault: "a fault",
-  removal: "its removal",
-  extension: "an extension",
-};
-
-/** Describes what a holder does: `a fault (drill leader-dies)`. */
-export function purposeText({ purpose, work }: Pick<Holder, "purpose" | "work">): string {
-  return work === "" || work === purpose ? phrases[purpose] : `${phrases[purpose]} (${work})`;
 }

@@ -7,7 +7,7 @@ import { appOperation } from "./apps";
 import { changesInPlace, differences } from "../../model/differences";
 import { same } from "../../base/same";
 import type { Operation, ResourceOperation } from "../../model/changes";
-import { hostNetworks } from "../../placement/host-networks";
+import { hostNetworks } from "../../model/host-networks";
 
 /** Predicts the Pulumi operations needed to get from `before` to `after`. Unchanged resources are omitted. */
 export function operationsBetween(before: ClusterPlan, after: ClusterPlan): ResourceOperation[] {

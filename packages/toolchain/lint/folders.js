@@ -31,9 +31,8 @@ const folders = {
     services/app-env services/mesos-dns-config services/service-specs stack/encrypted-values stack/evaluation
     stack/program-config stack/project-config stack/stack-keys targets/gcp-rules targets/gcp-schema
     targets/run-on targets/target targets/target-rules targets/target-schema yaml/flow-text yaml/source`,
-  "core/placement": `addresses-and-ports crowding firewall fixed-ports gcp host-choice host-networks
-    host-setups needs placed-nodes pools port-claims ports preparation proxy-destinations service-ports
-    user-container-addresses`,
+  "core/placement": `addresses-and-ports crowding fixed-ports gcp host-setups needs placed-nodes port-claims
+    ports service-ports`,
   "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/cgroup-view
     containers/preload containers/presets containers/user-containers containers/user-flags
     containers/zookeeper-members contents generated living-containers removal-plans sample-inputs settings var-run`,
@@ -56,11 +55,10 @@ const folders = {
     rollout/keeper rollout/master-turns rollout/registry-refusal rollout/rollout rollout/rollout-steps
     rollout/zookeeper-members stop-user-containers variables wait-progress`,
   "core/apps": "apply check client guard input remove requests",
-  "core/pulumi": `backend-choice backend-search backend-url environment failure locate-stack lock-decision
-    lost-program plugins program-refusal program-state removal-guards short-diff ssh-agent stack
-    stack-folder stack-lock stack-name stack-state state state-recovery up-outcome`,
-  "core/records": `cluster-record expiry fault-log holds/hold holds/purpose host-addresses host-record
-    login-files program-record record-kinds warm-record`,
+  "core/pulumi": `backend-choice environment failure locate-stack plugins program-state stack stack-folder
+    stack-lock stack-state state state-recovery`,
+  "core/records": `cluster-record fault-log holds/hold host-record login-files program-record record-kinds
+    warm-record`,
   "core/inventory": `advised-cluster all-engines applied-plan damaged-state declarations deployed
     engine-labels find-cluster find-stack known-clusters labelled-clusters list-clusters name-reservation
     namesakes origin own-engine program-stack project-stack reconcile resource-history resource-ids sighting
@@ -71,8 +69,7 @@ const folders = {
     libmesos/portable-copy on-hosts one-builder platform proxy/download registry/login registry/look-up
     registry/pull resolve sources/container-image sources/helper-images sources/install-tree/pack
     sources/preload sources/user-image unused-images`,
-  "core/gcp": `client-config google-apis google-sdk groups hosts-order leftovers machine-types policies
-    ports project-check refusals ssh-rule stamp stamped-resources zones`,
+  "core/gcp": "google-apis refusals ssh-rule stamp stamped-resources",
   "core/lifetime": "confirm-garbage garbage lease left-copies ownership planned-expiry",
   "core/hosts": `check forgotten-hosts host-remedies hosts-of-stack log-in logins machines/connect
     machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
@@ -84,10 +81,10 @@ const folders = {
   "core/change": `abandoned-apps app-images app-names app-ports app-readiness apply apps change danger-text drift
     forgotten-processes leaving-hosts notes resume retire`,
   components: `client-access cluster cluster-args deployment hosts/declare-machines hosts/docker-host
-    hosts/gcp-hosts nodes/master-turns program/cluster-in-file program/cluster-spec program/docker-provider
-    program/from-settings program/mocked-cluster program/moved-cluster program/plan-in-program
-    program/preview-notes program/resolve-inputs program/stack-config settings/args settings/inputs
-    settings/open-keys stored-plan`,
+    hosts/gcp-hosts hosts/project/credentials nodes/master-turns program/cluster-in-file program/cluster-spec
+    program/docker-provider program/from-settings program/mocked-cluster program/moved-cluster
+    program/plan-in-program program/preview-notes program/resolve-inputs program/stack-config settings/args
+    settings/inputs settings/open-keys stored-plan`,
   "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
     container-endpoints endpoints test-variables`,
   "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal

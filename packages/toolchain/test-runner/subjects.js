@@ -110,6 +110,7 @@ const subjects = {
   "bin/": [...mainUses, named("package"), "install"],
   "components/": [...basics, ...stored, named("library shrink"), "api"],
   "components/hosts/": hosts,
+  "components/hosts/project/": [named("gcp- pool")],
   "components/program/": [
     named("own-program stack-config program-expiry program-evaluation stored-data data-guard"),
   ],

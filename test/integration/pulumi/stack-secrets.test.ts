@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readClusterFile } from "../../../automation/library/automation";
-import { pulumiProgram } from "../../../core/engine/pulumi-cli";
+import { pulumiProgram } from "../../../core/system/pulumi-program";
 import { Scratch } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { exportState, migrateState, type KnownStack } from "../../../core/pulumi/stack-state";
-import { pulumiProgram } from "../../../core/engine/pulumi-cli";
+import { pulumiProgram } from "../../../core/system/pulumi-program";
 import { dropHosts } from "../../../automation/clusters/removal/drop-hosts";
 import { openStack } from "../../../core/pulumi/stack";
 import type { StackState } from "../../../core/pulumi/state";

@@ -3,9 +3,15 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { asRoot, asUser, script, sshPort } from "../../../core/hosts/script";
-import { firewallVariables } from "../../../core/placement/firewall";
-import { gcpUser, planGcp, startupVariables } from "../../../core/placement/gcp";
+import {
+  asRoot,
+  asUser,
+  firewallVariables,
+  script,
+  sshPort,
+  startupVariables,
+} from "../../../core/hosts/script";
+import { gcpUser, planGcp } from "../../../core/placement/gcp";
 import { succeeds } from "../../helpers/harness";
 import { inOrder } from "../../helpers/in-order";
 import { finish, type Finished, run } from "../../lab/run";

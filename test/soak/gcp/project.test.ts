@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as os from "node:os";
 import * as path from "node:path";
-import { checkVariable } from "../../../core/gcp/project-check";
 import type { Restrictions } from "./api/project";
 import { exits, Rig } from "./rig";
 
@@ -50,7 +49,10 @@ describe("a Google Cloud project that rejects requests", () => {
 
     it(`makes "up" report ${cause} even if the preflight check is disabled`, async () => {
       rig.api.project.restrictions = restrictions;
-      assert.match(await exits(3, user.start(up, { env: { [checkVariable]: "off" } }).ended), sentence);
+      assert.match(
+        await exits(3, user.start(up, { env: { MESOS_MATRIX_GCP_CHECK: "off" } }).ended),
+        sentence,
+      );
       assert.deepEqual(rig.instances, []);
     });
   }
@@ -71,7 +73,7 @@ describe("a Google Cloud project that rejects requests", () => {
 
   it("lists the leftovers and a removal command if deletion is denied", async () => {
     rig.api.project.restrictions = { cpuQuota: 1, deniedPermissions: ["compute.networks.delete"] };
-    const output = await exits(3, user.start(up, { env: { [checkVariable]: "off" } }).ended);
+    const output = await exits(3, user.start(up, { env: { MESOS_MATRIX_GCP_CHECK: "off" } }).ended);
     const [network, ...others] = await rig.inventory();
     assert.deepEqual(others, []);
     assert.match(

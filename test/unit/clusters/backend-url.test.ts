@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { currentCommandLine } from "../../../automation/cli/typed";
-import { withoutPassword } from "../../../core/pulumi/backend-url";
+import { withoutPassword } from "../../../core/pulumi/backend-choice";
 
 describe("a backend's password", () => {
   for (const [url, shown] of [

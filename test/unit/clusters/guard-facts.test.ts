@@ -1,4 +1,4 @@
-// guards.test.ts checks the decisions. This checks that they get the right facts, from real files and a fake Pulumi.
+// What protects a stack from us: its locks, its key and its guards. These tests use real files and a fake Pulumi.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
@@ -30,15 +30,15 @@ describe("the facts about a stack", () => {
   const machine = useFakeMachine(name);
 
   const inBackend = (file: string): string => machine.at(`mesos-matrix/pulumi/.pulumi/${file}`);
-  const lockFile = (): string =>
-    machine.file(inBackend(`locks/organization/mesos-matrix/${name}/a.json`), holder);
+  const lockFile = (id = "a", change: object = {}): string =>
+    machine.file(inBackend(`locks/organization/mesos-matrix/${name}/${id}.json`), { ...holder, ...change });
 
   const commands = (): string[] => machine.pulumiCalls.map((call) => call.split(" ")[0]!);
   const failure = (reason: string): Reply => ({ code: 255, stderr: `error: ${reason}\n` });
 
-  /** Notes that we started the lock's holder. */
+  /** Notes that we started the lock's holder. Pulumi may round the time of its lock down to before that start. */
   function noteHolder(process: string): void {
-    const note = { process, hostname: holder.hostname, started: Date.parse(timestamp) };
+    const note = { process, hostname: holder.hostname, started: Date.parse(timestamp) + 400 };
     machine.file(path.join(stackFolder(name), `pulumi-${holder.pid}.json`), note);
   }
 
@@ -53,6 +53,32 @@ describe("the facts about a stack", () => {
       noteHolder(ended);
       assert.equal(await clearLocks(name), "free");
       assert.ok(!existsSync(file));
+    });
+
+    for (const [whose, change, isKept] of [
+      ["our killed process, 30 seconds after its start", { timestamp: "2026-01-31T12:00:30Z" }, false],
+      ["a later job with the same host name and pid", { timestamp: "2026-01-31T12:00:31Z" }, true],
+      ["an earlier job with the same host name and pid", { timestamp: "2026-01-31T11:59:59Z" }, true],
+      ["another host with the same pid", { hostname: `not-${holder.hostname}` }, true],
+      ["another job with the same host name", { pid: holder.pid + 1 }, true],
+    ] as const)
+      it(`${isKept ? "keep" : "release"} our dead process's lock and that of ${whose}`, async () => {
+        const files = [lockFile(), lockFile("b", change)];
+        noteHolder(ended);
+        for (const isFull of [false, true])
+          assert.equal((await clearLocks(name, undefined, () => isFull)) !== "free", isKept);
+        assert.deepEqual(files.map(existsSync), [isKept, isKept]);
+      });
+
+    it("name a colleague who holds it, and wait only for our own process to end", async () => {
+      lockFile("a", { timestamp: "2026-01-31T12:00:00.923Z" });
+      const refused = clearLocks(name);
+      noteHolder(ownProcess());
+      const waiting = clearLocks(name);
+      noteHolder(ended);
+      const who = `jane on ${holder.hostname} (process ${holder.pid}, since ${timestamp}) is working`;
+      assert.ok(JSON.stringify(await refused).includes(who));
+      assert.equal(await waiting, "free");
     });
 
     it("keep a lock that cannot be read", async () => {

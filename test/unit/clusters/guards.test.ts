@@ -1,14 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { backendShownAs } from "../../../core/pulumi/backend-search";
 import { guardsIn } from "../../../core/pulumi/state";
-import { judgeLocks, type StackLock, type StartedPulumi } from "../../../core/pulumi/lock-decision";
-import {
-  newestCopy,
-  orphansAmong,
-  restoreObjection,
-  type SeenObject,
-} from "../../../core/pulumi/state-recovery";
+import { orphansAmong, restoreObjection, type SeenObject } from "../../../core/pulumi/state-recovery";
 import { judgeName, reserverLabel, untilLabel } from "../../../core/inventory/name-decision";
 import { isUnseen, unseenText, waysToStack } from "../../../core/inventory/unseen-stack";
 import { LABEL } from "../../../core/model/labels";
@@ -36,84 +29,6 @@ describe("the guards in a state", () => {
   });
 });
 
-describe("a stack's locks", () => {
-  const who = { hostname: fc.constantFrom("runner", "laptop"), pid: fc.constantFrom(57, 58) };
-  const started = fc.record({ ...who, started: fc.constantFrom(100_400, 900_000), life: lives });
-  const lock = fc.oneof(
-    fc.record({ ...who, time: fc.constantFrom(99_000, 100_000, 103_000, 500_000) }).map(lockOf),
-    fc.constantFrom<StackLock>({ id: "unreadable" }, { id: "empty", isCutOff: true }),
-  );
-  const ours: StartedPulumi = { hostname: "runner", pid: 57, started: 100_400, life: "dead" };
-
-  function lockOf(holder: { hostname: string; pid: number; time: number }): StackLock {
-    return { id: JSON.stringify(holder), holder: { ...holder, username: "jane", timestamp: "noon" } };
-  }
-
-  it("are released only if each was taken by a process that we started, and that has ended", async () => {
-    const property = fc.property(
-      fc.array(lock, { maxLength: 2 }),
-      fc.array(started),
-      rarely,
-      (locks, all, isFull) => {
-        const decision = judgeLocks(locks, all, isFull);
-        if ("holder" in decision) return;
-        assert.deepEqual(
-          decision.release,
-          locks.map(({ id }) => id),
-        );
-        for (const { holder } of locks.filter(({ isCutOff }) => !isFull || isCutOff !== true)) {
-          assert.ok(holder !== undefined && [100_000, 103_000].includes(holder.time));
-          const taker = { hostname: holder.hostname, pid: holder.pid, started: 100_400, life: "dead" };
-          assert.ok(
-            all.some((one) => Object.entries(taker).every(([key, value]) => Reflect.get(one, key) === value)),
-          );
-        }
-      },
-    );
-    await fc.assert(property, many);
-  });
-
-  it("are released if they were taken within 30 seconds of that process's start", () => {
-    const isReleased = (time: number): boolean =>
-      "release" in judgeLocks([lockOf({ ...ours, time })], [ours]);
-    assert.deepEqual([130_000, 131_000].map(isReleased), [true, false]);
-  });
-
-  it("are released if they were cut off, but only on a full disk", () => {
-    const cutOff: StackLock = { id: "empty", isCutOff: true };
-    assert.deepEqual(judgeLocks([cutOff], [], true), { release: ["empty"] });
-    assert.deepEqual(judgeLocks([cutOff], []), { holder: "another update", isOurs: false });
-  });
-
-  it("name their holder, and whether it is our own running process", () => {
-    const holder = { ...ours, time: 100_000, username: "jane", timestamp: "12:00:00.123Z" };
-    assert.deepEqual(judgeLocks([{ id: "a", holder }], [{ ...ours, life: "lives" }]), {
-      holder: "jane on runner (process 57, since 12:00:00Z)",
-      isOurs: true,
-    });
-  });
-
-  it("are released after our own Pulumi was killed", () => {
-    const left = lockOf({ ...ours, time: 100_000 });
-    assert.deepEqual(judgeLocks([left], [ours]), { release: [left.id] });
-  });
-
-  for (const [what, holder, life] of [
-    ["another host with the same pid", { hostname: "laptop" }, "dead"],
-    ["another job with the same host name", { pid: 58 }, "dead"],
-    ["a later job with the same host name and pid", { time: 500_000 }, "dead"],
-    ["our process in another container or boot", {}, "elsewhere"],
-    ["our running process", {}, "lives"],
-  ] as const)
-    it(`stay if one is that of ${what}`, () => {
-      const locks = [lockOf({ ...ours, time: 100_000, ...holder })];
-      assert.match(
-        JSON.stringify(judgeLocks(locks, [{ ...ours, life }])),
-        /"holder":"jane on \w+ \(process 5\d, since noon\)/,
-      );
-    });
-});
-
 const own = "0a1b2c3d";
 const other = "ffffffff";
 const ownIds = { identities: [own] };
@@ -138,17 +53,6 @@ describe("a recovery", () => {
       })),
     );
   const ids = fc.subarray(["id-0", "id-1", "id-2", "id-3", "id-4"]);
-
-  it("takes the newest copy of a state, wherever it is listed", async () => {
-    const property = fc.property(fc.array(fc.record({ time: fc.nat(9) })), (copies) => {
-      const latest = Math.max(...copies.map(({ time }) => time));
-      assert.equal(
-        newestCopy(copies),
-        copies.find(({ time }) => time === latest),
-      );
-    });
-    await fc.assert(property);
-  });
 
   it("restores a copy exactly if it has a plan and everything that exists, and nothing is out of sight", async () => {
     const facts = fc.record({
@@ -247,14 +151,5 @@ describe("a cluster's name", () => {
       assert.equal(decision.isReservedForUs, id === own);
     });
     await fc.assert(property, { numRuns: 500 });
-  });
-});
-
-describe("the backend that pulumi whoami shows", () => {
-  it("becomes an address that works in any folder", () => {
-    assert.equal(backendShownAs("https://app.pulumi.com/jane", "/infra"), "https://api.pulumi.com");
-    assert.equal(backendShownAs("file://./state", "/infra"), "file:///infra/state");
-    assert.equal(backendShownAs("s3://team?region=eu-west-1", "/infra"), "s3://team?region=eu-west-1");
-    assert.equal(backendShownAs("", "/infra"), undefined);
   });
 });

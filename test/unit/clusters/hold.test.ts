@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { ClusterHeldError, holdCluster, holdersOf, holdWhenIdle } from "../../../core/records/holds/hold";
 import { newOwnership } from "../../../core/lifetime/ownership";
-import type { Purpose } from "../../../core/records/holds/purpose";
+import type { Purpose } from "../../../core/records/record-kinds";
 import { locksFolder } from "../../../core/system/paths";
 import { ownProcess } from "../../../core/system/process-name";
 import { until } from "../../helpers/until";

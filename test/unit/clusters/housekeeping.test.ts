@@ -6,7 +6,7 @@ import * as path from "node:path";
 import fc from "fast-check";
 import { downCommand } from "../../../automation/cli/cluster/down";
 import { CommandInterruption } from "../../../automation/cli/interruption";
-import { cellExpiry, extendedExpiry } from "../../../core/records/expiry";
+import { extendedExpiry } from "../../../core/model/identity";
 import { judgeConfirmed, judgeGarbage } from "../../../core/lifetime/garbage";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
 import { LockedError, lockHolderOf, takeLock } from "../../../core/system/lock-file";
@@ -15,6 +15,7 @@ import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../cor
 import { locksFolder } from "../../../core/system/paths";
 import { deadProcess } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
+import { newOwnership } from "../../../core/lifetime/ownership";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";
@@ -177,10 +178,11 @@ describe("garbage collection of clusters", () => {
   }
 
   it("uses a default lifetime for a test cluster that has no ttl", () => {
-    const cluster = { ttl: undefined, readyTimeout: 120 };
-    assert.equal(cellExpiry(cluster, { timeout: 600 }, now), "2026-02-01T12:00:00.000Z");
-    assert.equal(cellExpiry(cluster, { timeout: 24 * 3600 }, now), "2026-02-02T12:04:00.000Z");
-    assert.equal(cellExpiry({ ...cluster, ttl: 3600 }, { timeout: 600 }, now), "2026-01-31T13:00:00.000Z");
+    const minutes = (testSeconds: number, ttl?: number): number => {
+      const { expires } = newOwnership({ name: "c", ttl, readyTimeout: 120 }, { kind: "warm", testSeconds });
+      return Math.round((Date.parse(expires!) - Date.now()) / 60_000);
+    };
+    assert.deepEqual([minutes(600), minutes(24 * 3600), minutes(600, 3600)], [24 * 60, 48 * 60 + 4, 60]);
   });
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { failure } from "../../../automation/clusters/update/up-failure";
-import { abortOnUncaughtError } from "../../../core/pulumi/lost-program";
+import { abortOnUncaughtError } from "../../../automation/clusters/update/lost-program";
 
 describe("abortOnUncaughtError", () => {
   const fail = (): boolean =>

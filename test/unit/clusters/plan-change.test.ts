@@ -11,7 +11,7 @@ import { gcpTarget } from "../gcp-fixtures";
 import * as wait from "../../../core/base/wait";
 import * as libmesos from "../../../core/checks/libmesos";
 import * as dockerQueries from "../../../core/engine/docker-queries";
-import * as addresses from "../../../core/records/host-addresses";
+import * as addresses from "../../../core/records/host-record";
 import { engineSocket } from "../../../core/model/node-paths";
 import { LABEL } from "../../../core/model/labels";
 import { withPortsOf } from "../../../core/placement/fixed-ports";

@@ -19,7 +19,7 @@ import * as inStages from "../../../automation/clusters/update/in-stages";
 import * as planner from "../../../core/change/change";
 import * as proof from "../../../automation/clusters/update/prove-again";
 import * as workers from "../../../automation/worker/spawn";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 
 const apps = [{ id: "/web", container: { docker: { image: "nginx" } }, cpus: 0.1, mem: 32 }];
 const settings = { marathon: "1.8.244", apps, containers: { db: { image: "postgres" } } };

@@ -6,7 +6,7 @@ import { chooseCells } from "../../../automation/runs/selection/selection";
 import { capacityOfMachines } from "../../../core/checks/capacity";
 import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { machinesOf, parseOnOption } from "../../../core/config/targets/run-on";
-import { sizeOfMachineType } from "../../../core/gcp/machine-types";
+import { sizeOfMachineType } from "../../../automation/runs/machines/machine-types";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { compareMatrices } from "../../../automation/preview/matrix";

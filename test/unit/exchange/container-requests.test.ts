@@ -7,7 +7,7 @@ import type { Decoder, PacketSink } from "../../../automation/observation/exchan
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
-import { userAddressesIn } from "../../../core/placement/user-container-addresses";
+import { userAddressesIn } from "../../../core/placement/addresses-and-ports";
 import { cluster, clusterFile } from "../config/problems";
 
 function planOf(rest: object): ClusterPlan {

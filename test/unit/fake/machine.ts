@@ -17,7 +17,8 @@ import { removeRecordedHosts } from "../../../core/records/host-record";
 import { LABEL } from "../../../core/model/labels";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { localBackend, useBackend } from "../../../core/pulumi/backend-choice";
-import * as backendSearch from "../../../core/pulumi/backend-search";
+import * as pulumiFailure from "../../../core/pulumi/failure";
+import { projectAround } from "../../../core/pulumi/locate-stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { project as ownProject, type StackState } from "../../../core/pulumi/state";
 import { packageRoot } from "../../../core/system/paths";
@@ -106,7 +107,7 @@ export class FakeMachine extends Folder {
     mock.method(SshLink, "open", (host: Reachable) => this.link(host));
     replace(ownAddress, "ownAddress", () => ({ address: "192.0.2.254", reached: true }));
     replace(
-      backendSearch,
+      pulumiFailure,
       "warnOf",
       ({ why }, instead) =>
         void this.warnings.push(`${why}
@@ -308,7 +309,7 @@ ${instead}`),
     const option = (name: string): string | undefined => args.find((_, i) => args[i - 1] === name);
     if (args[0] === "version") return { stdout: "v3.281.0\n" };
     const name = option("--stack") ?? args[2] ?? "";
-    const around = backendSearch.projectAround(option("--cwd") ?? cwd);
+    const around = projectAround(option("--cwd") ?? cwd);
     const url = env.PULUMI_BACKEND_URL ?? around?.backend ?? this.login;
     if ([url, args[1], name].some((one) => this.unreadable.includes(one!)))
       return { code: 255, stderr: "error: access denied" };

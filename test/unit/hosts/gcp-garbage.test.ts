@@ -2,8 +2,14 @@ import assert from "node:assert/strict";
 import * as projects from "../../../automation/clusters/machines/project";
 import { tidyProject } from "../../../automation/runs/machines/cloud-garbage";
 import { GoogleError } from "../../../core/gcp/google-apis";
-import type { CloudKind, CloudResource } from "../../../core/gcp/groups";
-import { parseStamp, type Stamp, stampOf, stampText } from "../../../core/gcp/stamp";
+import {
+  type CloudKind,
+  type CloudResource,
+  parseStamp,
+  type Stamp,
+  stampOf,
+  stampText,
+} from "../../../core/gcp/stamp";
 import { newIdentity } from "../../../core/lifetime/ownership";
 import { accountId } from "../../../core/placement/gcp";
 import * as plugins from "../../../core/pulumi/plugins";

@@ -5,9 +5,7 @@ import { googleRefusalsIn, refusalOfUpdate } from "../../../core/gcp/refusals";
 import { asUser, script } from "../../../core/hosts/script";
 import { hostSetups } from "../../../core/placement/host-setups";
 import { billingNote, nameOn, planGcp } from "../../../core/placement/gcp";
-import { violates } from "../../../core/gcp/policies";
-import { exceededQuotas } from "../../../core/gcp/quotas";
-import { machinePools } from "../../../core/placement/pools";
+import { machinePools } from "../../../core/placement/needs";
 import { root, Scratch } from "../../helpers/harness";
 import { finish } from "../../lab/run";
 import { agentGroup, clusterSpec } from "../fixtures";
@@ -85,61 +83,6 @@ describe("billingNote", () => {
       billingNote(gcpTarget({ count: 1, spot: true, ttl: 5400 })),
       "Google bills 1 e2-standard-2 spot machine with a 30 GB pd-balanced disk and an external address, for at most 1.5 h (ttl)",
     );
-  });
-});
-
-describe("exceededQuotas", () => {
-  const exceeded = (
-    change: Parameters<typeof gcpTarget>[0],
-    limits: Record<string, number>,
-    network = true,
-  ): string[] =>
-    exceededQuotas(
-      gcpTarget(change),
-      { machines: 3, cpus: 2, network },
-      Object.entries(limits).map(([metric, limit]) => ({ metric, limit, usage: 2 })),
-    ).map(({ metric }) => metric);
-
-  it("reports a quota only if usage would exceed it, not merely reach it", () => {
-    assert.deepEqual(exceeded({}, { CPUS: 8, IN_USE_ADDRESSES: 4, SSD_TOTAL_GB: 91, DISKS_TOTAL_GB: 2 }), [
-      "IN_USE_ADDRESSES",
-      "SSD_TOTAL_GB",
-    ]);
-  });
-
-  it("checks the CPU quota that applies to the machine type, including spot machines", () => {
-    assert.deepEqual(exceeded({ machineType: "n2-standard-2" }, { CPUS: 2, N2_CPUS: 2 }), ["N2_CPUS"]);
-    assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 0 }), ["CPUS"]);
-    assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 8 }), []);
-  });
-
-  it("checks the network quota only for a new stack", () => {
-    assert.deepEqual(
-      [exceeded({}, { NETWORKS: 2 }), exceeded({}, { NETWORKS: 2 }, false)],
-      [["NETWORKS"], []],
-    );
-  });
-});
-
-describe("an organisation policy", () => {
-  const planOf = (image = "debian-cloud/debian-12") =>
-    planGcp("dev", gcpTarget({ image }), [], { run: "r", cell: "c", expires: undefined });
-  const allowing = (...names: string[]): boolean =>
-    violates(planOf(), "compute.vmExternalIpAccess", {
-      listPolicy: { allowedValues: names.map((name) => `projects/p/zones/z/instances/${name}`) },
-    });
-
-  it("forbids our machines if it allows external addresses only for others", () => {
-    assert.deepEqual(
-      [allowing("bastion"), allowing("bastion", "mesos-dev-0a1b2c-h1"), allowing()],
-      [true, false, false],
-    );
-  });
-
-  it("that requires Shielded VMs forbids only images for which we leave Secure Boot off", () => {
-    const forbids = (image?: string): boolean =>
-      violates(planOf(image), "compute.requireShieldedVm", { booleanPolicy: { enforced: true } });
-    assert.deepEqual([forbids(), forbids("my-project/my-image")], [false, true]);
   });
 });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { refusalOfUpdate } from "../../../core/gcp/refusals";
-import { exhaustedZone, placeMachines } from "../../../core/gcp/zones";
+import { exhaustedZone, refusalOfUpdate } from "../../../core/gcp/refusals";
+import { placeMachines } from "../../../automation/clusters/machines/zones";
 import { gcpTarget } from "../gcp-fixtures";
 
 const target = gcpTarget({ count: 3 });

@@ -1,21 +1,13 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { checkProject } from "../../../core/gcp/project-check";
 import { identifyHosts } from "../../../core/hosts/new-addresses";
 import { prepareRemote } from "../../../core/hosts/prepare";
 import type { Deployed } from "../../../core/model/cluster-change";
-import { planGcp } from "../../../core/placement/gcp";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import type { SeenHost } from "../../../core/hosts/recognition";
 import type { RemoteInputs } from "../../../core/model/inputs";
-import { withEnv } from "../../helpers/with-env";
 import { useFakeMachine } from "../fake/machine";
-import { replace } from "../../helpers/replace";
-import { gcpTarget } from "../gcp-fixtures";
 import * as c from "../state/fixtures";
-import * as clientConfig from "../../../core/gcp/client-config";
-import * as google from "../../../core/gcp/google-apis";
-import * as history from "../../../core/inventory/resource-history";
 import { hostsWithResources } from "../../../core/pulumi/state";
 
 const plan = c.planOf({}, c.onHostsSpec());
@@ -149,64 +141,5 @@ describe("a machine at a new address", () => {
     );
     assert.equal(await identified({ containerIds: [] }), undefined);
     assert.deepEqual(await identifyHosts("c", [seen], undefined), [undefined]);
-  });
-});
-
-describe("the check of a Google Cloud project", () => {
-  useFakeMachine();
-  const target = gcpTarget();
-  const machines = planGcp("nightly", target, [], { run: "r", cell: "c", expires: undefined });
-  const check = (): Promise<void> => checkProject(machines, target);
-  let quotas: { regional?: object[]; global?: object[] };
-  let withheld: string[];
-  let existing: number;
-
-  beforeEach(() => {
-    quotas = {};
-    withheld = [];
-    existing = 0;
-    replace(clientConfig, "providerCredentials", () =>
-      Promise.resolve({ accessToken: "t", project: "default" }),
-    );
-    replace(history, "existingCount", (_, type) => Promise.resolve(type.endsWith("Instance") ? existing : 0));
-    replace(
-      google,
-      "googleApis",
-      (project) =>
-        ({
-          project,
-          iam: () => Promise.resolve({}),
-          compute: (path: string) =>
-            Promise.resolve({ guestCpus: 2, quotas: path === "" ? quotas.global : quotas.regional }),
-          resourceManager: (_: string, { permissions }: { permissions?: string[] }) =>
-            Promise.resolve({ permissions: permissions?.filter((name) => !withheld.includes(name)) }),
-        }) as ReturnType<typeof google.googleApis>,
-    );
-  });
-
-  it("counts only the machines that are still to be created against a quota", async () => {
-    await check();
-    quotas.regional = [{ metric: "INSTANCES", limit: target.count, usage: 1 }];
-    await assert.rejects(check(), /INSTANCES/);
-    existing = 1;
-    await check();
-  });
-
-  it("respects the project's own quotas, except that for global addresses", async () => {
-    quotas.global = [{ metric: "IN_USE_ADDRESSES", limit: 0, usage: 0 }];
-    await check();
-    quotas.global = [{ metric: "NETWORKS", limit: 1, usage: 1 }];
-    await assert.rejects(check(), /NETWORKS/);
-  });
-
-  it("names a missing role, unless it is turned off or nothing is to be created", async () => {
-    withheld = ["compute.instances.create"];
-    await assert.rejects(check(), /roles\/compute/);
-    {
-      using _ = withEnv({ MESOS_MATRIX_GCP_CHECK: "off" });
-      await check();
-    }
-    existing = target.count;
-    await check();
   });
 });

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { agentGroup, clusterSpec, image, marathon, planInputs, sshTarget } from "../fixtures";
 import { listeningPorts, localAddresses } from "../../../core/hosts/survey";
-import { hostFor } from "../../../core/placement/host-choice";
-import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../core/placement/ports";
+import { choosePorts, portsFrom, portsText, type TakenPorts } from "../../../core/placement/ports";
 import { planCluster } from "../../../core/plan/cluster";
 import { wantedPorts, type WantedPorts } from "../../../core/placement/addresses-and-ports";
 import { placements } from "../../../core/model/spec/agent-placement";
+import type { RemoteHost } from "../../../core/model/inputs";
 
 const login = {
   address: "a",
@@ -33,23 +33,21 @@ const free: TakenPorts = { ours: () => false, foreign: () => false };
 const nothing = (): undefined => undefined;
 
 describe("node placement on hosts", () => {
-  it("assigns nodes to hosts in round-robin order", () => {
-    assert.deepEqual(
-      [0, 1, 2, 3].map((n) => hostFor(hosts, "agent", n).name),
-      ["h1", "h2", "h3", "h1"],
-    );
-    assert.deepEqual(
-      [-1, -2, -3, -4].map((n) => hostFor(hosts, "agent", n).name),
-      ["h3", "h2", "h1", "h3"],
-    );
+  const agentHosts = (listed: RemoteHost[], ...counts: number[]): string =>
+    wantedPorts(clusterSpec({ agents: counts.map((count) => agentGroup({ count })) }), {
+      hosts: listed,
+      callerIp: "",
+    })
+      .flatMap(({ role, host }) => (role === "agent" ? host : []))
+      .join(" ");
+
+  it("assigns agents to the hosts in turn, and a second group from the other end", () => {
+    assert.equal(agentHosts(hosts, 4, 4), "h1 h2 h3 h1 h3 h2 h1 h3");
   });
 
   it("skips hosts that do not allow the node's role", () => {
     const only = hosts.map((host, i) => (i === 1 ? { ...host, roles: ["master" as const] } : host));
-    assert.deepEqual(
-      [0, 1, 2].map((n) => hostFor(only, "agent", n).name),
-      ["h1", "h3", "h1"],
-    );
+    assert.equal(agentHosts(only, 3), "h1 h3 h1");
   });
 });
 
@@ -94,7 +92,7 @@ describe("port allocation on hosts", () => {
   });
 
   it("avoids ports that other mesos-matrix clusters use", () => {
-    const ours = (port: number): boolean => covers({ listen: [5051], tasks: [31_000, 31_099] }, port);
+    const ours = (port: number): boolean => port === 5051 || (port >= 31_000 && port <= 31_099);
     const { ports, taken } = choosePorts([agent(1)], () => ({ ...free, ours }), nothing);
     assert.deepEqual(ports["agent-1"], { listen: [5151], tasks: [31_100, 31_199] });
     assert.deepEqual(taken, []);

@@ -3,12 +3,8 @@ import { takenPorts } from "../../../core/change/app-ports";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { prepareRemote } from "../../../core/hosts/prepare";
 import { planCluster } from "../../../core/plan/cluster";
-import {
-  claimingNodes,
-  portsOfExisting,
-  portsTakenBy,
-  portRangeText,
-} from "../../../core/placement/port-claims";
+import { portRangeText } from "../../../core/model/spec/port-ranges";
+import { claimingNodes, portsOfExisting, portsTakenBy } from "../../../core/placement/port-claims";
 import type { RemoteInputs } from "../../../core/model/inputs";
 import { LABEL } from "../../../core/model/labels";
 import { portsFrom } from "../../../core/placement/ports";

@@ -8,7 +8,6 @@ import { planCluster } from "../../../core/plan/cluster";
 import { withAddresses } from "../../../core/plan/containers/zookeeper-members";
 import { barredHosts, barringForgotten } from "../../../core/placement/host-setups";
 import { crowdingNotes } from "../../../core/placement/crowding";
-import { firewallRules } from "../../../core/placement/firewall";
 import { moveRefusal, movesBetween, sshHostsOf } from "../../../core/model/host-moves";
 import { recognizeHosts, type SeenHost } from "../../../core/hosts/recognition";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
@@ -20,6 +19,7 @@ import { withIdResets, workDirsOf } from "../../../core/update/work-dirs";
 import { drawSteps, lifeSteps, usualSeeds } from "../../helpers/life/steps";
 import { cluster, clusterFile } from "../config/problems";
 import { type FormerVolume, lossesOnFormerHost } from "../../../core/update/losses/findings";
+import { firewallVariables } from "../../../core/hosts/script";
 
 const at = (n: number): string => `192.0.2.${n}`;
 
@@ -192,7 +192,10 @@ describe("a forgotten host", () => {
   const staying = [at(1), at(2)];
 
   it("is cut off in both directions, before established connections are let through", () => {
-    const rules = firewallRules(barringForgotten(first, staying).setups[0]!.firewall!, 4).split("\n");
+    const rules = firewallVariables(
+      barringForgotten(first, staying).setups[0]!.firewall!,
+      "h1",
+    ).MM_RULES4!.split("\n");
     const about = rules.filter((rule) => rule.includes(`-s ${at(3)} `));
     assert.deepEqual(
       about.map((rule) => /--(\w+) 2181,2888,3888,5050:5051,.* -j DROP$/.exec(rule)?.[1]),

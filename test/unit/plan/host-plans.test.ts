@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
-import { chainOf, firewallRules } from "../../../core/placement/firewall";
+import { chainOf } from "../../../core/placement/host-setups";
 import { planGcp } from "../../../core/placement/gcp";
 import { hostNeeds } from "../../../core/placement/needs";
 import { shellVariables } from "../../../core/base/shell";
 import { agentGroup, clusterSpec } from "../fixtures";
 import { gcpTarget } from "../gcp-fixtures";
 import type { FirewallPlan } from "../../../core/model/plan";
+import { firewallVariables } from "../../../core/hosts/script";
 
 const firewall: FirewallPlan = {
   host: "h1",
@@ -21,8 +22,9 @@ const firewall: FirewallPlan = {
   ],
 };
 
-describe("firewallRules", () => {
-  const lines = firewallRules(firewall, 4).split("\n");
+describe("a host's firewall", () => {
+  const rules = (plan: FirewallPlan): string[] => firewallVariables(plan, "h1").MM_RULES4!.split("\n");
+  const lines = rules(firewall);
 
   it("drops traffic to the cluster's ports unless it comes from a peer, a Docker bridge or loopback", () => {
     const drops = lines.filter((line) => line.endsWith("-j DROP"));
@@ -49,7 +51,7 @@ describe("firewallRules", () => {
   });
 
   it("allows no peers in the IPv6 rules, since the cluster uses only IPv4", () => {
-    const six = firewallRules(firewall, 6);
+    const six = firewallVariables(firewall, "h1").MM_RULES6!;
     assert.ok(!six.includes("10.0.0.") && six.includes("--dports 5050:5051"));
   });
 
@@ -59,9 +61,7 @@ describe("firewallRules", () => {
       .map(([first, more]): readonly [number, number] => [first, first + more]);
     await fc.assert(
       fc.property(fc.array(range, { minLength: 1, maxLength: 60 }), (ports) => {
-        const drops = firewallRules({ ...firewall, ports }, 4)
-          .split("\n")
-          .filter((line) => line.includes("-p udp"));
+        const drops = rules({ ...firewall, ports }).filter((line) => line.includes("-p udp"));
         const closed = drops.flatMap((line) => {
           const list = /--dports (\S+)/.exec(line)?.[1]?.split(",") ?? [];
           const named = list.map((part) => part.split(":").map(Number));

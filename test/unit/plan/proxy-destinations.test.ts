@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { proxyDestination } from "../../../core/placement/proxy-destinations";
+import { proxyDestination } from "../../../automation/clusters/access/proxy-destinations";
 import { clusterSpec, samplePlan, sshTarget } from "../fixtures";
 
 describe("the destinations of a cluster's SOCKS proxy", () => {

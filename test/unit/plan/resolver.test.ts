@@ -4,7 +4,7 @@ import { lacksResolver } from "../../../core/update/keep/withheld-features";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { taskNetworkNotes } from "../../../core/update/keep/notes";
-import { hostNetworks } from "../../../core/placement/host-networks";
+import { hostNetworks } from "../../../core/model/host-networks";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { openPortsOf } from "../../../core/hosts/open-ports";
 import { changesBetween } from "../../../core/update/changes/changes";
-import { firewallRules } from "../../../core/placement/firewall";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import { plainReasons } from "./edits";
 import { samplePlan } from "../fixtures";
+import { firewallVariables } from "../../../core/hosts/script";
 
 const ssh = (firewall: string): string =>
   `{ kind: ssh, hosts: [192.0.2.10, 192.0.2.11], firewall: ${firewall} }`;
@@ -51,7 +51,7 @@ describe("the service ports of apps", () => {
     const plan = planOf(ssh("strict"));
     const { host } = plan.containers.find(({ role }) => role === "load-balancer")!;
     for (const { firewall } of plan.setups) {
-      const rules = firewallRules(firewall!, 4);
+      const rules = firewallVariables(firewall!, "h1").MM_RULES4!;
       for (const ports of [/\b7000\b/, /\b8443\b/, /\b10000:20000\b/])
         assert.equal(ports.test(rules), firewall?.host === host, rules);
     }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { plannedCluster } from "../../../components/cluster";
 import { resourceArgs } from "../../../components/cluster-args";
-import { gcpPorts } from "../../../core/gcp/ports";
+import { gcpPorts } from "../../../core/placement/ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
 import { Scratch } from "../../helpers/harness";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { UpFailure } from "../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../core/model/cluster-change";
 import type { Companion } from "../../../automation/runs/cell/companions/companion";
 import { Companions } from "../../../automation/runs/cell/companions/companions";
 

@@ -66,7 +66,7 @@ describe("automatic compilation before a run", () => {
     for (const folder of Object.keys(bundles).filter((name) => name.startsWith("images/"))) {
       machine.write(`clone/${folder}/main.ts`, "export const started = true;\n");
     }
-    machine.write("clone/core/gcp/google-sdk.ts", "export {};\n");
+    machine.write("clone/components/hosts/google-sdk.ts", "export {};\n");
     machine.write("clone/automation/terminal/string-width.ts", "export {};\n");
     machine.write("clone/automation/declarations/sources.ts", "export {};\n");
     machine.make("clone/node_modules");

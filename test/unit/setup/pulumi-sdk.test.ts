@@ -44,7 +44,7 @@ describe("loading of the Pulumi SDK", () => {
     [
       "a worker",
       ["automation/runs/cell/run", "automation/clusters/update/up"],
-      ["core/config/cluster/cluster-schema", "core/change/change", "core/gcp/project-check"],
+      ["core/config/cluster/cluster-schema", "core/change/change", "components/hosts/project/check"],
     ],
     [
       "a cell",

@@ -24,7 +24,7 @@ import { stateOf, storedStacks } from "../../fixtures/stored/stacks";
 import { useFakeMachine } from "../fake/machine";
 import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
-import { digestEnvironment } from "../../../core/pulumi/short-diff";
+import { digestEnvironment } from "../../../core/model/short-diff";
 import * as programState from "../../../core/pulumi/program-state";
 
 const ours = c.planOf();

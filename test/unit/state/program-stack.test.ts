@@ -11,7 +11,7 @@ import {
   recordOwnPlace,
 } from "../../../core/inventory/program-stack";
 import { localBackend } from "../../../core/pulumi/backend-choice";
-import type { Search } from "../../../core/pulumi/backend-search";
+import type { Search } from "../../../core/pulumi/locate-stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";

@@ -9,7 +9,7 @@ import {
   recordPool,
   recordStack,
 } from "../../../core/records/cluster-record";
-import { located, noteNewAddresses } from "../../../core/records/host-addresses";
+import { located, noteNewAddresses } from "../../../core/records/host-record";
 import * as hosts from "../../../core/records/host-record";
 import { readdressedHosts, sshHostsOf } from "../../../core/model/host-moves";
 import { ownershipIn } from "../../../core/model/identity";

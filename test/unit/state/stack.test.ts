@@ -6,8 +6,7 @@ import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation";
 import { projectStack } from "../../../core/inventory/project-stack";
 import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
-import { searchedBackends } from "../../../core/pulumi/backend-search";
-import { locateStack, type StackQuery } from "../../../core/pulumi/locate-stack";
+import { locateStack, searchedBackends, type StackQuery } from "../../../core/pulumi/locate-stack";
 import { findStack, openStack } from "../../../core/pulumi/stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import * as stacks from "../../../core/pulumi/stack-state";
@@ -17,6 +16,7 @@ import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
 import * as fullDisk from "../../../core/system/full-disk";
 import * as stackLock from "../../../core/pulumi/stack-lock";
+import { json } from "../fake/docker";
 
 const state = c.stateOf(c.planOf());
 const known = { name: "c", state };
@@ -97,12 +97,21 @@ describe("the backends in which a stack is searched", () => {
     assert.deepEqual(await searchedBackends(), [localBackend()]);
     machines.logIn(localBackend());
     assert.deepEqual(await searchedBackends(), [localBackend()]);
-    machines.logIn(c.cloud);
-    assert.deepEqual(await searchedBackends(), [c.cloud, localBackend()]);
+    for (const login of [c.cloud, "s3://team?region=eu-west-1"]) {
+      machines.logIn(login);
+      assert.deepEqual(await searchedBackends(), [login, localBackend()]);
+    }
     const folder = machines.enterProject("infra", "backend: { url: file://state }");
     assert.deepEqual(await searchedBackends(), [`file://${folder}/state`, localBackend()]);
     using _ = withEnv({ PULUMI_BACKEND_URL: c.team });
     assert.deepEqual(await searchedBackends(), [c.team]);
+  });
+
+  it("include a self-hosted service, whose address pulumi whoami does not show", async () => {
+    machines.logIn(c.cloud);
+    machines.on(/^pulumi whoami/, json({ url: "" }));
+    machines.on(/^pulumi about/, json({ backend: { name: c.cloud } }));
+    assert.deepEqual(await searchedBackends(), [c.cloud, localBackend()]);
   });
 
   it("include ours if the login is broken, but not if the project's backend is", async () => {
@@ -110,8 +119,8 @@ describe("the backends in which a stack is searched", () => {
     machines.unreadable = [c.team];
     assert.equal(await located(), "unknown");
     machines.addStack("c", state);
-    mock.method(process.stderr, "write", () => true);
     assert.equal(await located(), `c in ${localBackend()}`);
+    assert.match(machines.warnings.join(), /access denied[^]*using the one in the local backend$/);
     machines.enterProject("infra", `backend: { url: "${c.team}" }`);
     assert.equal(await located(), "unknown");
   });
@@ -351,6 +360,7 @@ describe("reading a backend in a folder", () => {
     });
     const newest = { manifest: { time: c.future } };
     const file = copy("1.json", newest);
+    copy("0.json", newest);
     copy("2.json", { manifest: { time: c.past } });
     copy("3.json", {});
     assert.deepEqual(await stacks.readStack("c", localBackend()), {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { expiryOf } from "../../../core/inventory/known-clusters";
+import * as engineLabels from "../../../core/inventory/engine-labels";
 import { lostMachines } from "../../../core/inventory/stored-machines";
 import { oldMachines, withOldLimits } from "../../../legacy/data/old-machines";
 import type { Lifetime, Ownership } from "../../../core/model/inputs";
 import { billingNote, machineDescription, planGcp, withTimeLimits } from "../../../core/placement/gcp";
-import { cameFrom, withLifetime } from "../../../core/records/expiry";
 import { requestFor } from "../../../core/update/request";
 import type { Deployed } from "../../../core/model/cluster-change";
 import type { GcpTargetSpec } from "../../../core/model/spec/spec";
@@ -13,12 +13,18 @@ import { erasureRefusal } from "../../../core/lifetime/ownership";
 import { useStateFolder } from "../../helpers/scratch";
 import { specOf } from "../plan/edits";
 import { planOf } from "./fixtures";
+import { updatedOwnership } from "../../../core/lifetime/planned-expiry";
+import { LABEL } from "../../../core/model/labels";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 
 const at = (hour: number): string => new Date(Date.UTC(2030, 0, 1, hour)).toISOString();
 const now = new Date(at(10));
 const lasting: Ownership = { run: "r", cell: "c", expires: undefined };
 
 describe("the lifetime of an existing cluster", () => {
+  useFakeMachine();
+  afterEach(() => mock.timers.reset());
   const stored: Lifetime = { ttl: 3600, expires: at(1) };
   const expiring = { ...lasting, expires: at(1), lifetime: stored };
   for (const [title, before, ttl, expected] of [
@@ -31,17 +37,19 @@ describe("the lifetime of an existing cluster", () => {
     ["is unlimited for a cluster of 0.10 without a ttl", { ...lasting, expires: at(1) }, undefined, {}],
     ["is not set for a temporary cluster", { ...lasting, expires: at(1), owner: "p" }, undefined, undefined],
   ] as const)
-    it(title, () => {
-      const { lifetime, expires } = withLifetime(before, ttl, now);
+    it(title, async () => {
+      mock.timers.enable({ apis: ["Date"], now });
+      const { lifetime, expires } = await updatedOwnership({ name: "c", ttl }, before);
       assert.deepEqual([lifetime, expires], [expected, before.expires]);
     });
 
-  it("stays for a cluster of 0.10 only if its expiry fits its ttl", () => {
-    const created = "2030-01-01T00:05:00Z";
-    assert.deepEqual(
-      [7, 8, 9].map((hours) => cameFrom(at(8), hours * 3600, created)),
-      [false, true, false],
-    );
+  it("stays for a cluster of 0.10 only if its expiry fits its ttl", async () => {
+    const first = { labels: { [LABEL.expires]: at(8) }, created: "2030-01-01T00:05:00Z" };
+    replace(engineLabels, "listObjects", () => Promise.resolve([first]));
+    const old = { ...lasting, expires: at(8) };
+    const stays = async (hours: number): Promise<boolean> =>
+      (await updatedOwnership({ name: "c", ttl: hours * 3600 }, old)).lifetime === undefined;
+    assert.deepEqual(await Promise.all([7, 8, 9].map(stays)), [false, true, false]);
   });
 
   it("overrides the labels for ls and gc, but shortens no extension", () => {

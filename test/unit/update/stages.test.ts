@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { takeStages } from "../../../automation/clusters/update/in-stages";
 import type { Stage } from "../../../core/update/changes/stages";
-import type { UpOutcome } from "../../../core/pulumi/up-outcome";
+import type { UpOutcome } from "../../../core/model/cluster-change";
 
 describe("an upgrade in stages", () => {
   const stages = [

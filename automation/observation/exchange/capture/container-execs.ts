@@ -3,7 +3,7 @@ import { inspectContainers } from "../../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../../core/engine/docker-types";
 import { errorMessage } from "../../../../core/base/errors";
 import type { ClusterPlan } from "../../../../core/model/plan";
-import { bridgeOf } from "../../../../core/placement/user-container-addresses";
+import { bridgeOf } from "../../../../core/model/host-networks";
 
 /** Follows the engine's events for commands that start in the user's containers. */
 export interface ExecWatch {

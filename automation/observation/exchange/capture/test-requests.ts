@@ -1,7 +1,8 @@
 import { ownServerName, ownUserAgent } from "../../../../core/model/own-requests";
 import { isAgentOrTask } from "../../../../core/model/subnet";
 import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
-import { bridgeOf, userAddressesIn } from "../../../../core/placement/user-container-addresses";
+import { bridgeOf } from "../../../../core/model/host-networks";
+import { userAddressesIn } from "../../../../core/placement/addresses-and-ports";
 import { isOwnQuery } from "../../../../core/observation/dns";
 import { type Link, mesos, theTest } from "./contact-graph";
 import { isClientHello, offersTls13 } from "./tls/handshake";

@@ -1,5 +1,5 @@
 import { askEach, askNode } from "../../../../core/observation/ask";
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import type { Json } from "../../../observation/exchange/message";
 import { AgentCensus } from "../../../observation/recorder/agent-census";
 import { warningsWith } from "../../../report/warnings";

@@ -2,7 +2,7 @@ import type { PlanInputs } from "../../../../core/model/inputs";
 import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
 import { askEach, askNode } from "../../../../core/observation/ask";
 import { buildIn } from "../../../../core/observation/observe";
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import type { Build } from "../../../report/run-report";
 import { clip } from "../../../../core/base/text";
 import { type Warning, warningsWith } from "../../../report/warnings";

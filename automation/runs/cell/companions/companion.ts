@@ -1,4 +1,4 @@
-import type { UpFailure } from "../../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../../core/model/cluster-change";
 import type { Build } from "../../../report/run-report";
 import type { Warning } from "../../../report/warnings";
 import type { TestFacts } from "../cell";

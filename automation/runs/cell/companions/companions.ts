@@ -1,4 +1,4 @@
-import type { UpFailure } from "../../../../core/pulumi/up-outcome";
+import type { UpFailure } from "../../../../core/model/cluster-change";
 import { hasUserContainers } from "../../test/user-containers";
 import type { Cell, TestFacts } from "../cell";
 import { agentsTakingPart } from "./agents";

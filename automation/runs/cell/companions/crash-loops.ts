@@ -1,7 +1,7 @@
 import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../../observation/evidence/crash-loops";
 import { lastLineOfFailed } from "../../../observation/evidence/task-output";
 import type { Gap, Message } from "../../../observation/exchange/message";
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";
 

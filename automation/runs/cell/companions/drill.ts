@@ -13,7 +13,7 @@ import { observeBaseline } from "../../../drills/baseline";
 import { withSite } from "../../../drills/running-cluster";
 import { failureOf, StepOutcome } from "../../../drills/claims/outcome/step-outcome";
 import { registryOf } from "../../../../core/images/registry/look-up";
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import type { CellJob } from "../../../worker/protocol";
 import type { DrillOutcome, TestOutcome } from "../../../observation/evidence/facts";
 import { type Cell, faultsSoFar } from "../cell";

@@ -1,4 +1,4 @@
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import { statusIn } from "../../../observation/exchange/fields";
 import type { OwnCrash } from "../../../observation/evidence/facts";
 import {

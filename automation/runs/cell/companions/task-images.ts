@@ -2,7 +2,7 @@ import { failureMessage } from "../../../../core/connection/failure";
 import { linkOf, withHosts } from "../../../../core/connection/host-links";
 import { otherImages, type TaskImage } from "../../../../core/images/task-images";
 import { usesDocker, wantsDockerProxy } from "../../../../core/model/spec/nodes";
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import type { AttemptFacts } from "../../../observation/evidence/facts";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";

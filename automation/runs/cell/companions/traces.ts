@@ -1,4 +1,4 @@
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import { countTaskCalls, hasLoggedRequest } from "../../../observation/evidence/traces";
 import { hasUserContainers } from "../../test/user-containers";
 import type { Cell } from "../cell";

@@ -12,7 +12,7 @@ import { rollOut } from "../../../../core/readiness/rollout/rollout";
 import type { StageOptions } from "../../../clusters/update/in-stages";
 import { recordCluster } from "../../../../core/records/cluster-record";
 import { readDeployed } from "../../../../core/inventory/deployed";
-import { located } from "../../../../core/records/host-addresses";
+import { located } from "../../../../core/records/host-record";
 import type { ClusterUpgrade } from "../../../worker/protocol";
 import type { UpgradeOutcome } from "../../../observation/evidence/facts";
 import type { Cell } from "../cell";

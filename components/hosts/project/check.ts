@@ -1,14 +1,14 @@
 import type { Resource } from "@pulumi/pulumi";
-import type { GcpTargetSpec } from "../model/spec/spec";
-import { failureMessage } from "../connection/failure";
-import { PreconditionError } from "../base/errors";
-import { type GcpPlan, namePrefix } from "../placement/gcp";
+import type { GcpTargetSpec } from "../../../core/model/spec/spec";
+import { failureMessage } from "../../../core/connection/failure";
+import { PreconditionError } from "../../../core/base/errors";
+import { type GcpPlan, namePrefix } from "../../../core/placement/gcp";
 import { violates, type Policy } from "./policies";
 import { exceededQuotas, type Quota } from "./quotas";
-import { readMachines } from "../inventory/deployed";
-import { existingCount } from "../inventory/resource-history";
-import { providerCredentials } from "./client-config";
-import { googleApis, type GoogleApis } from "./google-apis";
+import { readMachines } from "../../../core/inventory/deployed";
+import { existingCount } from "../../../core/inventory/resource-history";
+import { providerCredentials } from "./credentials";
+import { googleApis, type GoogleApis } from "../../../core/gcp/google-apis";
 import {
   constraints,
   forbiddenByPolicy,
@@ -17,13 +17,13 @@ import {
   googleRefusalsIn,
   googleRefusalText,
   roles,
-} from "./refusals";
+} from "../../../core/gcp/refusals";
 
 /**
  * The environment variable that disables the Google Cloud project check when set to `off`. This is useful if
  * the check gives a wrong result, as it can with conditional role grants.
  */
-export const checkVariable = "MESOS_MATRIX_GCP_CHECK";
+const checkVariable = "MESOS_MATRIX_GCP_CHECK";
 
 /**
  * Asks Google whether the project can accept the machines that the program is about to add. Only a definite

@@ -1,9 +1,10 @@
 // The SOCKS proxy has no login, and its connections come from another machine's network. So it leads only to the cluster.
-import type { ClusterPlan } from "../model/plan";
-import type { Range } from "../model/spec/port-ranges";
-import { overlaps } from "../model/subnet-choice";
-import { claimsOfExisting } from "./port-claims";
-import { plannedServicePorts } from "./service-ports";
+// Pure.
+import type { ClusterPlan } from "../../../core/model/plan";
+import type { Range } from "../../../core/model/spec/port-ranges";
+import { overlaps } from "../../../core/model/subnet-choice";
+import { claimsOfExisting } from "../../../core/placement/port-claims";
+import { plannedServicePorts } from "../../../core/placement/service-ports";
 
 /**
  * Returns the address in a cluster that a client of its proxy asks for, or undefined if that is not in the cluster.

@@ -1,5 +1,5 @@
 // Pure.
-import type { GcpTargetSpec } from "../model/spec/spec";
+import type { GcpTargetSpec } from "../../../core/model/spec/spec";
 
 /** A Compute Engine quota, as `regions.get` and `projects.get` list it. */
 export interface Quota {
@@ -9,7 +9,7 @@ export interface Quota {
 }
 
 /** The resources that an update adds to a Google Cloud project. */
-export interface Addition {
+interface Addition {
   readonly machines: number;
   /** The number of vCPUs per machine. */
   readonly cpus: number;

@@ -1,5 +1,5 @@
-import { errorMessage } from "../base/errors";
-import { isPrecondition } from "../connection/failure";
+import { errorMessage } from "../../../core/base/errors";
+import { isPrecondition } from "../../../core/connection/failure";
 
 /** A program's uncaught error, which may never have reached Pulumi's events. */
 export class UncaughtError extends Error {}

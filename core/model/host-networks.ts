@@ -1,6 +1,5 @@
-import type { ClusterPlan } from "../model/plan";
-import { bridgeOf } from "./user-container-addresses";
-import { resolverNetwork } from "../model/subnet";
+import type { ClusterPlan } from "./plan";
+import { resolverNetwork } from "./subnet";
 
 /** A Docker network on an SSH host. */
 export interface HostNetwork {
@@ -23,4 +22,13 @@ export function hostNetworks(plan: Pick<ClusterPlan, "cluster" | "containers">):
       addresses: resolverNetwork(cluster),
     }));
   return [...[bridgeOf(plan) ?? []].flat(), ...ofResolvers];
+}
+
+/** Returns the network that the user's containers share on a host, if the cluster has one. */
+export function bridgeOf({
+  cluster,
+  containers,
+}: Pick<ClusterPlan, "cluster" | "containers">): { key: string; host: string; name: string } | undefined {
+  const host = containers.find(({ network }) => network === "bridge")?.host;
+  return host === undefined ? undefined : { key: "bridge", host, name: `${cluster}-containers` };
 }

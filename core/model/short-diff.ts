@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import type { StateResource } from "./state";
 
 /**
  * The variable that stands for a command's long stdin in a diff. `hideDiffs` alone is not enough: if it hides a resource's
@@ -13,6 +12,6 @@ export function digestEnvironment(text: string): Record<string, string> {
 }
 
 /** Whether a command in the state has the variable. */
-export function hasDigest({ outputs }: Pick<StateResource, "outputs">): boolean {
+export function hasDigest({ outputs }: { readonly outputs?: Readonly<Record<string, unknown>> }): boolean {
   return Object.hasOwn(outputs?.environment ?? {}, digestVariable);
 }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb";
 import { ResourceInvokeRequest } from "@pulumi/pulumi/proto/resource_pb";
-import { getVersion } from "./google-sdk";
+import { getVersion } from "../google-sdk";
 
 const token = "gcp:organizations/getClientConfig:getClientConfig";
 

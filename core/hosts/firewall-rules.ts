@@ -1,21 +1,6 @@
-import { createHash } from "node:crypto";
-import type { Range } from "../model/spec/port-ranges";
+// The iptables rules that close a cluster's ports on a host. Pure.
+import { anyPorts, type Range } from "../model/spec/port-ranges";
 import type { FirewallPlan } from "../model/plan";
-
-/**
- * Linux's ephemeral port range (net.ipv4.ip_local_port_range). The firewall must close this range too, because
- * executors and libmesos drivers listen in it when LIBPROCESS_PORT is unset. Anyone who can connect to an executor can
- * start tasks. Source: apache/mesos 3rdparty/libprocess/src/process.cpp.
- */
-export const anyPorts: Range = [32768, 60999];
-
-/**
- * Derives the prefix of a cluster's iptables chain names. It is a hash, because a chain name has at most 28 characters
- * (XT_EXTENSION_MAXNAMELEN in x_tables.h).
- */
-export function chainOf(cluster: string): string {
-  return `mesos-${createHash("sha256").update(cluster).digest("hex").slice(0, 12)}`;
-}
 
 /**
  * Builds the input for `iptables-restore --noflush` or its IPv6 equivalent. No peers are allowed in over IPv6.
@@ -92,14 +77,4 @@ function portLists(ranges: readonly Range[]): string[] {
 
 function portText([first, last]: Range): string {
   return first === last ? String(first) : `${first}:${last}`;
-}
-
-/** Variables for core/hosts/scripts/firewall.sh. `name` identifies the host in messages. */
-export function firewallVariables(plan: FirewallPlan, name: string): Record<string, string> {
-  return {
-    MM_HOST: name,
-    MM_CHAIN: plan.chain,
-    MM_RULES4: firewallRules(plan, 4),
-    MM_RULES6: firewallRules(plan, 6),
-  };
 }

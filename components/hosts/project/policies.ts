@@ -1,15 +1,10 @@
 // Pure.
-import type { GcpPlan } from "../placement/gcp";
+import { type GcpPlan, hasSecureBoot } from "../../../core/placement/gcp";
 
 /** An organisation policy, as Resource Manager's `getEffectiveOrgPolicy` reports it. */
 export interface Policy {
   readonly booleanPolicy?: { readonly enforced?: boolean };
   readonly listPolicy?: { readonly allValues?: string; readonly allowedValues?: readonly string[] };
-}
-
-/** Whether machines of an image get Secure Boot. */
-export function hasSecureBoot(image: string): boolean {
-  return image.startsWith("debian-cloud/");
 }
 
 /** Whether the policy of a constraint that concerns our machines is sure to forbid the planned ones. */

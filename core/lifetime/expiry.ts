@@ -1,12 +1,9 @@
+// Computes when a cluster expires. Pure.
 import type { Ownership } from "../model/inputs";
 import type { ClusterSpec, TestSpec } from "../model/spec/spec";
+import { after } from "../model/identity";
 
 const day = 24 * 3600;
-
-/** Adds `seconds` to `now` and returns the result as an ISO timestamp. */
-export function after(now: Date, seconds: number): string {
-  return new Date(now.getTime() + seconds * 1000).toISOString();
-}
 
 /**
  * Gives a lasting cluster the lifetime of its settings. A new or changed `ttl` counts from now, so that no edit makes a
@@ -46,14 +43,6 @@ export function firstExpiry(
   if (ttl === undefined) return { expires: fixed };
   const expires = fixed ?? after(now, ttl);
   return { expires, lifetime: { ttl, expires } };
-}
-
-/**
- * Returns the later of the current expiry and the requested time, `wished`. A cluster that never expires is
- * not affected.
- */
-export function extendedExpiry(expires: string | undefined, wished: string): string | undefined {
-  return expires === undefined || expires > wished ? expires : wished;
 }
 
 /**

@@ -1,10 +1,8 @@
 // Chooses other zones for a run's machines if Google has none left in the usual one. Pure.
-import { numbers } from "../base/collections";
-import type { GcpTargetSpec } from "../model/spec/spec";
-import { type GcpMachinePlan, zoneOf } from "../placement/gcp";
-
-/** The settings in which a pool's machines may differ from their target, by the machines' keys. */
-export type Placements = Readonly<Record<string, Pick<GcpMachinePlan, "zone" | "ttl">>>;
+import { numbers } from "../../../core/base/collections";
+import type { GcpTargetSpec } from "../../../core/model/spec/spec";
+import { zoneOf } from "../../../core/placement/gcp";
+import type { Placements } from "../../../components/hosts/declare-machines";
 
 /**
  * Places each missing machine in its usual zone, or else in the next one that is not exhausted.
@@ -25,13 +23,4 @@ export function placeMachines(
     placements[`h${n}`] = { zone, ttl };
   }
   return placements;
-}
-
-/** Returns the zone that an error of Google's reports as out of machines. */
-export function exhaustedZone(error: string): string | undefined {
-  const [, usual, detailed] =
-    /The zone '(?:[^']*\/)?([\w-]+)' does\s+not have enough resources|is\s+currently unavailable in the ([\w-]+) zone/.exec(
-      error,
-    ) ?? [];
-  return usual ?? detailed;
 }
