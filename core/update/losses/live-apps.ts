@@ -186,8 +186,9 @@ function overwritten({ applied, wanted }: AppUpdate, { apps }: InMarathon): Chan
 
 function restored(update: AppUpdate, { drift }: InMarathon): Change[] {
   return entriesToCompare(update).flatMap((entry) => {
-    const { id, text, changed } = drift.get(entry.id) ?? {};
-    if (id === undefined || text === undefined || changed === undefined) return [];
+    const found = drift.get(entry.id);
+    if (found === undefined) return [];
+    const { id, text, changed } = found;
     const why = whyOfApp.restored;
     const isReplaced = changed.some((setting) => setting !== "instances");
     const losses: Loss[] = [

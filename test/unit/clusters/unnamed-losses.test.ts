@@ -13,6 +13,7 @@ import { deployedWith, ownership } from "../plan/requests";
 import * as resume from "../../../core/change/resume";
 import * as vacate from "../../../core/change/vacate";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import type { Loss } from "../../../core/model/losses";
 import type { ClusterPlan } from "../../../core/model/plan";
 import * as lossImpacts from "../../../core/update/losses/impacts";
 
@@ -94,6 +95,28 @@ describe("what an update deletes beyond the edits of its file", () => {
       assert.match(guard(await plan({}, { deployed })) ?? "", /would delete the volume test-volume-rows,/);
     });
 
+    const spare = { containers: { db: { image: "postgres:16", volumes: ["rows:/data", "logs:/logs"] } } };
+    for (const [overlooked, expected] of [
+      ["agent-2 sandboxes", /the volume test-agent-2-work-\w+,/],
+      ["db logs", /the volume test-volume-logs,/],
+    ] as const)
+      it(`refuses if the losses name everything but ${overlooked}`, async () => {
+        const large = planOf({ ...spare, agents: [{ count: 3 }] });
+        machine.deploy(large);
+        machine.add("test-db", { state: "exited", files: { "/data/a": "", "/logs/a": "" } });
+        const { impactsOf } = lossImpacts;
+        const isSeen = ({ node, volume, what }: Loss): boolean => `${node} ${volume ?? what}` !== overlooked;
+        replace(lossImpacts, "impactsOf", (...args) => {
+          const all = [...impactsOf(...args)];
+          return new Map(all.map(([part, one]) => [part, { ...one, losses: one.losses.filter(isSeen) }]));
+        });
+        const change = await plan({}, { deployed: deployedWith(large, ofCli) });
+        assert.match(
+          deletionRefusal(change.after.plan, deletionsOf(change), snapshotOf(large)) ?? "",
+          expected,
+        );
+      });
+
     it("lets one go that a loss names, or that is empty", async () => {
       assert.equal(guard(await plan({}, { deployed })), undefined);
       machine.add("test-db");
@@ -102,7 +125,7 @@ describe("what an update deletes beyond the edits of its file", () => {
     });
   });
 
-  describe("an app that was added to a group", () => {
+  describe("an app that was added or changed in Marathon", () => {
     const app = (id: string, more = {}) => ({ id, cmd: "sleep 1", cpus: 0.1, mem: 32, ...more });
     const withShop = (cart: object, ...others: object[]): object => ({
       marathon: "1.8.244",
@@ -128,6 +151,66 @@ describe("what an update deletes beyond the edits of its file", () => {
     }
     const settings = withShop(app("/shop/cart"));
     const shop = planOf(settings);
+
+    const [web, api] = [app("/web"), app("/api")];
+    const listing = (...apps: object[]): object => ({ marathon: "1.8.244", apps });
+    const [scaled, edited] = [
+      { ...web, instances: 2 },
+      { ...web, cmd: "sleep 2" },
+    ];
+    const inGroup = listing({ id: "/shop", apps: [app("/shop/a"), app("/shop/b")] });
+    const drifts: [what: string, has: { id: string }[], from: object, to: object, losses: string][] = [
+      ["nothing was changed", [web], listing(web), listing(web), ""],
+      ["the app was deleted", [], listing(web), listing(web), ""],
+      [
+        "it was scaled",
+        [scaled, api],
+        listing(web, api),
+        listing(web, api),
+        "/web app-scale, /web app-tasks?",
+      ],
+      ["it was edited", [edited], listing(web), listing(web), "/web app-tasks"],
+      [
+        "it was edited and scaled",
+        [{ ...edited, ...{ instances: 2 } }],
+        listing(web),
+        listing(web),
+        "/web app-scale, /web app-tasks",
+      ],
+      [
+        "one app of a group was edited",
+        [app("/shop/a", { cmd: "b" }), app("/shop/b")],
+        inGroup,
+        inGroup,
+        "/shop/a app-tasks, /shop/b app-scale?, /shop/b app-tasks?",
+      ],
+      ["only the file scales it up", [web, api], listing(web, api), listing(scaled, api), ""],
+      ["only the file edits it", [web], listing(web), listing(edited), "/web app-tasks"],
+      [
+        "both scale it",
+        [app("/web", { instances: 3 })],
+        listing(web),
+        listing(scaled),
+        "/web app-tasks?, /web app-scale?",
+      ],
+      [
+        "the file adds an app that exists",
+        [web],
+        listing(),
+        listing(web),
+        "/web app-tasks?, /web app-scale?",
+      ],
+    ];
+    for (const [what, has, from, to, expected] of drifts)
+      it(`is compared with Marathon by \`up\`, which loses "${expected}" if ${what}`, async () => {
+        const running = planOf(from);
+        await marathonWith(running, ...has);
+        const { diff } = await plan(to, { deployed: deployedWith(running, ofCli) });
+        const named = diff.changes
+          .flatMap(({ losses }) => losses)
+          .map(({ node, what, certainty }) => `${node} ${what}${certainty === "certain" ? "" : "?"}`);
+        assert.equal(named.join(", "), expected);
+      });
 
     it("is in Pulumi's warning if a retry sends the group for a missing app", async () => {
       await marathonWith(shop, app("/shop/tmp"));

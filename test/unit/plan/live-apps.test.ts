@@ -35,29 +35,26 @@ describe("the losses of apps between two plans", () => {
   });
 
   it("are a danger if Marathon is removed", () => {
-    assert.deepEqual(edit(withApps(cart), {}).dangers, ["marathon-state-loss"]);
+    const { losses, dangers } = edit(withApps(app("/db", stateful)), {});
+    assert.deepEqual(
+      [losses.map(({ what }) => what), dangers],
+      [["marathon-state", "app-tasks", "app-scale", "app-volume"], ["marathon-state-loss"]],
+    );
   });
-});
 
-describe("the losses of an app that gets more instances", () => {
-  it("are possible only if it was changed in Marathon", () => {
-    const { before, after, changes, operations } = edit(withApps(cart), withApps({ ...cart, instances: 2 }));
-    const update = {
-      applied: before.apps,
-      attempted: [],
-      wanted: after.apps,
-      operations,
-      restores: true,
-      resends: true,
-    };
-    const lost = (...ids: string[]) =>
-      withLiveApps(changes, update, {
-        apps: new Map([["/shop/cart", cart]]),
-        drift: new Map(),
-        outdated: new Set(),
-        untouched: new Set(ids),
-      }).flatMap(({ losses }) => losses.map(({ what }) => what));
-    assert.deepEqual([lost(), lost("/shop/cart")], [["app-tasks", "app-scale"], []]);
+  it("leave out a folder of the host", () => {
+    const container = { type: "MESOS", volumes: [{ containerPath: "/data", hostPath: "/srv", mode: "RW" }] };
+    assert.deepEqual(edit(withApps(app("/db", { container })), withApps()).dangers, []);
+  });
+
+  it("are none if Marathon restarts, which keeps everything but has no say over the tasks", () => {
+    const from = withApps(app("/db", stateful));
+    const { losses, kept } = edit(from, { ...from, marathon: { ...marathon, env: { A: "1" } } });
+    assert.deepEqual(
+      [losses, kept.map(({ what }) => what)],
+      [[], ["marathon-state", "app-scale", "app-volume"]],
+    );
+    assert.deepEqual(edit(from, withApps(app("/db", stateful), cart)).kept, []);
   });
 });
 
@@ -146,6 +143,22 @@ describe("the losses of the apps that Marathon has", () => {
       [],
     ],
     [
+      "leave out one beside a group that is removed or sent",
+      {
+        from: withApps(shop(cart), { id: "/a", apps: [app("/a/b")] }),
+        to: withApps(shop(cart)),
+        has: [cart, app("/shopping"), app("/about")],
+      },
+      [],
+      [],
+    ],
+    [
+      "are known for single apps, even if Marathon does not answer",
+      { from: withApps(cart), to: withApps(cart, db), has: undefined, restores: false },
+      [],
+      [],
+    ],
+    [
       "leave out an app that is gone already",
       { from: withApps(app("/db", stateful)), to: withApps(), has: [] },
       [],
@@ -189,8 +202,8 @@ describe("the losses of the apps that Marathon has", () => {
     ],
     [
       "name each app with its tasks if Marathon is removed",
-      { from: withApps(), to: {}, has: [app("/db", stateful)] },
-      ["marathon-state", "app /db", "app-tasks /db", "app-volume /db"],
+      { from: withApps(shop(cart)), to: {}, has: [cart, app("/shop/db", stateful)] },
+      ["marathon-state", ...byHand, "app-volume /shop/db", "app-tasks /shop/cart"],
       ["marathon-state-loss"],
     ],
   ];
@@ -208,8 +221,16 @@ describe("the losses of the apps that Marathon has", () => {
     assert.deepEqual(assess({ ...situation, from: withApps(web), withOldSecret: "/shop/web" }).lost, [
       "app-tasks /shop/web",
     ]);
-    assert.deepEqual(assess(situation).lost, []);
-    assert.deepEqual(assess({ from: withApps(web), has: undefined, restores: false }).mayLose, ["/shop/web"]);
+    assert.deepEqual([assess(situation).lost, assess(situation).mayLose], [[], []]);
+    const edited = { from: withApps(web), to: withApps({ ...web, mem: 256 }), withOldSecret: "/shop/web" };
+    assert.deepEqual(assess({ ...situation, ...edited }).lost, ["app-tasks /shop/web"]);
+    assert.deepEqual(assess({ from: withApps(web, cart), has: undefined, restores: false }).mayLose, [
+      "/shop/web",
+    ]);
+    assert.deepEqual(assess({ from: withApps(web, cart), has: undefined }).mayLose, [
+      "/shop/web",
+      "/shop/cart",
+    ]);
   });
 
   it("include the tasks of one that a new entry of the file overwrites", () => {
@@ -229,6 +250,7 @@ describe("the losses of the apps that Marathon has", () => {
     const inGroup = risky([shop(cart)], [cart, db]);
     const beside = risky([], [db]);
     assert.deepEqual([beside.dangers, beside.deletable], [["quorum-loss", "zookeeper-data-loss"], []]);
+    assert.deepEqual(beside.mayLose, ["/shop/db"]);
     assert.deepEqual(removed.lost, ["app-tasks /db", "app-volume /db"]);
     assert.deepEqual(inGroup.lost, ["app-tasks /shop/cart", ...byHand]);
     for (const { dangers } of [removed, inGroup]) assert.ok(dangers.includes("data-deleted"));
@@ -237,6 +259,10 @@ describe("the losses of the apps that Marathon has", () => {
   it("are all that `up` may delete", () => {
     const from = withApps(shop(cart));
     assert.deepEqual(assess({ from, has: [cart, db] }).deletable, ["/shop/db"]);
+    assert.deepEqual(
+      assess({ from: { ...from, agents: [{ count: 2 }] }, to: withApps(), has: [cart] }).deletable,
+      ["/shop/cart"],
+    );
     assert.ok(!assess({ from, has: undefined }).deletable.includes("/shop/db"));
   });
 });

@@ -334,6 +334,24 @@ describe("the impact of an update on nodes", () => {
       ],
     ],
     [
+      "the user's container was removed by hand",
+      {
+        from: db(),
+        to: {},
+        before: (plan) => ({ ...plan, containers: plan.containers.filter(({ key }) => key !== "db") }),
+      },
+      ["cluster loses volume:rows!data-deleted (no container mounts it any more)"],
+    ],
+    [
+      "an agent with a disk is removed",
+      {
+        from: { agents: [{ ...withDisks("/mnt/a").agents[0], count: 2 }] },
+        to: withDisks("/mnt/a"),
+        node: "agent-2",
+      },
+      [losesAll("the node is removed", "agent-2")],
+    ],
+    [
       "a volume's container was removed by hand",
       {
         from: agent({ count: 2 }),

@@ -124,6 +124,39 @@ describe("the losses of a cluster that was inspected", () => {
     assert.equal(lossSummary(lossesIn(changes)), "loses the tasks, id and sandboxes of agent-2");
   });
 
+  it("include the reservations that a framework has made", () => {
+    const changes = settled({
+      reserved: new Map([["agent-2", [{ name: "cpus", reservation: {} } as Resource]]]),
+    });
+    assert.equal(
+      lossSummary(lossesIn(changes)),
+      "loses the reservations, tasks, id and sandboxes of agent-2",
+    );
+  });
+
+  it("delete the files of a persistent volume unless its disk is in a folder that the user mounts", () => {
+    const disk = (root: string) => ({ source: { type: "PATH", path: { root } } });
+    const roots = ["/mnt/mine", "/mnt/ours"];
+    const resources = JSON.stringify(
+      roots.map((root) => ({ name: "disk", type: "SCALAR", scalar: { value: 9 }, disk: disk(root) })),
+    );
+    const group = { resources, mounts: [{ source: "/usr", target: "/mnt/mine", readOnly: false }] };
+    const { before, changes } = edit(agents(2, group), agents(1, group));
+    const held = roots.map(
+      (id) => ({ name: "disk", disk: { ...disk(id), persistence: { id } } }) as Resource,
+    );
+    const found = { reserved: new Map([["agent-2", held]]), unprotected: new Map(), empty: new Set<Loss>() };
+    assert.deepEqual(
+      lossesIn(withFindings(changes, before, found)).flatMap(({ volume, danger }) =>
+        volume ? [[volume, danger]] : [],
+      ),
+      [
+        ["/mnt/mine", undefined],
+        ["/mnt/ours", "data-deleted"],
+      ],
+    );
+  });
+
   it("count an agent that could not be inspected as one that has some", () => {
     assert.deepEqual(settled({})[0]?.dangers, ["tasks-lost", "data-deleted"]);
   });
@@ -166,13 +199,51 @@ describe("the losses between two files", () => {
     assert.deepEqual(lossesIn(inFile ?? []), []);
   });
 
+  const policy = (reconfiguration_policy: string) => agents(1, { flags: { reconfiguration_policy } });
+  const voters = (third: number) => ({
+    ...db(),
+    ...hosts([9, "agent"], [1, "master", "zookeeper"], [2, "zookeeper"], [third, "zookeeper"]),
+    zookeeper: { count: 3 },
+  });
+  const onAgentHosts = (...numbers: number[]) => ({
+    ...agents(2),
+    ...db({ volumes: ["rows:/data"] }),
+    ...hosts([1, "master", "zookeeper"], ...numbers.map((n): [number, string] => [n, "agent"])),
+  });
+  const app = (instances: number) => ({ marathon: "1.8.244", apps: [{ id: "/web", cmd: "a", instances }] });
+  for (const [what, from, to, expected] of [
+    ["are none if an app gets more instances", app(1), app(2), /^$/],
+    [
+      "may include the id of an agent that drops the additive policy",
+      policy("additive"),
+      policy("equal"),
+      /^may lose the tasks with checkpoints and id of agent-1;/,
+    ],
+    ["leave it out if the agent gets that policy", policy("equal"), policy("additive"), /^(?!.*may lose)/],
+    [
+      "may include a container's files if a ZooKeeper server moves",
+      voters(3),
+      voters(4),
+      /^may lose the files outside the volumes of db;/,
+    ],
+    [
+      "may include any node's data if one of their two hosts leaves",
+      onAgentHosts(2, 3),
+      onAgentHosts(2, 4),
+      /^may lose the volume rows of db;(?!.*loses)/,
+    ],
+    [
+      "are certain if both hosts leave",
+      onAgentHosts(2, 3),
+      onAgentHosts(4, 5),
+      /^loses the volume rows of db;(?!.*may lose)/,
+    ],
+    ["are none if both stay", onAgentHosts(2, 3), onAgentHosts(2, 3, 4), /^$/],
+  ] as const)
+    it(what, () => assert.match(lossSummary(lossesIn(against(from, to, false).changes)), expected));
+
   it("name no host and rule out no node if several hosts could have it, and one of them leaves", () => {
-    const on = (last: number) => ({
-      ...agents(2),
-      ...db({ volumes: ["rows:/data"] }),
-      ...hosts([1, "master", "zookeeper"], [2, "agent"], [last, "agent"]),
-    });
-    const { changes } = against(on(3), on(4), false);
+    const { changes } = against(onAgentHosts(2, 3), onAgentHosts(2, 4), false);
     const found = lossesIn(changes).filter(({ what }) => what === "persistent-volumes" || what === "volume");
     assert.deepEqual(found.map(({ node, host, certainty }) => `${node} ${host} ${certainty}`).sort(), [
       "agent-1 undefined possible",

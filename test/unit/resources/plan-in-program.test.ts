@@ -1,17 +1,21 @@
 // Programs on Pulumi's mocks. test/release/library-updates.test.ts runs them with Pulumi itself.
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { mock } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
 import * as clusterArgs from "../../../components/cluster-args";
+import * as mockedCluster from "../../../components/program/mocked-cluster";
+import { prepareCluster } from "../../../components/program/prepare-cluster";
 import { planInProgram, refreshVariable } from "../../../components/program/plan-in-program";
 import { notesVariable, readNotes } from "../../../components/program/preview-notes";
 import * as wait from "../../../core/base/wait";
 import * as emptyVolumes from "../../../core/checks/empty-volumes";
 import { expiryIn, ownershipIn } from "../../../core/model/identity";
 import { LABEL } from "../../../core/model/labels";
-import { clusterType } from "../../../core/model/logical-names";
+import { clusterType, guardOwner, removalVariable } from "../../../core/model/logical-names";
 import type { ClusterPlan } from "../../../core/model/plan";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { programPlace, programPlan, programRegistry } from "../../../core/records/program-record";
@@ -78,6 +82,18 @@ async function firstUpdate(spec: ClusterSpec, labels: object): Promise<Created> 
 
 function withoutPlan(resources: readonly Registered[]): Registered[] {
   return resources.filter(({ type, urn }) => type !== clusterType && !urn.includes("StoredPlan"));
+}
+
+/** Pulumi reports what a program rejects with after its end. In a test, Mocha would. */
+function catchingRejections(listener: (error: unknown) => void): Disposable {
+  const others = process.listeners("unhandledRejection");
+  process.removeAllListeners("unhandledRejection").on("unhandledRejection", listener);
+  return {
+    [Symbol.dispose]() {
+      process.off("unhandledRejection", listener);
+      for (const one of others) process.on("unhandledRejection", one);
+    },
+  };
 }
 
 describe("planning in a Pulumi program", () => {
@@ -176,6 +192,65 @@ describe("planning in a Pulumi program", () => {
       inProgram({}, { resources, component: "old" }),
       /deletes stored data[^]*to keep it, set name: old/,
     );
+  });
+
+  describe("that has left out some of its stack", () => {
+    /** Runs a program to its end, and returns its guards, its log and the failure that Pulumi would report. */
+    async function finish(declares: boolean, stack: MockStack, code = "") {
+      logs.length = 0;
+      replace(mockedCluster, "isMocked", () => false);
+      replace(pulumi.log, "error", (line) => void logs.push(`error: ${line}`));
+      let failure: unknown;
+      using _mocha = catchingRejections((error) => (failure = error));
+      const program = async (): Promise<void> => {
+        confirming(code)();
+        const args = await prepareCluster(specOf({}));
+        if (declares) plannedCluster("test", { ...args, shortDiff: false });
+      };
+      const graph = await graphOf(program, {}, undefined, stack);
+      await setImmediate();
+      const guards = graph.filter(({ urn }) => urn.includes(guardOwner));
+      return { guards, names: guards.map(({ name }) => name).sort(), log: logs.join("\n"), failure };
+    }
+
+    it("is refused the deletion of those volumes, unless the config has the code that a preview prints", async () => {
+      const stack = await create({});
+      const preview = await finish(false, { ...stack, isPreview: true });
+      assert.match(preview.log, /^warn: the program no longer declares test-agent-1-work.* of test/m);
+      const refused = await finish(false, stack, "test.00000000");
+      assert.match(String(refused.failure), /the update was refused/);
+      assert.deepEqual(
+        [consentIn(refused.log), refused.names],
+        [consentIn(preview.log), ["clusters", "refusal", "volumes"]],
+      );
+      const { failure, names } = await finish(false, stack, consentIn(preview.log));
+      assert.deepEqual([preview.failure, failure, names], [undefined, undefined, ["clusters", "volumes"]]);
+    });
+
+    it("cannot delete the guards, which come before every volume, without consent or a destroy", async () => {
+      const stack = await create({});
+      const { guards, log, failure } = await finish(true, stack);
+      assert.deepEqual([log, failure, guards.length], ["", undefined, 2]);
+      for (const { options } of guards) {
+        assert.equal((options.dependsOn as unknown[]).length, stack.plan.volumes.length);
+        assert.ok(options.deletedWith);
+      }
+      const { delete: script, environment } = guards[0]!.inputs as { delete: string; environment: object };
+      machine.program("bin/ps", '#!/bin/sh\necho "$PARENT"');
+      const allows = (PARENT: string, consent = ""): boolean => {
+        const env = { ...process.env, ...environment, PARENT, [removalVariable]: consent };
+        return spawnSync("sh", ["-c", script], { env }).status === 0;
+      };
+      assert.deepEqual(
+        [
+          allows("pulumi up -m destroy"),
+          allows("pulumi up", "other"),
+          allows("pulumi up", "test"),
+          allows("/bin/pulumi -e destroy"),
+        ],
+        [false, false, true, true],
+      );
+    });
   });
 
   /** Gives the host something to repair, and returns a function that lists the records and repairs so far, in order. */

@@ -44,9 +44,26 @@ describe("the consent to one update of a stack", () => {
     assert.ok(missingConsent(onAgent("agent-1", "rows", "logs"), now, given));
   });
 
+  it("still fits if other tasks are at risk by then, or the losses come in another order", () => {
+    const [rows, logs, tasks] = [
+      losing("data-deleted"),
+      losing("data-deleted", "logs"),
+      losing("tasks-lost", ""),
+    ];
+    const all = (...some: ClusterChange[]) => ({
+      ...rows,
+      diff: { ...rows.diff, changes: some.flatMap(({ diff }) => diff.changes) },
+    });
+    assert.equal(
+      missingConsent(all(logs, tasks, rows), now, missingConsent(all(rows, logs), now)),
+      undefined,
+    );
+  });
+
   it("keeps the codes of the stack's other clusters, and replaces its own", () => {
     const both = missingConsent(losing("data-deleted"), now, "shop.00000000,blog.11111111, yes");
     assert.equal(both, `blog.11111111,${code}`);
+    assert.match(code, /^shop\.[\da-f]{8}$/);
     assert.equal(missingConsent(losing("data-deleted"), now, both), undefined);
   });
 });
