@@ -142,9 +142,7 @@ describe("the losses of a cluster that was inspected", () => {
     );
     const group = { resources, mounts: [{ source: "/usr", target: "/mnt/mine", readOnly: false }] };
     const { before, changes } = edit(agents(2, group), agents(1, group));
-    const held = roots.map(
-      (id) => ({ name: "disk", disk: { ...disk(id), persistence: { id } } }) as Resource,
-    );
+    const held = roots.map((id) => ({ name: "disk", disk: { ...disk(id), persistence: { id } } }));
     const found = { reserved: new Map([["agent-2", held]]), unprotected: new Map(), empty: new Set<Loss>() };
     assert.deepEqual(
       lossesIn(withFindings(changes, before, found)).flatMap(({ volume, danger }) =>
