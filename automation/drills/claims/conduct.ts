@@ -140,15 +140,12 @@ export class ConductReader {
  * keep an offer for ever, so only such a habit makes an offer something that needs an answer.
  */
 export function declinesOffers({ offers, launches }: Conduct, time: number): boolean {
-  const earlier = offers.filter(({ sent }) => sent < time);
   const lastLaunch = launches.findLast((at) => at < time) ?? 0;
-  const declined = earlier.findLast(
-    ({ isDeclined, ended = Infinity }) => isDeclined === true && ended < time,
-  );
+  const declined = offers.findLast(({ isDeclined, ended = Infinity }) => isDeclined === true && ended < time);
   // While it had work to launch, it may have declined only the offers that did not fit.
   if (declined === undefined || declined.sent <= lastLaunch) return false;
   // The launch before that may have been slow, as in a JVM that has just started.
-  return earlier
+  return offers
     .filter(({ isDeclined }) => isDeclined !== false)
     .every(({ sent, ended = Infinity }) =>
       ended < time

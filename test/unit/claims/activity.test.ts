@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
+import { silentFrameworks } from "../../../automation/drills/claims/activity";
 import { probeDriver } from "../../../automation/drills/claims/driver-probe";
 import { Ledger } from "../../../automation/drills/claims/ledger";
 import { drillResult } from "../../../automation/drills/claims/result";
@@ -45,22 +46,40 @@ describe("a framework that is connected after a fault", () => {
     assert.equal(verdict("subscription", "agent-restarts", steps), "passed: web stayed subscribed");
   });
 
-  it("has not recovered if it used to decline offers, and now answers nothing", () => {
-    assert.match(
-      after(declines),
-      /^failed: web is subscribed but has answered nothing .* has 1 offer; look for/,
-    );
-    assert.match(after([...declines, offer(-0.5, "3")]), /^failed/, "an offer was on its way at the fault");
-    assert.match(after(declines, [call(6, "RECONCILE"), offer(7, "new")]), /^failed/, "a call is no answer");
-    assert.match(
-      after([...declines, offer(1, "3"), decline(1, "3")]),
-      /^failed/,
-      "that was its old subscription",
-    );
-  });
+  const rescind = (second: number, id: string): Sent => event(second, "RESCIND", { offer_id: { value: id } });
+  const silent: Record<string, Parameters<typeof after>> = {
+    "used to decline offers": [declines],
+    "had an offer on its way at the fault": [[...declines, offer(-0.5, "3")]],
+    "declined that one during the fault": [[...declines, offer(-0.5, "3"), decline(0.2, "3")]],
+    "declined one on its old subscription": [[...declines, offer(1, "3"), decline(1, "3")]],
+    "launched a task on its old subscription": [[...declines, offer(1, "3"), accept(1, "3")]],
+    "had a slow first launch": [[offer(-20, "1"), accept(-18, "1"), offer(-10, "2"), decline(-10, "2")]],
+    "once lost an offer by subscribing again": [[offer(-25, "0"), ...subscribe(-24.5), ...declines]],
+    "makes a call before its offer": [declines, [call(6, "RECONCILE"), offer(7, "new")]],
+    "makes one that crosses its offer": [declines, [offer(7, "new"), call(7.5, "RECONCILE")]],
+    "acknowledges an update from before the fault": [
+      [...declines, update(-1, "a", "RUNNING")],
+      [offer(7, "new"), acknowledge(7, "a", "RUNNING")],
+    ],
+    "has had another offer rescinded": [declines, [offer(7, "3"), rescind(8, "3"), offer(9, "new")]],
+  };
+  for (const [title, wire] of Object.entries(silent))
+    it(`has not recovered if it answers nothing, and ${title}`, () =>
+      assert.match(after(...wire), /^failed: web is subscribed but has answered nothing .* has 1 offer;/));
 
-  it("is not taken to hold offers because its first launch was slow", () => {
-    assert.match(after([offer(-20, "1"), accept(-18, "1"), offer(-10, "2"), decline(-10, "2")]), /^failed/);
+  it("owes an answer only for its own offers, and only once the fault is in effect", () => {
+    const frameworks = [framework(), framework({ id: "f2", name: "other" })];
+    const steps = [-1, 19].map((second) => ({ second, frameworks }));
+    const outcome = (...later: Sent[]): string =>
+      verdict("subscription", "agent-restarts", steps, {
+        wire: [...subscribe(-30), ...declines, ...later],
+        effectiveSeconds: 2,
+      }).slice(0, 6);
+    const toOther = { ...offer(9, "4"), framework: "f2" };
+    assert.deepEqual(
+      [outcome(offer(2, "3")), outcome(offer(4, "3")), outcome(offer(4, "3"), decline(4, "3"), toOther)],
+      ["passed", "failed", "passed"],
+    );
   });
 
   const fine: Record<string, Parameters<typeof after>> = {
@@ -77,13 +96,13 @@ describe("a framework that is connected after a fault", () => {
       declines,
       [update(6, "a", "LOST", { uuid: "" }), offer(7, "new")],
     ],
-    "goes on making calls": [declines, [offer(7, "new"), call(12, "REVIVE")]],
+    "goes on making calls": [declines, [offer(7, "new"), call(12, "REVIVE"), offer(13, "newer")]],
+    "has only a former leader's offer": [declines, [{ ...offer(7, "new"), master: "master-2" }]],
     "gets no offer": [declines, []],
     "has only just got its offer": [declines, [offer(19, "new")]],
-    "has lost its offer to a RESCIND": [
-      declines,
-      [offer(7, "new"), event(8, "RESCIND", { offer_id: { value: "new" } })],
-    ],
+    "has lost its offer to a RESCIND": [declines, [offer(7, "new"), rescind(8, "new")]],
+    "lost its only spare offer that way": [[...launched, offer(-10, "2"), rescind(-9.5, "2")]],
+    "began to hold an offer before the fault": [[...declines, offer(-5, "3")]],
     "held an offer at the fault": [[...launched, offer(-10, "2")]],
     "holds one offer and declines the others": [
       [...launched, offer(-0.5, "2"), offer(-0.4, "3"), decline(-0.3, "3")],
@@ -131,6 +150,12 @@ describe("the probe of a libmesos driver", () => {
     ]);
   });
 
+  it("goes to the latest driver, although the one that it replaced gets a later ERROR", () => {
+    const wire = [...subscribe(6, "web", { pid: "new" }), event(6, "ERROR", {}, { pid: "old" })];
+    const facts = scene("scheduler-dies", [before, { second: 9, frameworks: [again] }], { wire });
+    assert.equal(silentFrameworks(facts)[0]?.conduct.pid, "new");
+  });
+
   it("fails the claim for a driver that is stuck", () => {
     const facts = scene("scheduler-dies", [before, { second: 9, frameworks: [again] }]);
     assert.match(subscriptionClaim({ ...facts, stuck: ["f1"] }).message, /its driver is stuck in a callback/);
@@ -149,6 +174,10 @@ describe("a lost task that returns beside a later one of another name", () => {
   it("keeps the drill waiting while the framework's KILL is under way", () => {
     const kill = call(8, "KILL", { task_id: { value: "one" } });
     assert.deepEqual([waits(), waits(kill), waits(kill, update(9, "one", "KILLED"))], [false, true, false]);
+    assert.ok(waits(kill, update(9, "one", "KILLING")));
+    assert.ok(!awaitsKill(scene("agent-partitioned", steps, { wire: [kill], waive: ["strays"] })));
+    assert.ok(!awaitsKill(scene("agent-partitioned", steps, { missing: "no record" })));
+    assert.ok(!awaitsKill(scene("agent-partitioned", steps.slice(0, 1), { wire: [kill] })), "no doubt");
   });
 });
 

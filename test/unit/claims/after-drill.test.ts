@@ -51,6 +51,7 @@ describe("a drill whose framework usually declines offers", () => {
     ["no offer has come since the fault", declines, 9, true],
     ["none has come in the time of the usual filter", declines, 13, false],
     ["one has only just come", [...declines, offer(11, "2")], 12.5, true],
+    ["the first has come after that time", [...declines, offer(13, "2")], 14, false],
     ["it has answered one", [...declines, offer(6, "2"), decline(6, "2")], 9, false],
     ["it has left one unanswered", [...declines, offer(6, "2")], 9, false],
     ["it had no such habit after all", subscribe(-30), 9, false],
@@ -64,16 +65,23 @@ describe("a drill whose framework usually declines offers", () => {
 describe("the time after a drill", () => {
   const drilled = [...cutOff, running(9, old)];
 
-  /** The drill's claims hold at second 10, and the test ends at second 60 unless `until` says otherwise. */
+  /**
+   * The drill's claims hold at second 10, and the test ends at second 60 unless `until` says otherwise. Another
+   * framework is subscribed all along.
+   */
   function failures(
     later: readonly Step[],
-    { wire = [] as readonly Sent[], until = 60, waive = [] as "strays"[] },
+    { wire = [] as readonly Sent[], until = 60, waive = [] as "strays"[], ...record },
   ): string {
-    const judged = scene("agent-partitioned", drilled, {
+    const steps = [...drilled, ...later].map((step) => ({
+      ...step,
+      frameworks: [...(step.frameworks ?? []), framework({ id: "f2", name: "other" })],
+    }));
+    const judged = scene("agent-partitioned", steps.slice(0, drilled.length), {
       wire: wire.filter(({ second }) => second < 10),
       waive,
     });
-    const { history, testimony } = scene("agent-partitioned", [...drilled, ...later], { wire });
+    const { history, testimony } = scene("agent-partitioned", steps, { wire, ...record });
     const claims = judgeClaims(judged);
     assert.ok(claims.every(({ outcome }) => outcome !== "failed"));
     return withLaterFailures(claims, judged, { history, testimony, until: at(until) })
@@ -106,7 +114,8 @@ describe("the time after a drill", () => {
     ...running(second, old),
     frameworks: [{ ...web, active: false }],
   });
-  const kill = (second: number): Sent => call(second, "KILL", { task_id: { value: "a.1" } });
+  const kill = (second: number, value = "a.1"): Sent => call(second, "KILL", { task_id: { value } });
+  const exits = lost(30, "REASON_EXECUTOR_TERMINATED", true);
   const open = update(20, "a.1", "RUNNING");
 
   for (const [what, steps, options, expected] of [
@@ -118,6 +127,9 @@ describe("the time after a drill", () => {
     ["the two run together until the clean-up", [running(20, old, replacement), killed(50)], {}, twice],
     ["strays is waived", [running(20, old, replacement)], { waive: ["strays" as const] }, /^$/],
     ["the old task is killed at once", [running(20, old, replacement), killed(22, replacement)], {}, /^$/],
+    ["the record has a gap by then", [running(58, old, replacement)], { missing: "a gap" }, twice],
+    ["only another task gets a KILL", [running(58, old, replacement)], { wire: [kill(59, "b.1")] }, twice],
+    ["the old task has two successors", [killed(20, replacement, task("a.3"))], {}, /^$/],
     ["its KILL is on the way", [running(58, old, replacement)], { wire: [kill(59)] }, /^$/],
     [
       "the old task takes its time to end after a KILL",
@@ -150,12 +162,12 @@ describe("the time after a drill", () => {
       /^subscription: .* driver has aborted/,
     ],
     ["it does so in the clean-up", [aborted(55), left(59, old)], {}, /^$/],
-    [
-      "the executor exits for a KILL",
-      lost(30, "REASON_EXECUTOR_TERMINATED", true),
-      { wire: [kill(29)] },
-      /^$/,
-    ],
+    ["the executor exits for a KILL", exits, { wire: [kill(29)] }, /^$/],
+    ["it exits for a SHUTDOWN", exits, { wire: [call(29, "SHUTDOWN")] }, /^$/],
+    ["it exits for a MESSAGE", exits, { wire: [call(29, "MESSAGE")] }, /^$/],
+    ["it exits after another call", exits, { wire: [call(29, "REVIVE")] }, /^tasks: /],
+    ["it exits after a MESSAGE of its own", exits, { wire: [event(29, "MESSAGE")] }, /^tasks: /],
+    ["it exits long after a MESSAGE in the drill", exits, { wire: [call(3, "MESSAGE")] }, /^tasks: /],
     ["the test launches other work", [running(20, old, task("b.1"))], {}, /^$/],
     [
       "the replacement follows a fault of the test's own",
@@ -180,12 +192,7 @@ describe("the time after a drill", () => {
       { wire: [...declines, offer(30, "2")] },
       /^subscription: .* answered nothing/,
     ],
-    [
-      "the framework's executor dies",
-      lost(30, "REASON_EXECUTOR_TERMINATED", true),
-      {},
-      /^tasks: .* did not survive/,
-    ],
+    ["the framework's executor dies", exits, {}, /^tasks: .* did not survive/],
     ["it dies in the clean-up", lost(55, "REASON_EXECUTOR_TERMINATED", true), {}, /^$/],
     ["the test takes an agent away", lost(30, "REASON_SLAVE_REMOVED", false), {}, /^$/],
   ] as const)

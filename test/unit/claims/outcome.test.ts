@@ -350,6 +350,17 @@ describe("the claim about the outcome", () => {
     assert.equal(faultLine([calls[0]!, { ...calls[0]! }]), "the fault: SUBSCRIBE was lost");
   });
 
+  it("does not take a call that was lost behind the chosen one for its repetition", () => {
+    const wire = [...upgrade, kill(1, "old.1"), kill(2.5, "old.1")];
+    const baseline = [...upgrade, ...kills(1, "old.1")];
+    const { facts, drilled, ended } = factsOf(baseline, wire, { name: "message-lost" });
+    const fault = { ...facts.fault, lost: facts.messages.filter(({ type }) => type === "KILL") };
+    assert.match(
+      outcomeClaim({ ...facts, fault }, drilled, ended).message,
+      /\nthen: the framework sent nothing about it\nthe KILL for "old.1" was not repeated/,
+    );
+  });
+
   it("lets a scheduler keep offers if it does so without the fault", () => {
     const hoards = { wire: [offer(1, "o1")], offers: ["o1"] };
     holds(hoards, hoards);

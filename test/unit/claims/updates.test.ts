@@ -56,6 +56,8 @@ describe("the claim that every status update is acknowledged", () => {
 
   it("excuses an update that was in flight", () => {
     assert.match(updates([{ ...running, second: 10.5 }]), /^passed/, "just sent");
+    assert.match(updates([{ ...running, arrived: false }]), /^passed/, "it never arrived");
+    assert.match(updates([running, { ...answer, arrived: false }]), /^passed/, "its answer never did");
     assert.match(updates([running], { until: at(6.5) }), /^passed/, "the test ended");
     assert.match(updates([{ ...running, master: "master-2" }]), /^passed/, "its master ended");
     assert.match(updates([{ ...running, second: 1 }, ...subscribe(6)]), /^passed/, "its connection ended");
@@ -69,6 +71,13 @@ describe("the claim that every status update is acknowledged", () => {
     const awaited = (wire: readonly Sent[]) =>
       awaitedClaim(scene("agent-restarts", [baseline, { ...baseline, second: 19 }], { wire }), false)?.id;
     assert.deepEqual([awaited([running]), awaited(after(16))], ["updates", undefined]);
+    const other = update(6, "a.2", "RUNNING");
+    const slowed = [
+      { ...running, second: -5 },
+      { ...answer, second: 9.5 },
+    ];
+    assert.match(updates(slowed), /^passed/, "only the time since the fault counts");
+    assert.deepEqual([awaited([other, ...slowed]), awaited([other, ...after(16)])], ["updates", undefined]);
   });
 
   for (const [drill, latest] of [

@@ -87,9 +87,9 @@ describe("the delivery of recorded messages", () => {
   it("tells an HTTP scheduler's processes apart by the crash, and spares other frameworks", () => {
     const wire = [
       ...subscribe(1),
-      event(6, "OFFERS"),
-      event(6, "HEARTBEAT", {}, { framework: "other" }),
-      ...subscribe(7),
+      event(5.1, "OFFERS"),
+      event(5.1, "HEARTBEAT", {}, { framework: "other" }),
+      ...subscribe(5.2),
       event(8, "OFFERS"),
     ];
     assert.deepEqual(lines(deliveriesIn(exchangeOf(0, wire), drill("scheduler-dies"))).slice(2), [
@@ -99,14 +99,18 @@ describe("the delivery of recorded messages", () => {
   });
 
   it("does not call a process dead that goes on making calls", () => {
-    const wire = [...joins(1, 1), call(7, "REVIVE", {}, driver(1)), event(8, "OFFERS", {}, driver(1))];
-    assert.equal(lines(deliveriesIn(exchangeOf(0, wire), drill("scheduler-dies"))).at(-1), "OFFERS 1");
+    const afterCallAt = (second: number): string | undefined => {
+      const wire = [...joins(1, 1), call(second, "REVIVE", {}, driver(1)), event(8, "OFFERS", {}, driver(1))];
+      return lines(deliveriesIn(exchangeOf(0, wire), drill("scheduler-dies"))).at(-1);
+    };
+    assert.deepEqual([7, 5.5].map(afterCallAt), ["OFFERS 1", "OFFERS 1 lost"]);
   });
 
   it("counts an HTTP call during a fault as lost if a complete record has no answer to it", () => {
     const wire = [
       call(4, "KILL"),
       call(6, "REVIVE"),
+      call(6, "SUPPRESS", {}, driver(1)),
       call(7, "DECLINE"),
       response(7, "DECLINE", 202),
       call(21, "TEARDOWN"),
@@ -124,5 +128,7 @@ describe("the delivery of recorded messages", () => {
     assert.equal(arrives([]), false);
     assert.equal(arrives([call(6, deactivation, {}, driver(1))]), true);
     assert.equal(arrives([], drill("message-lost")), true);
+    const error = event(6, "ERROR", { message: "Framework failed over" }, driver(1));
+    assert.equal(deliveriesIn(exchangeOf(0, [...joins(1, 1), error]), undefined)[2]?.arrived, true);
   });
 });

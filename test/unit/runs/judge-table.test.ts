@@ -242,6 +242,7 @@ table("a cell with JUnit files", [
     "is unverified",
     "could not tell whether any test case ran\nsome JUnit results are missing\na.xml is empty",
   ],
+  ["they match test.junit", factsOf({ tests: casesWith() }), "passes", "", { junit: "*.xml" }],
   ["none was written", {}, "is unverified", "no JUnit file matches *.xml", { junit: "*.xml" }],
   [
     "its service wrote none",
@@ -337,6 +338,24 @@ table("a cell with a drill", [
     `t is lost\n${exited}`,
   ],
   [
+    "the outcome differs as well",
+    { ...factsOf({ code: 1 }), ...drill(claims(lost, { ...lost, id: "outcome" })) },
+    "fails",
+    /^t is lost\n[^]*code 1$/,
+  ],
+  [
+    "the test left the drill, which broke a claim",
+    { ...factsOf({ code: 1 }), ...drill({ ...claims(lost), cutShort: true }) },
+    "fails",
+    `${exited}\nt is lost\n${early}`,
+  ],
+  [
+    "the test timed out waiting for a claim",
+    { ...factsOf({ timedOut: true }), ...drill({ ...claims(lost), cutShort: true }) },
+    "fails",
+    /^t is lost\nthe test timed out/,
+  ],
+  [
     "a fault at a message broke a claim",
     drill({ ...claims(lost), when: "{ call: KILL }" }),
     "fails",
@@ -360,7 +379,12 @@ table("a cell with a drill", [
     "fails",
     `${exited}\n${early}`,
   ],
-  ["the cluster broke a claim", drill(claims({ ...lost, blame: "cluster" })), "is not ready", "t is lost"],
+  [
+    "the cluster broke a claim, whichever files it had",
+    { ...drill(claims({ ...lost, blame: "cluster" })), keptWriter: "a" },
+    "is not ready",
+    "t is lost",
+  ],
   ["the cluster had no leader", drill({ missed: clusterNotReady }), "is not ready", /never began/],
   [
     "the fault could not be injected",

@@ -69,6 +69,7 @@ export function useSpreadRun() {
     pool.waitForChange = (...args) => (run.onWait ? Promise.resolve().then(run.onWait) : wait(...args));
     return (run.hosts = pool);
   };
+  const hostsFor = (cluster: ClusterSpec): Promise<LeasePool<TargetHost>> => (opened ??= open(cluster));
   const plan = async (spec: ClusterSpec): Promise<ClusterChange> => {
     const options = { onProgress: () => undefined, signal: undefined, refusesHeldPorts: true };
     const planned = planCluster(spec, {
@@ -81,7 +82,7 @@ export function useSpreadRun() {
   };
   const start = async (cluster: ClusterSpec): Promise<StartedCell> => {
     const target = cluster.target as SshTarget;
-    const pool = await (opened ??= open(cluster));
+    const pool = await hostsFor(cluster);
     pool.listed = pool.listed.slice(0, target.hosts.length);
     const queued = { cell: { cluster, displayName: cluster.name }, about: { name: cluster.name } };
     const attempt = {
@@ -98,5 +99,5 @@ export function useSpreadRun() {
     const { hosts } = cell.change.after.spec.target as SshTarget;
     return { ...cell, attempt, hosts: hosts.map(({ name }) => name).join() };
   };
-  return { machines, run, start };
+  return { machines, run, start, hostsFor };
 }

@@ -137,7 +137,7 @@ describe("a cell with several attempts", () => {
       tests,
     });
     const combined = combineAttempts(
-      [{ ...first, ...parts("a") }, second, cell("passed 0", { seconds: 0 })],
+      [{ ...first, ...parts("a"), machine: "h1" }, second, cell("passed 0", { seconds: 0 })],
       false,
     );
     assert.partialDeepStrictEqual(combined, {
@@ -148,7 +148,7 @@ describe("a cell with several attempts", () => {
       warnings: ["a", "b"],
     });
     assert.deepEqual(combined.attempts, [
-      { verdict: "failed", reason: "no offer", started: "first", seconds: 0.1, testTail: [] },
+      { verdict: "failed", reason: "no offer", started: "first", seconds: 0.1, testTail: [], machine: "h1" },
       { verdict: "error", reason: "", started: "", seconds: 0.2, testTail: [], contact: "framework", tests },
     ]);
     assert.deepEqual([first, second, combined].map(hadFramework), [false, true, true]);
