@@ -2,7 +2,6 @@ import { LABEL } from "../core/model/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../core/model/service-addresses";
-import { privateVariables } from "../core/plan/containers/user-containers";
 import { asCreated, asRecreated } from "../core/plan/living-containers";
 import { logSettings } from "../core/model/log-rotation";
 import type { ContainerPlan, Role, UploadPlan } from "../core/model/plan";
@@ -13,6 +12,7 @@ import { ignoredSettings } from "./ignored-settings";
 import { knownValue, unknownOutput } from "./known-value";
 import { userArguments } from "./user-container";
 import { privateEnvFile } from "../core/model/node-paths";
+import { privateVariables } from "../core/model/spec/private-values";
 
 /**
  * Replace the container when these arguments change, because the Docker provider reports an update but never applies

@@ -1,9 +1,9 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { type AppInput, appsInput, secretsVariable } from "../core/model/app-input";
 import { helperCommand } from "../core/system/helper-command";
 import type { AppPlan, ClusterPlan } from "../core/model/plan";
 import { type AppSecrets, needsPassword, secretNamesOf } from "../core/plan/containers/app-secrets";
-import { type AppInput, appsInput, secretsVariable } from "../core/apps/input";
 import { aliasesFromParent } from "./child-names";
 import type { ClientAccess } from "./client-access";
 import type { ClusterInfrastructure } from "./infrastructure";

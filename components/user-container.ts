@@ -1,8 +1,8 @@
 import type * as docker from "@pulumi/docker";
-import { bytes, entriesOf, hostEntries } from "../core/config/containers/compose-syntax";
 import { milliseconds } from "../core/validation/duration";
 import { nonEmpty } from "../core/base/json";
 import type { ContainerPlan } from "../core/model/plan";
+import { bytes, entriesOf, hostEntries } from "../core/model/spec/compose-syntax";
 
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */
 export function userArguments(plan: ContainerPlan): Partial<docker.ContainerArgs> {

@@ -1,7 +1,6 @@
 import * as path from "node:path";
 import { InvalidArgumentError, Option } from "commander";
-import { projectRule } from "../../core/config/targets/gcp-rules";
-import { nameRule } from "../../core/validation/name";
+import { nameRule, projectRule } from "../../core/validation/name";
 import { optionError } from "../../core/validation/problem";
 import type { Interruption } from "../terminal/interruption";
 import { durationRule, parseDuration, ttlRule } from "../../core/validation/duration";

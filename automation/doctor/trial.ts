@@ -7,7 +7,6 @@ import { docker, type WorkOptions } from "../../core/engine/docker";
 import { failureMessage } from "../../core/connection/failure";
 import { httpGet } from "../../core/engine/http-get";
 import { LocalLink } from "../../core/connection/local-link";
-import { isRouted } from "../../core/connection/routed";
 import { LABEL } from "../../core/model/labels";
 import { Addresses } from "../../core/model/subnet";
 import { waitUntil } from "../../core/base/wait";
@@ -25,6 +24,7 @@ import { blocker, type DoctorFinding, good, warning } from "./finding";
 import type { TrialPlan } from "./trial-stack";
 import { installEmulator, NoEmulationError, requireRunnable } from "../../core/images/emulation";
 import { enginePlatform, x86 } from "../../core/images/platform";
+import { isRouted } from "../../core/system/routes";
 
 /** The id of the check that builds a default cluster's images. */
 export const imagesCheck = "default-images";

@@ -4,10 +4,10 @@ import { cleanAfterAgents } from "../../core/engine/host-cleanup";
 import { linkOf } from "../../core/connection/host-links";
 import { removeTaskContainers } from "../../core/engine/task-containers";
 import type { NodeFault } from "../../core/drills/faults";
-import { allowAll, dropRules } from "../../core/drills/packet-rules";
 import { LABEL } from "../../core/model/labels";
 import { resumeProgram, signalProgram, stopProgram } from "../../core/readiness/rollout/keeper";
 import { applyRules, setSocketsBlocked, type FaultSite, runHelperContainer } from "./network-tools";
+import { allowAll, dropRules } from "./packet-rules";
 
 export async function cause(fault: NodeFault, site: FaultSite): Promise<unknown> {
   const { node } = fault;

@@ -1,6 +1,6 @@
 // Runs beside a test that gets no fault, in place of its drill.
+import { lingerSeconds } from "../../core/drills/baseline";
 import type { DrillSpec } from "../../core/model/spec/drill-spec";
-import { lingerSeconds } from "../../core/drills/linger";
 import { type BaselineFacts, stepsIn } from "./claims/baseline-facts";
 import { launchedIn } from "../observation/exchange/fields";
 import type { Footprint } from "./claims/outcome/footprint";

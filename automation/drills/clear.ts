@@ -1,8 +1,7 @@
 import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { withHosts } from "../../core/connection/host-links";
-import type { NodeFault } from "../../core/drills/faults";
-import { undoText } from "../../core/drills/wording";
+import { type NodeFault, undoText } from "../../core/drills/faults";
 import { undo } from "./actions";
 import { abandonedEntries, type JournalEntry } from "./journal";
 import type { FaultSite } from "./network-tools";

@@ -1,7 +1,8 @@
 import type { DrillName } from "../../core/model/spec/drill-spec";
 import type { HostLinks } from "../../core/connection/host-links";
-import { factsOfPlan, masterSessionSeconds } from "../../core/drills/facts";
 import type { NodeFault } from "../../core/drills/faults";
+import { factsOfPlan } from "../../core/drills/obstacles";
+import { masterSessionSeconds } from "../../core/model/node-settings";
 import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
 import { findLeader } from "../../core/observation/ask";
 import { observe } from "../../core/observation/observe";

@@ -1,9 +1,9 @@
 import { docker } from "../../core/engine/docker";
 import { type HostLinks, linkOf } from "../../core/connection/host-links";
-import { connectionsOf, frameworkConnections } from "../../core/drills/connections";
 import type { NodeConnection } from "../../core/drills/faults";
 import { LABEL } from "../../core/model/labels";
 import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
+import { connectionsOf, frameworkConnections } from "./connections";
 
 /** Everything needed to reach a cluster's containers in order to inject or undo a fault. */
 export interface FaultSite {

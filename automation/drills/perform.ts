@@ -3,8 +3,7 @@ import { type DrillMoment, type DrillSpec, isAtMessage } from "../../core/model/
 import { momentText, stepText } from "../../core/drills/message-moment";
 import { PreconditionError } from "../../core/base/errors";
 import { withoutResidents } from "../../core/drills/earlier";
-import { faultsOf, schedulerAppOf, schedulerOf } from "../../core/drills/faults";
-import { faultText, undoText } from "../../core/drills/wording";
+import { faultsOf, faultText, schedulerAppOf, schedulerOf, undoText } from "../../core/drills/faults";
 import type { ClusterPlan } from "../../core/model/plan";
 import { monitorCluster } from "./claims/monitor";
 import { requireFullView } from "./claims/visibility";

@@ -1,8 +1,7 @@
 import type { DrillSpec } from "../../core/model/spec/drill-spec";
-import { drillObstacle } from "../../core/drills/obstacles";
+import { drillObstacle, factsOfPlan } from "../../core/drills/obstacles";
 import { type HostLinks, linkOf } from "../../core/connection/host-links";
 import { PreconditionError } from "../../core/base/errors";
-import { factsOfPlan } from "../../core/drills/facts";
 import { needsNetworkTools } from "../../core/drills/faults";
 import type { ClusterPlan } from "../../core/model/plan";
 import { requirePausable } from "../../core/checks/engine-review";

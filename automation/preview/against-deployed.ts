@@ -14,7 +14,6 @@ import { inspectRemoval } from "../../core/checks/holdings";
 import { renamingInStack } from "../../core/update/changes/cluster-removal";
 import { ttlNotes } from "../../core/change/notes";
 import { planChange } from "../../core/change/change";
-import { refreshVariable } from "../../components/program/plan-in-program";
 import { readDeployed, readSnapshotIn } from "../../core/inventory/deployed";
 import { newOwnership } from "../../core/lifetime/ownership";
 import { ownershipInStack, updatedOwnership } from "../../core/lifetime/planned-expiry";
@@ -26,6 +25,7 @@ import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 import { crowdingNotes } from "../../core/placement/crowding";
 import type { Review } from "../../core/model/spec/rule";
+import { refreshVariable } from "../../core/model/update-variables";
 import { project } from "../../core/pulumi/state";
 
 /** A proposed cluster compared with an earlier one. */

@@ -4,7 +4,6 @@ import { removalFromStack } from "../../core/update/changes/cluster-removal";
 import type { Change } from "../../core/model/changes";
 import { ownerOf } from "../../core/model/logical-names";
 import { ConfigError } from "../../core/validation/problem";
-import { refreshVariable } from "../../components/program/plan-in-program";
 import { engineScheme } from "../../core/hosts/provider-connections";
 import { storedPlans } from "../../core/inventory/deployed";
 import { projectStack } from "../../core/inventory/project-stack";
@@ -14,6 +13,7 @@ import { combine, type ProgramPreview, clusterSteps } from "./program-changes";
 import { notesVariable, readNotes } from "../../components/program/preview-notes";
 import { type PulumiStep, type PulumiSteps, pulumiSteps } from "./pulumi";
 import { errorMessage } from "../../core/base/errors";
+import { refreshVariable } from "../../core/model/update-variables";
 
 /**
  * Previews a stack whose program declares its clusters itself. Only the program knows their settings, so it plans their

@@ -9,9 +9,9 @@ import {
 } from "../../core/config/stack/evaluation";
 import { STILL_ENCRYPTED } from "../../core/config/stack/encrypted-values";
 import { projectCandidates, type ProjectFile } from "../../core/config/stack/project-config";
-import { secretNameEnd } from "../../core/redaction/in-text";
 import { guardedFolder } from "../../core/system/temp-folders";
 import type { Change } from "../../core/model/changes";
+import { secretNameEnd } from "../../core/redaction/values";
 import type { Base } from "./base";
 import { copyCommit } from "./files/commit-copy";
 import { otherResources } from "./program-changes";

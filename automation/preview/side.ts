@@ -10,7 +10,6 @@ import {
   withLocatedFiles,
 } from "../../core/config/files/files-beside";
 import { withoutUnbuiltFiles } from "../../core/config/files/build-outputs";
-import { isResourceFile } from "../../core/config/fields/resources";
 import {
   type AnyFile,
   type FileAccess,
@@ -32,6 +31,7 @@ import { readSource } from "../../core/config/yaml/source";
 import { withComposeCopies } from "./compose-copy";
 import { type FileTree, type FoundPath, UnreadableError } from "./files/file-tree";
 import { isInside } from "../../core/base/paths";
+import { isResourceFile } from "../../core/model/spec/resource-list";
 
 /** A config, and the files among which it is read. All paths are absolute. */
 export interface ConfigSide {

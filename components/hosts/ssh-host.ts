@@ -1,8 +1,7 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../core/system/helper-command";
-import type { ScriptOrder } from "../../core/ssh/script-main";
-import { sshHostType } from "../../core/ssh/stored-login";
+import { type ScriptOrder, sshHostType } from "../../core/ssh/stored-login";
 import { aliasesFromParent } from "../child-names";
 import { disposable } from "../protection";
 import type { OnMachine, RemoteShell } from "./connection";

@@ -1,6 +1,5 @@
 // Reads the cluster of a cluster file or of a stack's config, for a script that uses it outside that stack.
 import { parseCluster } from "../../core/config/cluster/cluster-file";
-import type { ClusterOverrides } from "../../core/config/cluster/cluster-overrides";
 import {
   diskFiles,
   loadClusterFile,
@@ -15,6 +14,7 @@ import { withLocatedFiles } from "../../core/config/files/files-beside";
 import { documentKind } from "../../core/config/files/wrong-kind";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { readSource } from "../../core/config/yaml/source";
+import type { ClusterOverrides } from "../../core/model/spec/cluster-overrides";
 import { withoutLines } from "../../core/system/argument-checks";
 
 /**

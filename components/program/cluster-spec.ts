@@ -1,6 +1,6 @@
 import { parseCluster } from "../../core/config/cluster/cluster-file";
-import type { ClusterOverrides } from "../../core/config/cluster/cluster-overrides";
 import { isMapping, valueAt } from "../../core/base/json";
+import type { ClusterOverrides } from "../../core/model/spec/cluster-overrides";
 import { ConfigError } from "../../core/validation/problem";
 import { show } from "../../core/validation/fault";
 import type { ClusterSpec } from "../../core/model/spec/spec";

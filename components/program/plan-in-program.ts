@@ -34,12 +34,7 @@ import { requireConsent, requireConsentToRenaming } from "./consent";
 import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
 import { noteLine } from "../../core/model/spec/rule";
-
-/**
- * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable
- * is needed because `pulumi up` does not accept our command-line flags.
- */
-export const refreshVariable = "MESOS_MATRIX_REFRESH_IMAGES";
+import { refreshVariable } from "../../core/model/update-variables";
 
 /** The ownership labels of a new cluster in a Pulumi program. An existing one keeps its own. */
 interface ProgramOwner {

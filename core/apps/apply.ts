@@ -2,18 +2,18 @@
 // only when another runs.
 import type { JsonObject } from "../model/spec/spec";
 import { stringsOf, valueAt } from "../base/json";
-import { appVariables } from "../config/services/app-env";
 import { redact } from "../redaction/redact";
 import { list, plural } from "../base/text";
 import type { AppPlan } from "../model/plan";
 import { waitFor } from "../base/wait";
+import { WaitProgress } from "../base/wait-progress";
 import { appDefinitions, appIds, requestBody } from "../model/spec/app-definition";
+import { appVariables } from "../model/spec/app-variables";
 import type { AppDrift } from "../update/losses/live-apps";
 import { changedSettings, resetsFor } from "./drift";
 import { Steadiness, type AppState } from "./health";
 import { explanations, lastLineOf, statesOf } from "./observe";
 import { CommandWatch } from "./command-watch";
-import { WaitProgress } from "../readiness/wait-progress";
 import { removeStrays } from "./remove";
 import { AppError, pauseMilliseconds, refusalText, request, type AppClient } from "./requests";
 

@@ -1,10 +1,10 @@
 // Checks the apps of a running cluster without changing them, for `status`, `wait` and `start`.
 import type { AppPlan } from "../model/plan";
 import { waitFor } from "../base/wait";
+import { WaitProgress } from "../base/wait-progress";
 import { appDefinitions, appIds } from "../model/spec/app-definition";
 import { Steadiness } from "./health";
 import { CommandWatch } from "./command-watch";
-import { WaitProgress } from "../readiness/wait-progress";
 import { explanations, lastLineOf, statesOf, type ObservedApp } from "./observe";
 import { pauseMilliseconds, type AppClient } from "./requests";
 

@@ -4,9 +4,6 @@ import type { JsonObject } from "../model/spec/spec";
 import { list, plural } from "../base/text";
 import { AppError, type AppClient, refusalText, request } from "./requests";
 
-/** The variable in which the command that deploys the apps gets the ids that it may delete, as JSON. */
-export const deletableVariable = "MESOS_MATRIX_DELETABLE_APPS";
-
 /** Lists the apps and pods in a group and in all of its subgroups, by id. */
 export async function allApps(client: AppClient, group: string): Promise<Map<string, JsonObject>> {
   const answer = await request(client, "GET", `/v2/groups${group === "/" ? "" : group}`);

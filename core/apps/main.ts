@@ -1,13 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { withHosts } from "../connection/host-links";
-import { reportVariable } from "../readiness/variables";
 import { updateApps } from "./update";
 import { type AppSecrets, withSecrets } from "../plan/containers/app-secrets";
-import { type AppInput, type AppsInput, secretsVariable, type SentApps } from "./input";
 import { MarathonClient } from "./client";
 import { parseJson } from "../base/json";
-import { deletableVariable } from "./guard";
+import { type AppInput, type AppsInput, secretsVariable, type SentApps } from "../model/app-input";
+import { deletableVariable, reportVariable } from "../model/update-variables";
 import { deleteApp } from "./remove";
 import { AppError } from "./requests";
 

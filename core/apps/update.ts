@@ -1,6 +1,6 @@
+import type { SentApps } from "../model/app-input";
 import type { AppPlan } from "../model/plan";
 import { applyApps } from "./apply";
-import type { SentApps } from "./input";
 import { deleteLeftApps } from "./remove";
 import type { AppClient } from "./requests";
 

@@ -26,3 +26,8 @@ export class PreconditionError extends Error {
 export function refuseWith(reason: string | undefined): void {
   if (reason !== undefined) throw new PreconditionError(reason);
 }
+
+/** Thrown if an ssh host is unusable. The message names the host, the cause and the remedy. */
+export class HostError extends Error {
+  override readonly name = "HostError";
+}

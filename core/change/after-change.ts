@@ -5,8 +5,8 @@ import { proveReady } from "../readiness/prove";
 import { dismissFormerAgents } from "./vacate";
 import type { StepOptions } from "./step";
 import { linkOf, withHosts } from "../connection/host-links";
+import { logExcerpt } from "../observation/observe";
 import { dropStalePids, restartProgram } from "../readiness/rollout/keeper";
-import { logExcerpt } from "../observation/log-excerpt";
 import { recreatedAgents } from "./relocation";
 
 /**

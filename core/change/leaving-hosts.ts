@@ -1,7 +1,6 @@
 // The checks that come before the hosts of a cluster change. Each refuses while nothing has changed yet.
 import { engineVersion } from "../engine/docker-queries";
-import { PreconditionError, refuseWith } from "../base/errors";
-import { HostError } from "../ssh/host-error";
+import { HostError, PreconditionError, refuseWith } from "../base/errors";
 import { where } from "../ssh/login";
 import type { Deployed } from "../model/cluster-change";
 import { hostName, isMade, sshHostsOf } from "../model/host-moves";

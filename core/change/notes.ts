@@ -3,7 +3,6 @@ import { same } from "../base/same";
 import { reviewCluster } from "../config/compatibility/review";
 import { containerNotes, containerRemarks } from "../config/containers/ignored-keys";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../model/spec/spec";
-import { upgradedCell } from "../config/matrix/test-upgrade";
 import { isUnlisted, rulesOf } from "../mesos/versions";
 import { flagNotes } from "../plan/containers/user-flags";
 import { billingNote } from "../placement/gcp";
@@ -12,11 +11,12 @@ import type { ClusterChange } from "../model/cluster-change";
 import { isPortable } from "../config/images/image-source";
 import { replacedNodes } from "../update/changes/stages";
 import { list } from "../base/text";
+import { upgradedCell } from "../config/matrix/upgrade";
 import { planCluster } from "../plan/cluster";
-import { needsCgroupView } from "../plan/containers/cgroup-view";
 import { editedPlan } from "../update/edited-plan";
 import { unresolvedInputs } from "../plan/sample-inputs";
 import { noteLine } from "../model/spec/rule";
+import { needsCgroupView } from "../plan/containers/preload";
 
 /**
  * Lists the notes to show for a cluster: compatibility warnings, flags that are omitted for some nodes, and cloud

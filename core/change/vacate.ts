@@ -4,7 +4,7 @@ import { advise } from "../base/advice";
 import { docker, DockerError } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
 import { type HostLinks, linkOf, withHosts } from "../connection/host-links";
-import { PreconditionError } from "../base/errors";
+import { HostError, PreconditionError } from "../base/errors";
 import { retire } from "./retire";
 import { list } from "../base/text";
 import type { ClusterChange } from "../model/cluster-change";
@@ -23,7 +23,6 @@ import { reachLeavingHosts } from "./leaving-hosts";
 import { hostId } from "../model/logical-names";
 import { mendEnsemble } from "./ensemble";
 import { resumeNodes } from "./resume";
-import { HostError } from "../ssh/host-error";
 import {
   formerAgents,
   planVacating,

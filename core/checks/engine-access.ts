@@ -5,7 +5,6 @@ import { bindMountArgs, docker, dockerStream, isMissingBindSource, type WorkOpti
 import { engineAddress } from "../engine/docker-address";
 import { inspectNetworks } from "../engine/docker-queries";
 import { PreconditionError } from "../base/errors";
-import { isRouted } from "../connection/routed";
 import { ipNumber, ipText } from "../model/subnet";
 import { baseImage } from "../images/debian-base";
 import { registryOf } from "../images/registry/look-up";
@@ -13,6 +12,7 @@ import type { PullOptions } from "../images/registry/pull";
 import { provideRelayImage } from "../images/sources/helper-images";
 import { engineFacts } from "./engine-review";
 import { selectedMachine } from "../system/machine-selection";
+import { isRouted } from "../system/routes";
 
 /** Caches the mount sources that have already been verified as accessible to the engine. */
 const visible = new Set<string>();

@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { release } from "node:os";
 import { reviewCluster } from "../config/compatibility/review";
-import { upgradedCell, withUpgradeReview } from "../config/matrix/test-upgrade";
 import { type HostFacts, noteLine, type Review } from "../model/spec/rule";
 import { usesDocker } from "../model/spec/nodes";
 import type { DrillSpec } from "../model/spec/drill-spec";
@@ -11,6 +10,7 @@ import { answersPing, engineInfo, engineVersion } from "../engine/docker-queries
 import type { DockerInfo } from "../engine/docker-types";
 import { hasSecurityOption, podmanFacts } from "../engine/podman";
 import { PreconditionError } from "../base/errors";
+import { upgradedCell, withUpgradeReview } from "../config/matrix/upgrade";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";

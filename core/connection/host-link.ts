@@ -1,6 +1,6 @@
 import type { ContainerState } from "../engine/container-state";
 import type { Route } from "../engine/http-get";
-import type { SendDatagram } from "../ssh/datagrams";
+import type { SendDatagram } from "../ssh/tunnels";
 
 /** A container's port, with the container's address inside the cluster. */
 export interface ContainerAddress {

@@ -1,10 +1,9 @@
 import type { HostPlan } from "../model/plan";
 import type { HostLink } from "./host-link";
-import { datagrams } from "../ssh/datagrams";
 import { LocalLink } from "./local-link";
 import { HostError, SshLink } from "../ssh/link";
 import type { Reachable } from "../ssh/login";
-import { sshTunnels } from "../ssh/tunnels";
+import { datagrams, sshTunnels } from "../ssh/tunnels";
 
 export type { HostLink };
 

@@ -3,11 +3,11 @@ import type { ContainerAddress, HostLink } from "./host-link";
 import type { Route } from "../engine/http-get";
 import { findRelayImage, notStarted, Relay, startSeconds, type ClusterNetwork } from "./relay/relay";
 import { RelayTunnels } from "./relay/tunnels";
-import { isRouted } from "./routed";
-import type { SendDatagram } from "../ssh/datagrams";
 import { within } from "../base/wait";
+import type { SendDatagram } from "../ssh/tunnels";
 import { MachineDialer } from "./machine-dialer";
 import { selectedMachine } from "../system/machine-selection";
+import { isRouted } from "../system/routes";
 
 /**
  * The connection to the local Docker engine. Containers are reached at their published ports. If this process cannot

@@ -1,10 +1,12 @@
 import { agentTimeout } from "../mesos/agent-timeout";
+import { masterFlag } from "../model/node-settings";
+import type { ClusterPlan } from "../model/plan";
 import type { Finding } from "../validation/fault";
 import type { ClusterSpec } from "../model/spec/spec";
 import type { DrillSpec } from "../model/spec/drill-spec";
 
 /** The cluster properties that determine which drills (injected faults) are possible. */
-export interface DrillFacts {
+interface DrillFacts {
   readonly masters: number;
   /** Whether every agent process can be restarted without restarting its container, which would kill its tasks. */
   readonly agentsRestartInPlace: boolean;
@@ -23,6 +25,16 @@ export function factsOfSpec({ masters, agents, flags, timings }: ClusterSpec): D
       ({ image, install }) => image.kind === "apache" && install === undefined,
     ),
     agentTimeout: agentTimeout(flag, timings === "fast"),
+  };
+}
+
+/** Inspects a cluster's plan for the properties that determine which drills (injected faults) are possible. */
+export function factsOfPlan(plan: ClusterPlan): DrillFacts {
+  const { nodes } = plan.readiness;
+  return {
+    masters: nodes.filter(({ role }) => role === "master").length,
+    agentsRestartInPlace: nodes.every(({ role, program }) => role !== "agent" || program !== undefined),
+    agentTimeout: agentTimeout((name) => masterFlag(plan, name)),
   };
 }
 

@@ -1,6 +1,6 @@
-import { closedPorts } from "../ssh/closed-ports";
 import { HostError, type SshLink } from "../ssh/link";
 import { where } from "../ssh/login";
+import { closedPorts } from "./closed-ports";
 import type { Traffic } from "./traffic";
 
 /** The details that the other hosts in a cluster need in order to reach a host. */

@@ -1,5 +1,4 @@
 // A host that ssh cannot reach may still run its nodes. Its master then keeps its ZooKeeper session, and leads on.
-import { reachablePorts } from "../ssh/closed-ports";
 import { recordedHosts } from "../records/host-record";
 import { list, plural } from "../base/text";
 import { barringForgotten } from "../placement/host-setups";
@@ -7,6 +6,7 @@ import { hostName, isMade, sshHostsOf } from "../model/host-moves";
 import { hostId, isSameHost } from "../model/logical-names";
 import type { ClusterPlan, SshHostPlan } from "../model/plan";
 import { ifReachable } from "../connection/host-links";
+import { reachablePorts } from "./closed-ports";
 import { loadFirewalls } from "./restore-firewalls";
 
 /**

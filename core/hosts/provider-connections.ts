@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
+import { shellQuoted } from "../base/shell";
 import { helperCommand, helperVariables } from "../system/helper-command";
 import { startProgram } from "../system/program";
-import { bridgeOptions } from "../ssh/helpers";
 import { type Reachable, sshDestination } from "../ssh/login";
 import { isSameLogin } from "../ssh/stored-login";
 import type { HostPlan, SshHostPlan } from "../model/plan";
@@ -85,4 +85,19 @@ function ssh(options: readonly string[], { login }: Reachable, ...command: strin
   const env = { ...helperVariables(), [workerVariable]: undefined };
   const args = [...options, ...sshDestination(login), ...command];
   return startProgram("ssh", args, { stdio: "ignore", env, timeout: 30, detached: true }).ended;
+}
+
+/**
+ * The options for an ssh that talks only to a bridge (bridge.ts), over a pipe, and so needs no configuration and no host
+ * key.
+ * @param bridge the command that starts the bridge
+ */
+export function bridgeOptions(bridge: readonly string[]): string[] {
+  return [
+    ...["-F", "/dev/null", "-oBatchMode=yes", "-oLogLevel=ERROR"],
+    `-oProxyCommand=${bridge.map(shellQuoted).join(" ").replaceAll("%", "%%")}`,
+    ...["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oGlobalKnownHostsFile=/dev/null"],
+    // A control master ends a killed client's session only when it next wakes up, and the provider waits for that.
+    ...["-oServerAliveInterval=1", "-oServerAliveCountMax=600"],
+  ];
 }

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { NO_FLAGS } from "../config/compatibility/environment";
 import { nodesOf, variablesOf } from "../model/spec/nodes";
 import { nearest } from "../base/nearest";
 import { show } from "../validation/fault";
 import type { ClusterSpec } from "../model/spec/spec";
 import { docker, DockerError, NoEngineError, type WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
+import { NO_FLAGS } from "../mesos/flags/variables";
 import { flagOwners, hasFlag, type FlagOwner } from "../plan/containers/user-flags";
 import { imageOf, type PlanInputs } from "../model/inputs";
 import { agentProgram, masterProgram, programIn } from "../model/node-paths";

@@ -1,6 +1,6 @@
 // Converts the raw resources in a stack's state to a `Snapshot`: the containers, volumes and apps that Pulumi has created.
-import { secretsVariable } from "../apps/input";
 import { valueAt } from "../base/json";
+import { secretsVariable } from "../model/app-input";
 import type { AppSecrets } from "../plan/containers/app-secrets";
 import { LABEL } from "../model/labels";
 import { COMMAND, kindOf, ownerOf, typeAndName } from "../model/logical-names";

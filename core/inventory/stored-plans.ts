@@ -1,7 +1,7 @@
 import { plansInOutputs } from "../../legacy/data/plan-outputs";
-import type { AppInput } from "../apps/input";
 import { hasDigest } from "../model/short-diff";
 import { noteVariable } from "../engine/orphans";
+import type { AppInput } from "../model/app-input";
 import { type AppliedPlan, storedPlanType } from "./applied-plan";
 import type { Deployed } from "../model/cluster-change";
 import type { Lifetime } from "../model/inputs";

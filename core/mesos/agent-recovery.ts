@@ -115,3 +115,6 @@ export const uselessIds: readonly (Fact & { readonly message: RegExp })[] = [
     source: "apache/mesos src/slave/containerizer/mesos/launcher.cpp; seen with 1.7.3",
   },
 ];
+
+/** What recovery requires of an executor. Source: apache/mesos docs/executor-http-api.md. */
+export const executorRemedy = "an executor must keep running while its agent is down, and subscribe again";

@@ -1,6 +1,8 @@
 // The paths and program names inside our containers, which the planner shares with images, checks and updates.
+import { posix } from "node:path";
 import { atLeast } from "../mesos/versions";
 import type { ResolvedImage } from "./inputs";
+import type { HostMountPlan } from "./plan";
 
 export const masterProgram = "mesos-master";
 
@@ -45,6 +47,9 @@ export const leaderStatusPath = "/mesos-matrix/leader";
 /** The path of the libmesos folder inside a container. */
 export const libmesosMountPoint = "/libmesos";
 
+/** `MESOS_MATRIX_OUT` in the container of `test.service`. It is in a volume, so that it is writable with `read_only` too. */
+export const serviceOut = "/mesos-matrix/out";
+
 /**
  * A small supervisor that serves as the entrypoint of a Mesos container. It allows Mesos to be restarted or upgraded
  * without replacing the container.
@@ -70,4 +75,16 @@ export const root = "/etc/mesos-matrix";
 /** A library's folder in the container. images/preload/cgroup-view.c knows its own. */
 export function preloadFolder(name: Preloaded): string {
   return `${root}/${name}`;
+}
+
+/**
+ * Moves a container's mount targets from /var/run to /run. In most images the first is a link to the second, and current
+ * Docker engines cannot upload files to a container that has a mount under that link (moby/moby#52653).
+ */
+export function avoidingVarRun(mounts: readonly HostMountPlan[]): HostMountPlan[] {
+  return mounts.map((mount) =>
+    posix.normalize(`${mount.path}/`).startsWith("/var/run/")
+      ? { ...mount, path: posix.normalize(mount.path).slice("/var".length) }
+      : mount,
+  );
 }

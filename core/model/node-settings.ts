@@ -1,5 +1,6 @@
 // The only readers of a planned node's arguments and files. Released plans hold these settings nowhere else, and a second
 // copy in the plan would change every stack, and could disagree with a node that was held back or rebuilt from the state.
+import { durationSeconds } from "../mesos/flags/flag-values";
 import { defaultZookeeperPath, pathOfUrl } from "./spec/zookeeper-path";
 import type { ClusterPlan, ContainerPlan, Role } from "./plan";
 import { preloadFolder } from "./node-paths";
@@ -33,6 +34,34 @@ export function zookeeperPathIn(plan: Nodes): string {
 export function zookeeperTick(plan: Nodes): number {
   const config = fileOf(firstWith(plan, "zookeeper"), "/conf/zoo.cfg") ?? "";
   return Number(/^tickTime=(\d+)$/m.exec(config)?.[1] ?? 2000);
+}
+
+/** The default of `--zk_session_timeout` in all Mesos releases, in seconds. */
+const defaultSessionSeconds = 10;
+
+/** Seconds until ZooKeeper expires an unresponsive master's session, after which another master can become leader. */
+export function masterSessionSeconds(plan: ClusterPlan): number {
+  return durationSeconds(masterFlag(plan, "zk_session_timeout") ?? "") ?? defaultSessionSeconds;
+}
+
+/**
+ * Marathon's default ZooKeeper session timeout since 0.11. Earlier releases request 30 minutes, but that does not delay
+ * a restart, because they do not wait for their old session to expire.
+ */
+const marathonSessionMilliseconds = 10_000;
+
+/**
+ * Seconds until ZooKeeper expires a dead Marathon's session. ZooKeeper grants timeouts of 2 to 20 ticks, and expires
+ * sessions at the next tick. Source: ZooKeeper programmer's guide, "ZooKeeper Sessions".
+ */
+export function marathonSessionSeconds(
+  plan: Pick<ClusterPlan, "containers">,
+  marathon: ContainerPlan,
+): number {
+  const requested = marathonFlag(marathon, "zk_session_timeout");
+  const tick = zookeeperTick(plan);
+  const granted = Math.min(Math.max(Number(requested ?? marathonSessionMilliseconds), 2 * tick), 20 * tick);
+  return (granted + tick) / 1000;
 }
 
 /** The config of Mesos-DNS, if the cluster has it. */

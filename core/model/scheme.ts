@@ -1,4 +1,6 @@
+import { tlsMode } from "../mesos/flags/ssl";
 import type { ReadinessNode, ReadinessPlan } from "./plan";
+import type { ClusterSpec } from "./spec/spec";
 
 export function schemeOf(node: Pick<ReadinessNode, "tls"> | undefined): "http" | "https" {
   return node?.tls === undefined ? "http" : "https";
@@ -13,4 +15,9 @@ export function usesTls({ readiness }: { readonly readiness: Pick<ReadinessPlan,
 export function clientScheme(nodes: readonly ReadinessNode[], key: string): "http" | "https" {
   const node = nodes.find((one) => one.key === key);
   return schemeOf(node?.role === "leader-proxy" ? nodes.find(({ role }) => role === "master") : node);
+}
+
+/** Whether the masters refuse connections without TLS. */
+export function hasOnlyTls({ tls, masters }: ClusterSpec): boolean {
+  return tls === true || (masters.image.kind !== "simulator" && tlsMode(masters.env) === "only");
 }

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { decode, encode } from "dns-packet";
 import { orUndefined } from "../base/errors";
 import type { Route } from "../engine/http-get";
-import type { SendDatagram } from "../ssh/datagrams";
+import type { SendDatagram } from "../ssh/tunnels";
 
 /** How long to wait for a DNS response, in milliseconds. */
 const answerTimeout = 2000;

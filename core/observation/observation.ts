@@ -63,3 +63,10 @@ export function leaderAmong(seen: readonly NodeObservation[]): NodeObservation |
 export function isElected({ metrics }: NodeObservation): boolean {
   return metrics["master/elected"] === 1;
 }
+
+/** Returns the leading Marathon instance, or undefined until all instances agree on the leader. */
+export function leadingMarathon(marathons: readonly NodeObservation[]): ReadinessNode | undefined {
+  const named = new Set(marathons.flatMap(({ marathon }) => marathon?.leader ?? []));
+  if (named.size !== 1) return undefined;
+  return marathons.find(({ node }) => named.has(`${node.address}:${node.port}`))?.node;
+}

@@ -8,6 +8,9 @@ import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
 import { isUserReady } from "./judge-user";
 import { isError } from "../base/errors";
+import { quoteLines } from "../engine/container-log";
+import { withoutLogNoise } from "../mesos/log-noise";
+import { withoutStackTraces } from "./stack-traces";
 
 type ReportedBuild = Pick<NodeObservation, "version" | "commit" | "tag" | "built">;
 
@@ -135,4 +138,13 @@ export function failureReason(error: unknown): string {
   const cause = isError(error) && isError(error.cause) ? error.cause : error;
   if (!isError(cause)) return String(cause);
   return cause.name === "TimeoutError" ? "no answer in time" : cause.message;
+}
+
+/** How many log lines to read. This is enough to reach back past a Java stack trace with several causes. */
+const linesRead = 500;
+
+/** Returns the last lines of a node's log, without stack traces and other boilerplate. */
+export async function logExcerpt(node: ReadinessNode, count: number, engine?: string): Promise<string[]> {
+  const shorten = node.role === "user" ? withoutStackTraces : withoutLogNoise;
+  return shorten(await quoteLines(node, linesRead, engine)).slice(-count);
 }

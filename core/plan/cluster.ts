@@ -8,7 +8,6 @@ import { localHost, logicalName, networkName, workDirKey } from "../model/logica
 import { Addresses } from "../model/subnet";
 import { agentAccess } from "./containers/agent-rights";
 import { appPlans, appTokens } from "./containers/apps";
-import { withCgroupView } from "./containers/cgroup-view";
 import { withDiskVolumes } from "./containers/disks";
 import { planDockerProxy } from "./containers/docker-proxy";
 import { dockerTasks } from "./containers/docker-tasks";
@@ -30,18 +29,24 @@ import { sshHostPlan } from "../placement/placed-nodes";
 import { hostSetups } from "../placement/host-setups";
 import { nodeKey, placesOf, type NodePlace, type Places } from "../placement/addresses-and-ports";
 import { common, type Planned, published, readinessNode, volumePlan } from "./containers/container";
-import type { ClusterPlan, HostMountPlan, HostPlan, NetworkPlan } from "../model/plan";
+import {
+  type ClusterPlan,
+  type HostMountPlan,
+  type HostPlan,
+  type NetworkPlan,
+  planFormat,
+} from "../model/plan";
 import { flagOwners, userFlags, type UserFlags } from "./containers/user-flags";
 import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from "./containers/zookeeper";
 import { membersProgram } from "./containers/zookeeper-members";
-import { planFormat, storedSettings } from "./settings";
-import { avoidingVarRun } from "./var-run";
+import { storedSettings } from "./settings";
 import { planUserContainers } from "./containers/user-containers";
 import { mesosDnsMasterNames } from "../mesos/services/mesos-dns";
 import { shortDigest } from "../base/short-digest";
 import { crowdedRoles } from "../placement/crowding";
 import { numbers } from "../base/collections";
-import { agentProgram, keeperProgram, masterProgram, programIn } from "../model/node-paths";
+import { agentProgram, avoidingVarRun, keeperProgram, masterProgram, programIn } from "../model/node-paths";
+import { withCgroupView } from "./containers/preload";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
 export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {

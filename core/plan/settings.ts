@@ -18,9 +18,6 @@ import { zookeeperPathOf } from "../model/spec/zookeeper-path";
 import { sectionOf } from "../model/logical-names";
 import { withPlaceholders } from "./containers/app-secrets";
 
-/** The format of the plans that this release stores. `migrate` converts the earlier ones. */
-export const planFormat = 2;
-
 /** Returns a cluster's settings under the keys that the user writes. */
 export function storedSettings(spec: ClusterSpec): StoredSettings {
   const { zookeeper, marathon, mesosDns, loadBalancer, containers = [] } = spec;

@@ -3,8 +3,13 @@ import { atLeast, isVersion } from "../mesos/versions";
 import { count } from "../base/text";
 import type { ReadinessNode } from "../model/plan";
 import { versionMismatch } from "./reported-version";
-import { unmetMarathonConditions } from "../observation/marathon";
-import { isElected, leaderAmong, type Missing, type NodeObservation } from "../observation/observation";
+import {
+  isElected,
+  leaderAmong,
+  leadingMarathon,
+  type Missing,
+  type NodeObservation,
+} from "../observation/observation";
 
 export interface ReadinessJudgement {
   readonly missing: readonly Missing[];
@@ -150,4 +155,56 @@ function needsRegistrar(node: ReadinessNode): boolean {
   if (node.withoutLog === true) return false;
   const tag = node.version;
   return tag === undefined || !isVersion(tag) || atLeast(tag, "1.0.0-rc1");
+}
+
+/**
+ * Returns Marathon's unmet readiness conditions. Every instance must respond, all instances must agree on a leader, and
+ * the framework must be registered with the leading master.
+ */
+function unmetMarathonConditions(
+  marathons: readonly NodeObservation[],
+  leadingMaster: NodeObservation | undefined,
+  masters: readonly NodeObservation[],
+): Missing[] {
+  if (marathons.length === 0) return [];
+  const [first] = marathons;
+  const answering = marathons.filter(({ healthy }) => healthy);
+  const leader = leadingMarathon(marathons);
+  const known = marathons.some(({ marathon }) => marathon?.frameworkId !== undefined);
+  const active = leadingMaster?.metrics["master/frameworks_active"] ?? 0;
+  // Check that Marathon is connected to the current leading master. An active framework on the leader is not
+  // enough, because it may be a different framework. Marathon also keeps responding for a few seconds after a
+  // master failover, before it exits.
+  const followed = masters.find(({ node }) =>
+    marathons.some(
+      ({ marathon }) => marathon?.master?.replace(/^\w+:\/\/|\/$/g, "") === `${node.address}:${node.port}`,
+    ),
+  );
+  const isBehind = leadingMaster !== undefined && followed !== undefined && followed !== leadingMaster;
+  return [
+    ...(leader !== undefined && isBehind
+      ? [
+          {
+            node: leader,
+            condition: `${leader.key} follows ${leadingMaster.node.key} (it restarts when the leading master changes)`,
+          },
+        ]
+      : []),
+    ...answering
+      .filter(({ marathon }) => marathon?.leader === undefined)
+      .map(({ node }) => ({ node, condition: `${node.key} knows a leading Marathon (/v2/info: leader)` })),
+    ...(answering.length > 0 &&
+    leader === undefined &&
+    answering.every(({ marathon }) => marathon?.leader !== undefined)
+      ? [{ node: first?.node, condition: "all Marathons name one leader among them (/v2/info: leader)" }]
+      : []),
+    ...(leader !== undefined && !(known && active > 0)
+      ? [
+          {
+            node: leader,
+            condition: `${leader.key} is registered at the leading master (frameworkId, master/frameworks_active >= 1)`,
+          },
+        ]
+      : []),
+  ];
 }

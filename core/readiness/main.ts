@@ -3,8 +3,8 @@ import { text } from "node:stream/consumers";
 import { errorMessage } from "../base/errors";
 import { survivingKill } from "../system/survive-kill";
 import type { ReadinessPlan } from "../model/plan";
+import { cellStartsVariable, newClusterVariable, reportVariable } from "../model/update-variables";
 import { proveReady } from "./prove";
-import { cellStartsVariable, newClusterVariable, reportVariable } from "./variables";
 
 /**
  * Entry point of the readiness resource. Reads a ReadinessPlan from stdin; exits with 0 when ready, or 4 on

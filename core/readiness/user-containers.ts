@@ -14,16 +14,15 @@ import {
   withUnawaitedJobs,
 } from "../observation/judge-user";
 import type { Missing, NodeObservation, Unready } from "../observation/observation";
-import { observe } from "../observation/observe";
+import { logExcerpt, observe } from "../observation/observe";
 import { waitFor } from "../base/wait";
+import { WaitProgress } from "../base/wait-progress";
 import {
   commandFault,
   type CommandFault,
   commandFaultText,
   notExecutableRemedy,
 } from "../observation/command-fault";
-import { logExcerpt } from "../observation/log-excerpt";
-import { WaitProgress } from "./wait-progress";
 
 /**
  * Which of the user's containers a readiness check starts. Only `all` restarts one that has exited, which in a cell or

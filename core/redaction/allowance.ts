@@ -1,4 +1,5 @@
-import { type Found, secretNameEnd } from "./in-text";
+import type { Found } from "./in-text";
+import { secretNameEnd } from "./values";
 
 /** Counted in values of ordinary length. */
 const most = { perName: 500, perPool: 5000 };

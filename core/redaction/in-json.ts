@@ -1,8 +1,8 @@
 // Finds the values to hide in Mesos' messages and state, Marathon's apps and our own specs.
 import { stringsOf } from "../base/json";
 import { isMark, type SecretFilter } from "./filter";
-import { hints, secretFlag, secretNameEnd } from "./in-text";
-import { jsonIn } from "./values";
+import { hints, secretFlag } from "./in-text";
+import { jsonIn, secretNameEnd } from "./values";
 
 type Fields = Readonly<Record<string, unknown>>;
 

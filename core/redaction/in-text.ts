@@ -1,6 +1,6 @@
 // Finds the values to hide in plain text.
 import type { Span } from "./matcher";
-import { isDistinctive } from "./values";
+import { isDistinctive, secretWord } from "./values";
 
 export interface Found extends Span {
   /** Set if the value is percent-encoded. */
@@ -58,11 +58,6 @@ export function cutLogins(text: string): Found[] {
     group(match, 1),
   );
 }
-
-/** A command line has no positions, so this list of words adds protection there. No promise depends on it. */
-const secretWord =
-  "(?:secrets?|passw(?:or)?d|passphrase|[-_.](?:pass|pwd)|token|credentials?|authorization|cookie|signature|(?:api|access|private|secret)[-_]?key)";
-export const secretNameEnd = new RegExp(`${secretWord}$`, "i");
 export const secretFlag = new RegExp(String.raw`^-[\w.-]{0,64}${secretWord}$`, "i");
 
 /** Alternatives of at least four characters, and shorter ones. Base64's padding in JSON does not count. */

@@ -94,6 +94,11 @@ export function jsonIn(text: string): object | undefined {
   return parseJson(text) as object | undefined;
 }
 
+/** A command line has no positions, so this list of words adds protection there. No promise depends on it. */
+export const secretWord =
+  "(?:secrets?|passw(?:or)?d|passphrase|[-_.](?:pass|pwd)|token|credentials?|authorization|cookie|signature|(?:api|access|private|secret)[-_]?key)";
+export const secretNameEnd = new RegExp(`${secretWord}$`, "i");
+
 /** Short lines are left out, because they are mostly brackets. */
 function linesOf(text: string): string[] {
   return text

@@ -1,8 +1,8 @@
 // Requests to a running ssh, through its control socket. Any process of the user can make them.
 import * as path from "node:path";
+import { HostError } from "../base/errors";
 import { type ProgramResult, runProgram } from "../system/program";
 import { tryReadFolder } from "../system/try-read";
-import { HostError } from "./host-error";
 import { pathOption } from "./login";
 
 export interface LoginSockets {

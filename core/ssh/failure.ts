@@ -3,8 +3,15 @@ import { mkdtempDisposable, readFile } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import { printable } from "../base/text";
-import { pathOption, type Reachable, sshDestination, sshOptions, where } from "./login";
-import { detour, type SshSettings } from "./settings";
+import {
+  detour,
+  pathOption,
+  type Reachable,
+  sshDestination,
+  sshOptions,
+  type SshSettings,
+  where,
+} from "./login";
 import { needsNoPassphrase, output } from "./tools";
 
 /** Why a login failed: the host did not answer, it did not let this user in, its key is new to us, or none of these. */

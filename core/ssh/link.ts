@@ -2,15 +2,22 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
+import { HostError } from "../base/errors";
 import type { SshLogin } from "../model/spec/spec";
 import { shellQuoted } from "../base/shell";
 import { type ProcessGuard, startGuard } from "../system/guard";
 import { addForward, control, forwardsIn, forwardThrough, type LoginSockets } from "./control";
 import { type FailureKind, sshFailure } from "./failure";
-import { HostError } from "./host-error";
-import { pathOption, type Reachable, sshOptions, sshDestination, where } from "./login";
+import {
+  pathOption,
+  type Reachable,
+  sshOptions,
+  sshDestination,
+  type SshSettings,
+  sshSettings,
+  where,
+} from "./login";
 import { type CommandResult, type CommandOptions, ShellSession } from "./session";
-import { type SshSettings, sshSettings } from "./settings";
 import { SharedLogins } from "./shared-logins";
 import {
   identityHere,

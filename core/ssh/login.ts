@@ -2,7 +2,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import type { SshLogin } from "../model/spec/spec";
 import type { HostLogin } from "../model/plan";
-import type { SshSettings } from "./settings";
+import { runProgram } from "../system/program";
 
 /** An ssh host: its name in messages (`key`, such as `h1`) and its login settings. */
 export interface Reachable {
@@ -106,4 +106,24 @@ export function loginText({ address, port, user }: SshLogin): string {
 /** Formats a host for messages: `host h1 (root@192.0.2.10)`. */
 export function where({ key, login }: Reachable): string {
   return `host ${key} (${loginText(login)})`;
+}
+
+/** The user's ssh configuration for one destination, by lower-case keyword, including ssh's defaults. */
+export type SshSettings = ReadonlyMap<string, string>;
+
+/**
+ * Asks ssh which settings it would use. Empty if ssh is missing or rejects its configuration; the login that follows
+ * reports that.
+ * @param destination the arguments that name the host
+ */
+export async function sshSettings(destination: readonly string[]): Promise<SshSettings> {
+  const { stdout } = await runProgram("ssh", ["-G", ...destination], { timeout: 20 });
+  return new Map([...stdout.matchAll(/^(\S+) (.*)$/gm)].map(([, name = "", value = ""]) => [name, value]));
+}
+
+/** Names what the connection passes through, for messages. Undefined if it is direct. */
+export function detour(settings: SshSettings): string | undefined {
+  const jump = settings.get("proxyjump");
+  if (jump !== undefined) return `the jump host ${jump}`;
+  return settings.has("proxycommand") ? "its ProxyCommand" : undefined;
 }

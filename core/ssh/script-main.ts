@@ -4,16 +4,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { withStdin } from "../base/shell";
 import { HostError, LoginError, SshLink } from "./link";
-import type { Reachable } from "./login";
-
-/** The program's standard input. Stacks store it, so later releases must still understand it. */
-export interface ScriptOrder extends Reachable {
-  /** The text of a private key, to use instead of the login's `identity`. */
-  readonly privateKey: string | undefined;
-  readonly script: string;
-  /** Whether the host is rebooting. */
-  readonly booting: boolean;
-}
+import type { ScriptOrder } from "./stored-login";
 
 /** How many seconds to wait for a host that does not answer, for one that reboots, and for a script. */
 const seconds = { outage: 30, boot: 600, script: 3600 };

@@ -11,10 +11,9 @@ import { ownerOf } from "../model/logical-names";
 import type { HostLogin, SshHostPlan, StoredIn } from "../model/plan";
 import { backendVariables, pulumiProgram } from "../system/pulumi-program";
 import { hostRecordFile } from "../system/state-folder";
-import { HostError } from "./host-error";
 import { loginFilePath, pinnedLine, type Reachable, where } from "./login";
 import { parseJson } from "../base/json";
-import { orUndefined } from "../base/errors";
+import { HostError, orUndefined } from "../base/errors";
 import { runProgram } from "../system/program";
 
 /** A login's files. Stacks store this as JSON. */
@@ -130,6 +129,15 @@ export async function withLoginFiles<T>(
     identity,
     knownHosts: (await file("known_hosts", pinned)) ?? login.knownHosts,
   });
+}
+
+/** The standard input of script-main.ts. Stacks store it, so later releases must still understand it. */
+export interface ScriptOrder extends Reachable {
+  /** The text of a private key, to use instead of the login's `identity`. */
+  readonly privateKey: string | undefined;
+  readonly script: string;
+  /** Whether the host is rebooting. */
+  readonly booting: boolean;
 }
 
 /**

@@ -1,8 +1,8 @@
-import { usableName } from "../config/containers/names";
 import { stringsOf } from "../base/json";
+import { flowEntries } from "../base/yaml-text";
 import type { ClusterSpec } from "../model/spec/spec";
-import { flowEntries } from "../config/yaml/flow-text";
 import type { ClusterPlan } from "../model/plan";
+import { usableName } from "../validation/container-names";
 
 /**
  * Earlier releases started a Compose file's Mesos like any other service. Recognising it must not remove containers

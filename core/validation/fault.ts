@@ -68,12 +68,6 @@ export function show(value: unknown): string {
   return typeof value === "number" || typeof value === "boolean" ? String(value) : typeof value;
 }
 
-/** Quotes `text` if needed, so that it round-trips as a YAML scalar inside a flow-style list or mapping. */
-export function yamlText(text: string): string {
-  const plain = /^[A-Za-z./_][\w./@%+=-]*$/.test(text) && !/^(?:true|false|null|~)$/i.test(text);
-  return plain ? text : printable(JSON.stringify(text));
-}
-
 /** A part of a parsed YAML document. It holds plain values, and can map each one back to its place in the document. */
 export interface View {
   readonly value: unknown;

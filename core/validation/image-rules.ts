@@ -1,4 +1,6 @@
-import { type Rule, show } from "./fault";
+import { oneOf } from "../base/text";
+import { mesosDnsBuilt, mesosDnsImageVersions } from "../mesos/services/mesos-dns";
+import { type Finding, type Rule, show } from "./fault";
 import { filePathRule, processTextRule } from "./field-rules";
 
 /** Replaces the `{version}` placeholder in `text`. */
@@ -63,3 +65,16 @@ export const buildArgNameRule: Rule<string> = (name) => {
     remedy: "write it like MESOS_VERSION",
   };
 };
+
+export const customImageExample = 'image: "my/mesos-dns:{version}"';
+
+/** Reports a version that its source is known to have no image of. */
+export function missingImageFinding(version: string, source: string | undefined): Finding | undefined {
+  const versions = mesosDnsImageVersions(source);
+  if (versions === undefined || versions.includes(version)) return undefined;
+  const has = source === "go" ? "can be built from its Go module" : "has a published image";
+  return {
+    message: `there is no image of Mesos-DNS ${version}: only ${oneOf(versions)} ${has}`,
+    remedy: `write "${mesosDnsBuilt}", which works with every Mesos, or add ${customImageExample}`,
+  };
+}

@@ -28,3 +28,16 @@ export function nearestName(text: string): string {
     .replace(/-$/, "");
   return name === "" ? "cluster" : name;
 }
+
+/**
+ * Checks the format of a Google Cloud project id. Source:
+ * https://cloud.google.com/resource-manager/docs/creating-managing-projects
+ */
+export const projectRule: Rule<string> = (id) =>
+  /^[a-z][a-z0-9-]{4,28}[a-z0-9]$/.test(id)
+    ? undefined
+    : {
+        message: `${show(id)} is not a project id: 6 to 30 of a-z, 0-9 and hyphens, beginning with a letter`,
+        remedy:
+          "write what `gcloud projects list` shows as PROJECT_ID, or leave it out if GOOGLE_PROJECT names it",
+      };

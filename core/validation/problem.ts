@@ -111,3 +111,13 @@ export function problemText({ path, message, cure, rule }: Problem): string {
 export function explainHint(rule: string): string {
   return `details: ${advise("explain", rule)}`;
 }
+
+/** Returns what `read` returns, or the ConfigError that it throws. */
+export function orProblems<T>(read: () => T): T | ConfigError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+    throw error;
+  }
+}

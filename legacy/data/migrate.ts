@@ -3,9 +3,14 @@ import { nonEmpty } from "../../core/base/json";
 import { ownerName } from "../../core/model/changes";
 import { flagOf, leaderProxyOf, zookeeperPathIn, zookeeperTick } from "../../core/model/node-settings";
 import { flagFilePath } from "../../core/model/node-paths";
-import type { ClusterPlan, StoredSettings, ContainerPlan, SectionSettings } from "../../core/model/plan";
+import {
+  type ClusterPlan,
+  planFormat,
+  type StoredSettings,
+  type ContainerPlan,
+  type SectionSettings,
+} from "../../core/model/plan";
 import { certificateFile } from "../../core/model/tls-settings";
-import { planFormat } from "../../core/plan/settings";
 
 /** Returns a stored plan in the present format. */
 export function migrate(stored: ClusterPlan & { readonly mesosDefaults?: true }): ClusterPlan {

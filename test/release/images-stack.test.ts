@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { refreshVariable } from "../../components/program/plan-in-program";
 import { typeAndName } from "../../core/model/logical-names";
 import { simulatorImage } from "../../core/images/sources/simulator";
 import { docker } from "../../core/engine/docker";
+import { refreshVariable } from "../../core/model/update-variables";
 import { quietOptions, Scratch, uniqueName } from "../helpers/harness";
 import { addressOf } from "../helpers/mesos";
 import { LocalRegistry } from "../helpers/registry";

@@ -1,12 +1,10 @@
 import { linkOf, withHosts } from "../../../core/connection/host-links";
-import { isRouted } from "../../../core/connection/routed";
 import { alignedRows, count, list } from "../../../core/base/text";
 import { connectCommandOf } from "../../../core/model/connect-command";
 import { certificateNotes, taskNetworkNotes } from "../../../core/update/keep/notes";
 import { mesosKind } from "../../../core/model/mesos-kind";
 import { clientScheme } from "../../../core/model/scheme";
 import { judge } from "../../../core/readiness/judge";
-import { lastExit, type LastExit } from "../../../core/observation/last-exit";
 import { observe } from "../../../core/observation/observe";
 import { proveReady } from "../../../core/readiness/prove";
 import { failureLines, proveByTasks } from "../../../core/readiness/ready-task/prove";
@@ -27,6 +25,8 @@ import type { ReadinessNode, Role } from "../../../core/model/plan";
 import type { NodeObservation } from "../../../core/observation/observation";
 import { readableLine } from "../../report/text";
 import { selectedMachine } from "../../../core/system/machine-selection";
+import { isRouted } from "../../../core/system/routes";
+import { lastExit, type LastExit } from "./last-exit";
 
 export interface StatusCommandOptions {
   readonly task?: boolean;

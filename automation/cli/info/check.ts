@@ -1,7 +1,5 @@
 import { existsSync } from "node:fs";
-import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { readSource } from "../../../core/config/yaml/source";
-import { untestedText } from "../../../core/config/axes/untested-values";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import {
   loadAnyFile,
@@ -10,10 +8,9 @@ import {
   stackKey,
 } from "../../../core/config/files/load";
 import type { ClusterSpec, MatrixSpec, TargetSpec, TestSpec } from "../../../core/model/spec/spec";
-import { count, printableLines } from "../../../core/base/text";
+import { count, printableLines, withRemedy } from "../../../core/base/text";
 import { withKeys } from "../../../core/config/compose/overrides";
-import { isMapping, nonEmpty } from "../../../core/base/json";
-import { yamlLines } from "../../../core/config/yaml/flow-text";
+import { isMapping, nonEmpty, valueAt } from "../../../core/base/json";
 import { answer, print, warn } from "../messages";
 import { checkCertificates } from "../../../core/security/certificates";
 import { readContents } from "../../../core/system/secrets";
@@ -22,12 +19,16 @@ import { type Content, contentsOf, secretVariables } from "../../../core/plan/co
 import { sum } from "../../../core/base/collections";
 import * as path from "node:path";
 import { PreconditionError } from "../../../core/base/errors";
+import { yamlLines } from "../../../core/base/yaml-text";
 import { imageSources } from "../../../core/images/resolve";
 import { hasFiles, pathOf } from "../../../core/images/sources/user-image";
 import { machinesOf, parseOnOption, runOnNotes } from "../../../core/config/targets/run-on";
 import { setByUser, tunnelsOnlyError } from "../../../core/checks/libmesos";
+import { clusterSchema } from "../../../core/config/cluster/cluster-schema";
 import { ConfigError, problemAt } from "../../../core/validation/problem";
 import { noteLine, refusedCell } from "../../../core/model/spec/rule";
+import { untestedText } from "../../../core/model/spec/untested-values";
+import { keysOf } from "../../../core/validation/schema-walk";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
@@ -186,4 +187,14 @@ function missingSources(clusters: readonly ClusterSpec[], test: TestSpec | undef
     },
   );
   return [...new Set(lines)];
+}
+
+/** Warns of settings that are indented too little. They are no error, because a user's program may read them. */
+export function outdentedSettings(document: unknown, key: string): string[] {
+  const config = valueAt(document, ["config"]);
+  return Object.keys(isMapping(config) && key in config ? config : {})
+    .filter((name) => keysOf(clusterSchema).includes(name))
+    .map((name) =>
+      withRemedy(`${name} is next to ${key}, so the cluster ignores it`, `indent it below ${key}:`),
+    );
 }

@@ -4,12 +4,11 @@ import { mesosKind, type MesosKind } from "../../../core/model/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { withHosts } from "../../../core/connection/host-links";
 import { getFromNode } from "../../../core/connection/authorized-get";
-import { isRouted } from "../../../core/connection/routed";
-import { leadingMarathon } from "../../../core/observation/marathon";
-import { leaderAmong, type NodeObservation } from "../../../core/observation/observation";
+import { leaderAmong, leadingMarathon, type NodeObservation } from "../../../core/observation/observation";
 import { observe } from "../../../core/observation/observe";
 import { containerEndpoints, type ContainerEndpoints } from "./container-endpoints";
 import { selectedMachine } from "../../../core/system/machine-selection";
+import { isRouted } from "../../../core/system/routes";
 
 /** The addresses of one master or agent. */
 export interface NodeEndpoint {

@@ -2,11 +2,9 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
-import { deletableVariable } from "../../../core/apps/guard";
 import { PreconditionError } from "../../../core/base/errors";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { sshHostsOf } from "../../../core/model/host-moves";
-import { cellStartsVariable, newClusterVariable, reportVariable } from "../../../core/readiness/variables";
 import { located, recordedHosts } from "../../../core/records/host-record";
 import { abortOnUncaughtError } from "./lost-program";
 import { claimStack, exportState, migrateState, restoreState } from "../../../core/pulumi/stack-state";
@@ -30,6 +28,12 @@ import { endLeftoverPlugins } from "../../../core/system/leftover-processes";
 import { onEngines } from "../../../core/inventory/all-engines";
 import { requireRestorable } from "../../../core/inventory/damaged-state";
 import { listObjects } from "../../../core/inventory/engine-labels";
+import {
+  cellStartsVariable,
+  deletableVariable,
+  newClusterVariable,
+  reportVariable,
+} from "../../../core/model/update-variables";
 
 export interface ClusterStack {
   readonly stack: Stack;

@@ -5,12 +5,12 @@ import { connect } from "node:net";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { Client, Stat } from "node-zookeeper-client";
-import { isRouted } from "../../../core/connection/routed";
 import { inZookeeper, removeTree } from "../../../core/connection/zookeeper-session";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { zookeeperPathIn } from "../../../core/model/node-settings";
 import { replaceFile } from "../../../core/system/replace-file";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
+import { isRouted } from "../../../core/system/routes";
 
 const timeoutSeconds = 5;
 

@@ -2,12 +2,12 @@
 // containers, so that no secret, or even its hash, has to be stored for a warm cluster.
 import { archiveOfEntries } from "../../../core/engine/archives";
 import { fileText } from "../../../core/engine/container-log";
-import { privateVariables } from "../../../core/plan/containers/user-containers";
 import { contentsOf } from "../../../core/plan/contents";
 import type { PreparedCluster } from "../../../core/model/cluster-change";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../../core/model/plan";
 import { readContents } from "../../../core/system/secrets";
 import { privateEnvFile } from "../../../core/model/node-paths";
+import { privateVariables } from "../../../core/model/spec/private-values";
 
 /** Whether the containers have the same secrets and files that a new cluster would get now. */
 export async function hasCurrentContents({ spec, plan }: PreparedCluster): Promise<boolean> {

@@ -2,12 +2,12 @@
 import type { ClaimId } from "../../../core/model/spec/drill-spec";
 import { isVersion } from "../../../core/mesos/versions";
 import { type Earlier, isOwnFramework } from "../../../core/drills/earlier";
-import type { PerformedDrill } from "../../../core/drills/performed";
 import type { ReadinessNode } from "../../../core/model/plan";
 import type { OperatorTask } from "../../../core/observation/operator-state";
 import { outcomeWord } from "../../report/claims";
 import type { Claim } from "../../report/report-types.generated";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
+import type { PerformedDrill } from "./performed";
 import type { Testimony } from "./witness";
 
 /** The state of the cluster at the end of a drill (a fault injection), when recovery is checked. */

@@ -5,7 +5,6 @@ import type { Asked } from "../../../core/connection/authorized-get";
 import type { HostLinks } from "../../../core/connection/host-links";
 import { PreconditionError } from "../../../core/base/errors";
 import type { Earlier } from "../../../core/drills/earlier";
-import type { PerformedDrill } from "../../../core/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../../core/model/plan";
 import { gentlePause, waitFor, waitUntil } from "../../../core/base/wait";
 import type { DrillResult } from "../../report/run-report";
@@ -16,6 +15,7 @@ import { drilledFrameworks, type Facts } from "./facts";
 import { type History, noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
 import { acknowledgeMilliseconds } from "./ledger";
+import type { PerformedDrill } from "./performed";
 import {
   countUnacknowledged,
   driverFrameworks,

@@ -1,6 +1,6 @@
 import { count } from "../../../core/base/text";
 import { isOwnFramework, isOwnTask } from "../../../core/drills/earlier";
-import { executorRemedy } from "../../../core/drills/wording";
+import { executorRemedy } from "../../../core/mesos/agent-recovery";
 import { isExecutorFailure, isLost } from "../../../core/observation/operator-state";
 import { shownId } from "../../report/text";
 import {

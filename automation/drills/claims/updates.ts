@@ -1,6 +1,5 @@
 // Pure.
 import { count } from "../../../core/base/text";
-import type { PerformedDrill } from "../../../core/drills/performed";
 import { oneLine, shownId } from "../../report/text";
 import {
   failed,
@@ -15,6 +14,7 @@ import {
 } from "./facts";
 import type { FrameworkHistory } from "./history";
 import { acknowledgeMilliseconds, type LateUpdate, type OpenUpdate, wrongAgent } from "./ledger";
+import type { PerformedDrill } from "./performed";
 
 /** Checks the claim that every status update was acknowledged in time. */
 export function updatesClaim(facts: Facts): ClaimResult {

@@ -1,6 +1,6 @@
 import type { ClusterSpec, TestSpec } from "../../../core/model/spec/spec";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
-import { upgradedCluster } from "../../../core/config/matrix/test-upgrade";
+import { upgradedCluster } from "../../../core/config/matrix/upgrade";
 import type { PreparedCluster } from "../../../core/model/cluster-change";
 import { targetPlatform } from "../../../core/hosts/platform";
 import { resolveImages } from "../../../core/images/resolve";

@@ -2,10 +2,9 @@
 import { crc32 } from "node:zlib";
 import { drillAxis, type MessageMoment, stepAxis } from "../../../core/model/spec/drill-spec";
 import { momentText } from "../../../core/drills/message-moment";
-import { needsBaseline } from "../../../core/drills/needs-baseline";
 import type { CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
-import { lingerSeconds } from "../../../core/drills/linger";
 import { groupBy } from "../../../core/base/collections";
+import { lingerSeconds, needsBaseline } from "../../../core/drills/baseline";
 import { aboutSweep } from "../../report/summary";
 import type { PlannedCells, RunCell } from "../selection/planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection/selection";

@@ -1,6 +1,6 @@
-import { executorRemedy } from "../../../core/drills/wording";
 import type { UpFailure } from "../../../core/model/cluster-change";
 import { count } from "../../../core/base/text";
+import { executorRemedy } from "../../../core/mesos/agent-recovery";
 import { drillProblem } from "../../drills/problem";
 import { failedClaims } from "../../report/claims";
 import { faultLabel, lostText } from "../../report/fault-moment";

@@ -1,5 +1,4 @@
 import type { ClusterSpec, TestSpec } from "../../../core/model/spec/spec";
-import { upgradedCluster } from "../../../core/config/matrix/test-upgrade";
 import { needsNetworkTools } from "../../../core/drills/faults";
 import type { PlanInputs } from "../../../core/model/inputs";
 import type { TestLibmesos } from "../../../core/model/test-libmesos";
@@ -30,6 +29,7 @@ import type { TaskImage } from "../../../core/images/task-images";
 import { listedName } from "../../../core/images/tags";
 import { hasDockerTasks } from "../../../core/model/spec/nodes";
 import { testImageOf } from "../../../core/config/images/image-source";
+import { upgradedCluster } from "../../../core/config/matrix/upgrade";
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;

@@ -1,9 +1,9 @@
 // Pure.
-import { untestedText } from "../../../core/config/axes/untested-values";
 import type { CellSpec, MatrixSpec } from "../../../core/model/spec/spec";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { warningFields, warningsOf } from "../../report/warnings";
 import { noteLine } from "../../../core/model/spec/rule";
+import { untestedText } from "../../../core/model/spec/untested-values";
 import { isPass, type Judged } from "../../report/judged-cell";
 import { attemptLabel } from "../../report/reason-labels";
 

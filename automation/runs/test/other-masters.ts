@@ -5,9 +5,9 @@ import { dockerStream } from "../../../core/engine/docker";
 import { errorMessage } from "../../../core/base/errors";
 import { announcedMaster, isMasterProcess } from "../../../core/mesos/master-signs";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
+import { usableName } from "../../../core/validation/container-names";
 import type { OtherMasters } from "../../observation/evidence/facts";
 import { onTheirHost } from "./user-containers";
-import { usableName } from "../../../core/config/containers/names";
 
 export interface MasterWatch extends AsyncDisposable {
   /** @param readsLogs whether to search the logs too, for a master that has another name or ran only briefly */

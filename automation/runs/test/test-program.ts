@@ -4,13 +4,14 @@ import { accessSync, constants, mkdtempDisposableSync, statSync } from "node:fs"
 import * as os from "node:os";
 import * as path from "node:path";
 import type { TestSpec } from "../../../core/model/spec/spec";
-import { show, yamlText } from "../../../core/validation/fault";
+import { show } from "../../../core/validation/fault";
 import { docker, DockerError, type WorkOptions } from "../../../core/engine/docker";
 import { inspectImages } from "../../../core/engine/docker-queries";
 import { isFailed, lookUp, type FoundImage, type ImageOptions } from "../../../core/images/registry/look-up";
 import { orUndefined, PreconditionError } from "../../../core/base/errors";
 import { shellWord } from "../../../core/base/shell";
 import { printable } from "../../../core/base/text";
+import { yamlText } from "../../../core/base/yaml-text";
 import { plainValue } from "../../../core/system/secrets";
 import { containerImage } from "../../../core/images/sources/container-image";
 

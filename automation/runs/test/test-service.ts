@@ -1,6 +1,5 @@
 import * as path from "node:path";
 import type { ReadEntry } from "tar";
-import { fixedPart, serviceOut } from "../../../core/config/matrix/test-service";
 import { archiveOfEntries, extractArchive } from "../../../core/engine/archives";
 import {
   apiVariable,
@@ -18,6 +17,8 @@ import type { CellJob } from "../../worker/protocol";
 import { copyTimeout, forwardMarkerFiles } from "./test-files-copy";
 import type { TestProcess } from "./test-process";
 import { Readable } from "node:stream";
+import { fixedPart } from "../../../core/base/paths";
+import { serviceOut } from "../../../core/model/node-paths";
 import { startProgram } from "../../../core/system/program";
 import type { UnreadFile } from "../../report/run-report";
 

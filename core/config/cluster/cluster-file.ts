@@ -2,7 +2,6 @@
 import { posix, win32 } from "node:path";
 import { withBuild } from "../axes/axis-builds";
 import { buildCluster, checkCluster } from "./cluster";
-import type { ClusterOverrides } from "./cluster-overrides";
 import { withComposeFile } from "../compose/expand";
 import type { WithCompose } from "../compose/request";
 import { composeOnDisk } from "../compose/run";
@@ -16,11 +15,12 @@ import { nearestName } from "../../validation/name";
 import { imageUses, unversionedImageFaults } from "./shared-images";
 import { refusals } from "../compatibility/review";
 import { ConfigError } from "../../validation/problem";
-import { upgradeTarget } from "../matrix/upgrade-target";
 import { readSource } from "../yaml/source";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { isMapping, valueAt } from "../../base/json";
+import type { ClusterOverrides } from "../../model/spec/cluster-overrides";
 import { wrongKind } from "../files/wrong-kind";
+import { upgradeTarget } from "../matrix/upgrade";
 
 /** The inputs for parsing a cluster file that do not come from the file itself. */
 export interface ClusterFileOptions extends WithCompose {

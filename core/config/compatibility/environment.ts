@@ -2,7 +2,7 @@ import { readsAdvertised } from "../../mesos/flags/env-rules";
 import { flagFileForm, variableMayNameFile } from "../../mesos/flags/flag-files";
 import { flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, flagType } from "../../mesos/flags/flags";
-import { flagOfVariable, flagReadFrom } from "../../mesos/flags/variables";
+import { flagOfVariable, flagReadFrom, NO_FLAGS } from "../../mesos/flags/variables";
 import { isUnlisted } from "../../mesos/versions";
 import type { ClusterSpec } from "../../model/spec/spec";
 import { show } from "../../validation/fault";
@@ -12,9 +12,6 @@ import { suggestFlag } from "../flags/known-flags";
 import { checksRoleNames } from "../flags/role-names";
 import type { ClusterRule, Hit } from "../../model/spec/rule";
 import { type Node, nodesOf, type Variable, variablesOf } from "../../model/spec/nodes";
-
-/** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
-export const NO_FLAGS: readonly string[] = ["native_java_library", "native_library", "sandbox", "directory"];
 
 /** The flag that has a rule of its own, whose id users may have under `allow`. */
 const STRICT = "registry_strict";

@@ -1,5 +1,4 @@
 import {
-  dockerOnCgroupV2,
   hostRequirements,
   hybridCgroupsRemedy,
   launcherNeedsCgroupV1,
@@ -15,7 +14,13 @@ import { placedAgents } from "../../model/spec/agent-placement";
 import { namesPorts, overlap, portRanges, scalar } from "../../model/spec/port-ranges";
 import type { ClusterRule, Hit, HostFacts } from "../../model/spec/rule";
 import { type Judge, judgedGroups } from "./agent-groups";
-import { agentFlags, agentSetting, cgroupMountOf, usesDocker } from "../../model/spec/nodes";
+import {
+  agentFlags,
+  agentSetting,
+  cgroupMountOf,
+  supportsCgroupV2,
+  usesDocker,
+} from "../../model/spec/nodes";
 import { sum } from "../../base/collections";
 
 const agentResources = {
@@ -227,13 +232,6 @@ export const hostRules: readonly ClusterRule[] = [
           ],
   },
 ];
-
-/** Whether the group's Docker containerizer runs on cgroup v2 without a workaround. */
-export function supportsCgroupV2(spec: ClusterSpec, group: ClusterSpec["agents"][number]): boolean {
-  const how = dockerOnCgroupV2(group.version);
-  const asked = /^(?:true|1|)$/.test(agentSetting(spec, group, "enable_cgroupsv2") ?? "false");
-  return how === "starts" || (how === "with enable_cgroupsv2" && asked);
-}
 
 /** Finds an agent group's first setting that requires cgroup v1, and formats it for an error message. */
 function settingForCgroupV1(spec: ClusterSpec, group: ClusterSpec["agents"][number]): string | undefined {

@@ -13,6 +13,7 @@ import { marathonLibmesos } from "../../mesos/services/marathon";
 import { mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
 import { atLeast, findVersion } from "../../mesos/versions";
 import { nearest } from "../../base/nearest";
+import { hasOnlyTls } from "../../model/scheme";
 import type { ClusterSpec } from "../../model/spec/spec";
 import type { ClusterRule, Hit, RuleInfo } from "../../model/spec/rule";
 import { givenFlags, nodesOf, nodesOn, type Node } from "../../model/spec/nodes";
@@ -241,11 +242,6 @@ function programsOf(spec: ClusterSpec): Pick<Node, "env" | "path">[] {
 function realNodes(spec: ClusterSpec): Node[] {
   const simulated = nodesOn(spec, "simulator").map(({ label }) => label);
   return nodesOf(spec).filter(({ label }) => !simulated.includes(label));
-}
-
-/** Whether the masters refuse connections without TLS. */
-export function hasOnlyTls({ tls, masters }: ClusterSpec): boolean {
-  return tls === true || (masters.image.kind !== "simulator" && tlsMode(masters.env) === "only");
 }
 
 function ownServiceRemedy(key: string): string {

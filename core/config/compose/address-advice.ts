@@ -1,6 +1,6 @@
 // Turns a container's stale addresses into warnings, and into the keys that correct them.
-import { hostEntries } from "../containers/compose-syntax";
 import { type Mapping, nonEmpty, stringsOf } from "../../base/json";
+import { hostEntries } from "../../model/spec/compose-syntax";
 import { zookeeperPathOf } from "../../model/spec/zookeeper-path";
 import type { ClusterSpec, ContainerSpec } from "../../model/spec/spec";
 import {

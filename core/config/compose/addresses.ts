@@ -1,8 +1,8 @@
 // Finds the addresses that work under `docker compose up` but not in a cluster, and works out what replaces each.
-import { usableName } from "../containers/names";
 import { variablePrefix } from "../../model/spec/container-variables";
 import { defaultZookeeperPath, zookeeperPathOf } from "../../model/spec/zookeeper-path";
 import type { ClusterSpec, ReplacedSection } from "../../model/spec/spec";
+import { usableName } from "../../validation/container-names";
 import { isZookeeper, mesosUrls, type ServiceWithRole } from "./roles";
 import { isIp, isMachine, serviceAt } from "./service-facts";
 

@@ -1,11 +1,11 @@
 // Puts the services of a Compose file in the place of its name, so that the usual rules and axes apply to them.
 import { nonEmpty, stringsOf, valueAt } from "../../base/json";
-import { isServiceHost, usableName } from "../containers/names";
+import { flowText, yamlLines } from "../../base/yaml-text";
 import { emptyVariables, unescaped } from "../../model/spec/container-variables";
 import { type Fault, type Path, show, type View } from "../../validation/fault";
 import { hasDockerSocket } from "../files/mounted-paths";
 import type { ClusterSpec, ContainerSpec } from "../../model/spec/spec";
-import { flowText, yamlLines } from "../yaml/flow-text";
+import { isServiceHost, usableName } from "../../validation/container-names";
 import type { YamlSource } from "../yaml/source";
 import { overridden, unsettingRefused, withoutDependencies } from "./overrides";
 import { composeProblems } from "./problems";

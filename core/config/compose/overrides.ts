@@ -1,8 +1,8 @@
 // Applies the keys that a config file writes under a service's name.
-import { entriesOf, volumeIn } from "../containers/compose-syntax";
 import { containerSchema } from "../containers/container-schema";
 import { dependenciesOf, portsOf } from "../containers/containers";
 import { isMapping, type Mapping, nonEmpty, stringsOf, valueAt } from "../../base/json";
+import { entriesOf, volumeIn } from "../../model/spec/compose-syntax";
 import { hasDockerSocket } from "../files/mounted-paths";
 
 /** Merges variables by name, volumes by target, and other mappings by key. Null unsets a key or an entry. */

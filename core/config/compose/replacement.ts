@@ -1,9 +1,7 @@
 // Gives a cluster's nodes the names of the services that they replace, and tells the user what follows from that.
-import { usableName } from "../containers/names";
 import { nonEmpty, stringsOf } from "../../base/json";
 import { zookeeperPathOf } from "../../model/spec/zookeeper-path";
 import type { ClusterSpec, ComposeReview, NodeNames } from "../../model/spec/spec";
-import { flowEntries } from "../yaml/flow-text";
 import { addressAdvice } from "./address-advice";
 import { droppedEntries, withKeys } from "./overrides";
 import type { ComposeProject } from "./request";
@@ -13,6 +11,8 @@ import { wordsIn } from "./service-facts";
 import type { ConvertedService } from "./services";
 import { fixedVersionWarnings } from "./version-variables";
 import { sum } from "../../base/collections";
+import { flowEntries } from "../../base/yaml-text";
+import { usableName } from "../../validation/container-names";
 
 /** On a host, the clusters share an address and differ in their ports, so `master:5050` could be another cell's. */
 export function withNodeNames(spec: ClusterSpec, { all, isListOnly }: ServiceSelection): ClusterSpec {

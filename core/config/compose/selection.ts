@@ -1,7 +1,7 @@
 // Sorts a Compose file's services into those that become containers and those that nodes replace.
 import { advise } from "../../base/advice";
-import { usableName } from "../containers/names";
 import { type Mapping, nonEmpty, valueAt } from "../../base/json";
+import { usableName } from "../../validation/container-names";
 import { type Fault, type Finding, type Path, show, type View } from "../../validation/fault";
 import type { ComposeProject, ComposeRequest } from "./request";
 import { nodeRoles, withRoles, type ServiceWithRole, type WrittenRoles } from "./roles";

@@ -1,7 +1,7 @@
 // Reads from a resolved Compose project what each service runs, and how the others reach it.
 import { resolve } from "node:path";
 import { stringsOf, valueAt } from "../../base/json";
-import { splitCommand, hostEntries } from "../containers/compose-syntax";
+import { splitCommand, hostEntries } from "../../model/spec/compose-syntax";
 import { unescaped } from "../../model/spec/container-variables";
 import { mappingAt } from "./file-text";
 

@@ -1,12 +1,12 @@
 // Rewrites the services that Compose has resolved as the containers of a cluster file.
 import { posix } from "node:path";
 import { withKnownKeys } from "../containers/ignored-keys";
-import { isServiceHost, usableName } from "../containers/names";
 import { unescaped, variablesIn } from "../../model/spec/container-variables";
 import { isMapping, type Mapping, valueAt } from "../../base/json";
 import { type Finding, type Path, show } from "../../validation/fault";
 import { mapScalars } from "../../validation/scalars";
 import type { ContainerMount, ContainerSpec } from "../../model/spec/spec";
+import { isServiceHost, usableName } from "../../validation/container-names";
 import { assignmentsIn, mappingAt, mountSourcesIn } from "./file-text";
 import type { ComposeProject } from "./request";
 import type { ServiceSelection } from "./selection";

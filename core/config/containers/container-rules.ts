@@ -3,7 +3,7 @@ import { unknownToken } from "../fields/tokens";
 import { type Fault, type Finding, type Path, show, type View } from "../../validation/fault";
 import { isMapping, stringsOf, valueAt } from "../../base/json";
 import { printable } from "../../base/text";
-import { entriesOf } from "./compose-syntax";
+import { entriesOf } from "../../model/spec/compose-syntax";
 import { containerSchema, type ContainerInput } from "./container-schema";
 import { settingsOf } from "./container-settings";
 import { argumentsOf, dependenciesOf, portsOf, volumesOf } from "./containers";

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "../../model/spec/compose-syntax";
 import { envNameRule } from "../../validation/env-names";
 import { filePathRule, processTextRule } from "../../validation/field-rules";
 import { secretSourceSchema } from "../../validation/field-schemas";
@@ -7,18 +8,18 @@ import { versionedReferenceRule } from "../../validation/docker-names";
 import { buildArgNameRule, placeholderRule, sourcePathRule } from "../../validation/image-rules";
 import { type Finding, show } from "../../validation/fault";
 import { field, optional, required, recordWithKeyRule, withRule, type Hint } from "../../validation/hints";
-import { entriesOf, portIn, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
 import {
   deploySchema,
+  fileOnlyKeys,
   ignoredShape,
   loggingSchema,
   networksSchema,
   settingsShape,
 } from "./container-settings";
 import { conditions } from "../../model/spec/container-spec";
-import { aliasRule, containerNameRule, fileOnlyKeys } from "./names";
 import { variablesIn } from "../../model/spec/container-variables";
+import { aliasRule, containerNameRule } from "../../validation/container-names";
 
 const word = textField(processTextRule, anyText, '"8080"');
 const path = (example: string): z.ZodString =>

@@ -1,12 +1,12 @@
 // The keys of a Compose service that we only pass on to Docker, and those that we ignore or refuse.
 // Source: compose-spec/compose-spec, 05-services.md and deploy.md.
 import { z } from "zod";
+import { bytes } from "../../model/spec/compose-syntax";
+import { aliasRule } from "../../validation/container-names";
 import type { ContainerSettings } from "../inferred.generated";
 import { type Finding, show } from "../../validation/fault";
 import { field, optional, withRule } from "../../validation/hints";
-import { bytes } from "./compose-syntax";
 import { anyText, durationField, booleanField, namedTexts, textField, wordRule } from "./container-fields";
-import { aliasRule } from "./names";
 
 const word = textField(wordRule, anyText, '"text"');
 const words = field(z.array(word), { wanted: "a list of texts", example: "[one, two]" });
@@ -218,6 +218,18 @@ export function withDeploy<T extends Deployed>(container: T): T {
     ...Object.fromEntries(Object.entries(given).filter(([, one]) => one !== undefined)),
   };
 }
+
+const inFile = "name a Compose file instead, as in containers: compose.yaml";
+
+/** Remedies for the keys of Compose that only a Compose file can have. */
+export const fileOnlyKeys: Readonly<Record<string, string>> = {
+  env_file: `write the variables under environment, or ${inFile}`,
+  label_file: `write the labels under labels, or ${inFile}`,
+  extends: `write <<: *anchor, or ${inFile}`,
+  profiles: `remove it, or ${inFile}`,
+  secrets: `write NAME: { secret: { file: PATH } } under environment, or ${inFile}`,
+  configs: `mount the file under volumes, or ${inFile}`,
+};
 
 function sizeRule(written: string): Finding | undefined {
   if (bytes(written) !== undefined) return undefined;

@@ -3,7 +3,6 @@ import { filled } from "../../validation/image-rules";
 import type { Path } from "../../validation/fault";
 import type { ContainerSpec, EnvValue, OwnImage } from "../../model/spec/spec";
 import { milliseconds } from "../../validation/duration";
-import { entriesOf, splitCommand, volumeIn, type VolumeEntry } from "./compose-syntax";
 import type { BuildInput, ContainerInput } from "./container-schema";
 import { settingsOf, withDeploy } from "./container-settings";
 import type { Condition, HealthcheckSpec } from "../../model/spec/container-spec";
@@ -11,6 +10,7 @@ import { ignoredKeys, portEntries } from "./ignored-keys";
 import { readLogging } from "../../model/spec/container-logging";
 import { interpolated, unescaped } from "../../model/spec/container-variables";
 import { nonEmpty } from "../../base/json";
+import { entriesOf, splitCommand, volumeIn, type VolumeEntry } from "../../model/spec/compose-syntax";
 import { buildOwnImage } from "../images/image-source";
 
 type Inputs = Readonly<Record<string, ContainerInput>>;

@@ -1,5 +1,5 @@
 import { isInside } from "../../base/paths";
-import { needsBaseline } from "../../drills/needs-baseline";
+import { needsBaseline } from "../../drills/baseline";
 import type { CellSpec, ClusterSpec, ContainerMount, MountSpec, TestSpec } from "../../model/spec/spec";
 
 /** Lists the files and folders of the host that a cluster's containers mount. */

@@ -1,7 +1,8 @@
+import { isResourceFile } from "../../model/spec/resource-list";
 import { resourceRoleFinding } from "../flags/role-names";
 import { ConfigError, problemAt } from "../../validation/problem";
 import type { ClusterSpec } from "../../model/spec/spec";
-import { isResourceFile, resourcesRule } from "./resources";
+import { resourcesRule } from "./resources";
 
 /** Replaces each `resources: file://...` with the file's content. Throws a ConfigError if a file is invalid. */
 export function withResourceFiles(spec: ClusterSpec, read: (file: string) => string): ClusterSpec {

@@ -1,6 +1,6 @@
 import { type Finding, type Rule, show } from "../../validation/fault";
 import { printable } from "../../base/text";
-import { resourceListRule } from "../../model/spec/resource-list";
+import { isResourceFile, resourceListRule } from "../../model/spec/resource-list";
 
 const SCALAR = /^\d{1,15}(?:\.\d{1,15})?$/;
 export const RANGES = /^\[\d+-\d+(?:,\d+-\d+)*\]$/;
@@ -42,11 +42,6 @@ export const resourcesRule: Rule<string> = (text) => {
   }
   return parts.map(resourceFault).find((finding) => finding !== undefined);
 };
-
-/** Whether the text is a `file://` URL, which `--resources` accepts in place of a list of resources. */
-export function isResourceFile(text: string): boolean {
-  return /^file:\/\/./.test(text);
-}
 
 function jsonFault(text: string): Finding | undefined {
   const remedy = 'write it as a list in YAML, as JSON, or like "cpus:1;mem:512"';

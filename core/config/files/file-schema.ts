@@ -8,11 +8,11 @@ import { testEnvNameRule } from "../../validation/env-names";
 import { testValueRule } from "../fields/test-variables";
 import { type Finding, type Rule, show } from "../../validation/fault";
 import { customIssue, field, type Hint, optional, required, withRule } from "../../validation/hints";
-import { upgradeRule } from "../matrix/test-upgrade";
 import { apiVersionRule, processTextRule } from "../../validation/field-rules";
 import { buildSchema } from "../containers/container-schema";
 import { isMapping } from "../../base/json";
-import { fixedPart } from "../matrix/test-service";
+import { fixedPart } from "../../base/paths";
+import { upgradeRule } from "../matrix/upgrade";
 import { targetSchema } from "../targets/target-schema";
 
 const anyMapping = z.record(z.string(), z.unknown());

@@ -1,5 +1,5 @@
 import { isAbsolute, join } from "node:path";
-import { isAppSecret, mapVariables } from "../services/app-env";
+import { isAppSecret, mapVariables } from "../../model/spec/app-variables";
 import type {
   AppSpec,
   ClusterSpec,

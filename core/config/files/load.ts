@@ -16,7 +16,6 @@ import { composeOnDisk } from "../compose/run";
 import { withResourceFiles } from "../fields/resource-files";
 import { withAppFiles } from "../services/app-files";
 import { type ClusterFileOptions, parseCluster, stemOf } from "../cluster/cluster-file";
-import type { ClusterOverrides } from "../cluster/cluster-overrides";
 import {
   type Locate,
   locatorFor,
@@ -54,6 +53,7 @@ import { printable } from "../../base/text";
 import { newestRelease } from "../../mesos/versions";
 import { exactText, saveAsUtf8 } from "../../base/decode";
 import { orUndefined } from "../../base/errors";
+import type { ClusterOverrides } from "../../model/spec/cluster-overrides";
 
 /** The size limit for a config file. Even a matrix with thousands of cells needs less than a tenth of this. */
 const MAX_BYTES = 1024 * 1024;

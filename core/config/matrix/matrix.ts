@@ -4,7 +4,6 @@ import { advise } from "../../base/advice";
 import { mergeSimilar } from "../../validation/repeated-faults";
 import { type Axis, cellView, readAxes } from "../axes/axes";
 import { type Coordinates, describe, readCells } from "../axes/cells";
-import { untestedValues } from "../axes/untested-values";
 import { buildCluster, checkCluster } from "../cluster/cluster";
 import { stemOf } from "../cluster/cluster-file";
 import { cellDrill, drillFaults, drillNotes } from "./cell-drills";
@@ -27,26 +26,28 @@ import { readSource } from "../yaml/source";
 import type { CellSpec, MatrixSpec, TestSpec, UpgradeTarget } from "../../model/spec/spec";
 import { buildEnv } from "../flags/spec-values";
 import { isMapping } from "../../base/json";
-import {
-  afterUpgrade,
-  buildUpgradeTarget,
-  upgradedCluster,
-  upgradeFaults,
-  upgradeNotes,
-  upgradesInPlace,
-  withUpgradeReview,
-} from "./test-upgrade";
-import { targetName, upgradeTarget } from "./upgrade-target";
 import { shellSyntaxWarnings, unexpandedVariables } from "./shell-words";
 import { wrongKind } from "../files/wrong-kind";
 import { testAddressFaults } from "../containers/container-rules";
 import { withLeaderAddressFor } from "../../model/spec/leader-address";
+import { untestedValues } from "../../model/spec/untested-values";
 import { builtImage } from "../containers/containers";
 import { withComposeFile } from "../compose/expand";
 import type { WithCompose } from "../compose/request";
 import { composeOnDisk } from "../compose/run";
 import { testServiceFaults, serviceSettings, withTestService } from "./test-service";
 import { buildRunOn, runOnFaults } from "../targets/run-on";
+import {
+  afterUpgrade,
+  buildUpgradeTarget,
+  targetName,
+  upgradedCluster,
+  upgradeFaults,
+  upgradeNotes,
+  upgradesInPlace,
+  upgradeTarget,
+  withUpgradeReview,
+} from "./upgrade";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;

@@ -1,18 +1,11 @@
 // `test.service`: one of the user's containers is the test, as with `docker compose up --exit-code-from`.
 import { posix } from "node:path";
-import { usableName } from "../containers/names";
+import { serviceOut } from "../../model/node-paths";
 import { schedulerContainer } from "../../model/spec/drill-spec";
 import { type Fault } from "../../validation/fault";
 import type { CellSpec, ContainerSpec, TestSpec } from "../../model/spec/spec";
+import { usableName } from "../../validation/container-names";
 import { oneOfRule } from "../../validation/mistake";
-
-/** `MESOS_MATRIX_OUT` in the service. It is in a volume, so that it is writable with `read_only` too. */
-export const serviceOut = "/mesos-matrix/out";
-
-/** Returns the part of a JUnit pattern before its first wildcard, which is what must be copied from the container. */
-export function fixedPart(pattern: string): string {
-  return posix.normalize(pattern).replace(/\/[^/]*[*?[{(].*|\/$/, "");
-}
 
 /** Files that are copied from the container keep their paths, below the cell's folder. */
 export function serviceSettings(

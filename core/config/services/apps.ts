@@ -1,12 +1,13 @@
-import { type Finding, type Path, show, yamlText } from "../../validation/fault";
+import { type Finding, type Path, show } from "../../validation/fault";
 import { isMapping } from "../../base/json";
+import { yamlText } from "../../base/yaml-text";
 import { unknownToken, unknownTokens } from "../fields/tokens";
-import { isAppSecret, isVariablePath, appVariables } from "./app-env";
 import { envNameRule } from "../../validation/env-names";
 import { filePathRule } from "../../validation/field-rules";
 import { writtenApps } from "./exported-apps";
 import { appTokenNames } from "../../model/spec/container-variables";
 import { absoluteId, TASK_IMAGE } from "../../model/spec/app-definition";
+import { isAppSecret, isVariablePath, appVariables } from "../../model/spec/app-variables";
 
 /** A problem in one entry of `apps:`, with its path relative to the entry. */
 export interface AppFinding {

@@ -1,6 +1,4 @@
 import {
-  mesosDnsBuilt,
-  mesosDnsImageVersions,
   mesosDnsIpSources,
   mesosDnsKeys,
   mesosDnsKeyType,
@@ -10,6 +8,7 @@ import {
 import { type Fault, type Finding, show, type View } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
 import { oneOf } from "../../base/text";
+import { missingImageFinding } from "../../validation/image-rules";
 import { mesosDnsVersionRule } from "./service-rules";
 import { isOwnImage, sourceName } from "../images/image-source";
 import { render } from "../../validation/mistake";
@@ -57,19 +56,6 @@ export function mesosDnsFaults(view: View): Fault[] {
     return finding === undefined ? [] : [{ path, at: "value", ...finding }];
   });
   return [...missing, ...faults, ...resolverFaults(view, version, config)];
-}
-
-export const customImageExample = 'image: "my/mesos-dns:{version}"';
-
-/** Reports a version that its source is known to have no image of. */
-export function missingImageFinding(version: string, source: string | undefined): Finding | undefined {
-  const versions = mesosDnsImageVersions(source);
-  if (versions === undefined || versions.includes(version)) return undefined;
-  const has = source === "go" ? "can be built from its Go module" : "has a published image";
-  return {
-    message: `there is no image of Mesos-DNS ${version}: only ${oneOf(versions)} ${has}`,
-    remedy: `write "${mesosDnsBuilt}", which works with every Mesos, or add ${customImageExample}`,
-  };
 }
 
 /** @param dns the settings, unless only a version is given */

@@ -1,15 +1,14 @@
 import { duplicateIdFindings } from "./apps";
-import { mapVariables } from "./app-env";
 import { appSpecs } from "./exported-apps";
 import type { ClusterInput } from "../cluster/cluster-schema";
 import { parseDuration } from "../../validation/duration";
 import type { Fault, Path, View } from "../../validation/fault";
 import { serviceImage } from "../images/image-source";
 import { mesosDnsFaults } from "./mesos-dns-config";
-import type { AppSpec, ClusterSpec, JsonObject, MarathonSpec } from "../../model/spec/spec";
+import type { AppSpec, ClusterSpec, MarathonSpec } from "../../model/spec/spec";
 import { buildEnv, buildFlags } from "../flags/spec-values";
 import { isMapping, valueAt } from "../../base/json";
-import { absoluteId } from "../../model/spec/app-definition";
+import { mapVariables } from "../../model/spec/app-variables";
 import { LOAD_BALANCER_IMAGES, MARATHON_IMAGES, MESOS_DNS_IMAGES } from "./service-rules";
 
 const APPS_TIMEOUT = 300;
@@ -91,11 +90,6 @@ export function serviceVersionsMissing(view: View): Fault[] {
       },
     ];
   });
-}
-
-/** The absolute id of an app or group, as Marathon stores it. */
-export function appId(definition: JsonObject): string {
-  return absoluteId(typeof definition.id === "string" ? definition.id : "/");
 }
 
 function marathonOf(

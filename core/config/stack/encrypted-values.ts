@@ -1,7 +1,7 @@
 import { advise } from "../../base/advice";
 import { type Fault, formatPath, type Path, show } from "../../validation/fault";
 import { isMapping, valueAt } from "../../base/json";
-import { isVariablePath } from "../services/app-env";
+import { isVariablePath } from "../../model/spec/app-variables";
 
 /**
  * The placeholder for a value that has not been decrypted. A cluster that contains it can be

@@ -1,9 +1,6 @@
-import { clusterSchema } from "../cluster/cluster-schema";
-import { keysOf } from "../../validation/schema-walk";
 import { type Fault, type Path, show } from "../../validation/fault";
 import { nearest } from "../../base/nearest";
 import { isMapping, parseJson, valueAt } from "../../base/json";
-import { withRemedy } from "../../base/text";
 import { render } from "../../validation/mistake";
 import { advise } from "../../base/advice";
 
@@ -43,16 +40,6 @@ export function stackKeys(document: unknown, key: string): StackKeys {
 /** Pulumi passes a mapping to a program as JSON text. */
 function looksLikeCluster(value: unknown): boolean {
   return valueAt(typeof value === "string" ? parseJson(value) : value, ["mesos"]) !== undefined;
-}
-
-/** Warns of settings that are indented too little. They are no error, because a user's program may read them. */
-export function outdentedSettings(document: unknown, key: string): string[] {
-  const config = valueAt(document, ["config"]);
-  return Object.keys(isMapping(config) && key in config ? config : {})
-    .filter((name) => keysOf(clusterSchema).includes(name))
-    .map((name) =>
-      withRemedy(`${name} is next to ${key}, so the cluster ignores it`, `indent it below ${key}:`),
-    );
 }
 
 /** Reports the unknown keys in the namespace of `key`. */

@@ -10,13 +10,13 @@ import {
   machineImageRule,
   machineTtlRule,
   machineTypeRule,
-  projectRule,
   regionRule,
   sourceRangeRule,
   zoneRule,
 } from "./gcp-rules";
 import type { GcpTargetSpec } from "../../model/spec/spec";
 import { field, optional, withRule, recordWithKeyRule } from "../../validation/hints";
+import { projectRule } from "../../validation/name";
 
 /** 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks. */
 export const defaultMachineType = "e2-standard-2";

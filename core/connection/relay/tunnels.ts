@@ -2,7 +2,7 @@ import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { TunnelOpener } from "../../ssh/tunnel-opener";
+import type { TunnelOpener } from "../../ssh/tunnels";
 import { readSocksRequest, socksReply } from "./socks";
 
 /** Returns the address to connect to, or undefined if the proxy must refuse. */

@@ -1,8 +1,7 @@
 import { lacksKey } from "../../ssh/link";
 import { advise } from "../../base/advice";
-import { PreconditionError } from "../../base/errors";
+import { HostError, PreconditionError } from "../../base/errors";
 import { lastingAddress, onMachine, selectedMachine } from "../../system/machine-selection";
-import { HostError } from "../../ssh/host-error";
 import { recordedMachine } from "../../inventory/own-engine";
 import { localHost } from "../../model/logical-names";
 

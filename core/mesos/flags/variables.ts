@@ -1,5 +1,8 @@
 import { acceptsFlag, canonicalFlag, type MesosRole } from "./flags";
 
+/** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
+export const NO_FLAGS: readonly string[] = ["native_java_library", "native_library", "sandbox", "directory"];
+
 /**
  * Returns the flag that a MESOS_<NAME> variable would set, whether or not Mesos has it. The case of the name does not
  * matter, but that of the prefix does. Source: stout flags/flags.hpp.

@@ -74,6 +74,11 @@ export function absoluteId(id: string, parent = "/"): string {
   return joined.length > 1 ? joined.replace(/\/+$/, "") : joined;
 }
 
+/** The absolute id of an app or group, as Marathon stores it. */
+export function appId(definition: JsonObject): string {
+  return absoluteId(typeof definition.id === "string" ? definition.id : "/");
+}
+
 /** Whether an app names our image for Docker tasks. */
 export function usesTaskImage({ apps }: Pick<ClusterSpec, "apps">): boolean {
   return JSON.stringify(apps).includes(`\${${TASK_IMAGE}}`);

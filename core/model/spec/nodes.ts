@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { cgroupFolder, passesDockerSocket } from "../../mesos/host-needs";
+import { cgroupFolder, dockerOnCgroupV2, passesDockerSocket } from "../../mesos/host-needs";
 import type { AgentFlags } from "../../mesos/agent-features";
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { isKnownImage } from "../../mesos/images/availability";
@@ -181,4 +181,11 @@ export function sectionsWithTls({ tls, masters, agents }: ClusterSpec): string[]
   return parts.flatMap(([section, { image, env }]) =>
     image.kind !== "simulator" && (tls === true || tlsMode(env) !== "off") ? section : [],
   );
+}
+
+/** Whether the group's Docker containerizer runs on cgroup v2 without a workaround. */
+export function supportsCgroupV2(spec: ClusterSpec, group: ClusterSpec["agents"][number]): boolean {
+  const how = dockerOnCgroupV2(group.version);
+  const asked = /^(?:true|1|)$/.test(agentSetting(spec, group, "enable_cgroupsv2") ?? "false");
+  return how === "starts" || (how === "with enable_cgroupsv2" && asked);
 }

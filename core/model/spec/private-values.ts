@@ -11,3 +11,10 @@ export function hasPrivateValue(
 ): boolean {
   return privateValues.some((value) => text.includes(basename(value)));
 }
+
+/** Converts the text of `privateEnvFile` to lines of `NAME=value`. */
+export function privateVariables(json: string): string[] {
+  return Object.entries(JSON.parse(json) as Record<string, string>).map(
+    ([name, value]) => `${name}=${value}`,
+  );
+}

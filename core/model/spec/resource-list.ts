@@ -76,6 +76,11 @@ export function offeredResources(text = ""): OfferedResource[] {
     });
 }
 
+/** Whether the text is a `file://` URL, which `--resources` accepts in place of a list of resources. */
+export function isResourceFile(text: string): boolean {
+  return /^file:\/\/./.test(text);
+}
+
 /**
  * Returns the role that a resource is reserved for. If the resource has several (refined) reservations, the last
  * reservation determines the role.

@@ -1,10 +1,10 @@
 // Keeps the secrets of apps out of the plan, which has a placeholder for each until the app is sent to Marathon.
 import { formatPath } from "../../validation/fault";
-import { appId } from "../../config/services/service-specs";
-import { isAppSecret, mapVariables, appVariables, type AppVariable } from "../../config/services/app-env";
 import type { AppSpec, JsonObject, SecretValue } from "../../model/spec/spec";
 import { passwordIn, withPasswords } from "../generated";
 import type { AppPlan } from "../../model/plan";
+import { appId } from "../../model/spec/app-definition";
+import { isAppSecret, mapVariables, appVariables, type AppVariable } from "../../model/spec/app-variables";
 
 /** The values that an app's placeholders stand for. */
 export interface AppSecrets {

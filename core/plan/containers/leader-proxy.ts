@@ -8,8 +8,8 @@ import type { ContainerPlan } from "../../model/plan";
 import { common, type Planned, published, type ServiceContext } from "./container";
 import { withCertificate } from "./security";
 import { certificateFile, keyFile } from "../../model/tls-settings";
-import { hasOnlyTls } from "../../config/compatibility/security";
 import { leaderStatusPath } from "../../model/node-paths";
+import { hasOnlyTls } from "../../model/scheme";
 
 const settingsFile = "/etc/mesos-matrix/leader-proxy.json";
 

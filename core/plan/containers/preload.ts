@@ -1,6 +1,9 @@
 import type { PreloadInputs } from "../../model/inputs";
 import type { ClusterPlan, ContainerPlan } from "../../model/plan";
 import { type Preloaded, preloadFolder, root } from "../../model/node-paths";
+import { supportsCgroupV2, usesDocker } from "../../model/spec/nodes";
+import type { AgentGroupSpec, ClusterSpec } from "../../model/spec/spec";
+import type { ContainerEnvironment } from "./environment";
 
 type Contents = Pick<ContainerPlan, "env" | "uploads">;
 
@@ -37,6 +40,19 @@ export function deployedLibrary(
   const uploads = deployed?.containers.flatMap((container) => container.uploads) ?? [];
   const found = uploads.find(({ path }) => path === libraryPath(name, processor));
   return found !== undefined && "content" in found ? found.content : undefined;
+}
+
+/** Whether a group's agents need to preload the cgroup-view library on a host that has only cgroup v2. */
+export function needsCgroupView(spec: ClusterSpec, group: AgentGroupSpec): boolean {
+  return usesDocker(spec, group) && group.image.kind !== "simulator" && !supportsCgroupV2(spec, group);
+}
+
+/** Adds images/preload/cgroup-view.c to an agent's container. It takes effect only if the agent is linked dynamically. */
+export function withCgroupView(own: ContainerEnvironment, inputs: PreloadInputs): ContainerEnvironment {
+  const { env, uploads } = withPreload(own, "cgroup-view", inputs);
+  // A substitute for /proc/cgroups. Its columns are name, hierarchy, number of cgroups, and enabled.
+  const cgroups = { path: `${preloadFolder("cgroup-view")}/cgroups`, content: "cpu\t1\t1\t1\n" };
+  return { env, uploads: [...uploads, cgroups] };
 }
 
 function libraryPath(name: Preloaded, processor: string): string {

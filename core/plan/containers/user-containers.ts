@@ -16,13 +16,12 @@ import { imageOf, type PlanInputs } from "../../model/inputs";
 import { usesTls } from "../../model/scheme";
 import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } from "../../model/plan";
 import { userPlaces, type UserPlace } from "../../placement/addresses-and-ports";
-import { avoidingVarRun } from "../var-run";
 import { common, readinessNode } from "./container";
 import { withTls } from "./security";
 import { authorityFile } from "../../model/tls-settings";
 import { shortDigest } from "../../base/short-digest";
 import type { Labels } from "../../model/labels";
-import { privateEnvFile, secretVariableFile } from "../../model/node-paths";
+import { avoidingVarRun, privateEnvFile, secretVariableFile } from "../../model/node-paths";
 import { imageVolumeKey, volumeNameAt } from "../../model/volume-names";
 import { sectionOf } from "../../model/logical-names";
 
@@ -89,11 +88,6 @@ export function secretFileName(container: string, target: string): string {
 /** The name by which the plan refers to a container's `privateEnv`. */
 export function privateEnvName(container: string): string {
   return `${sectionOf(container)}.environment`;
-}
-
-/** Converts the text of `privateEnvFile` to lines of `NAME=value`. */
-export function privateVariables(json: string): string[] {
-  return Object.entries(JSON.parse(json) as Variables).map(([name, value]) => `${name}=${value}`);
 }
 
 function accessVariables(spec: ClusterSpec, { nodes, tokens }: UserContext): Variables {

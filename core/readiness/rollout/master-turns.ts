@@ -4,8 +4,7 @@ import { waitFor } from "../../base/wait";
 import { withHosts } from "../../connection/host-links";
 import type { ReadinessPlan } from "../../model/plan";
 import { isVoting, judge } from "../judge";
-import { logExcerpt } from "../../observation/log-excerpt";
-import { observe } from "../../observation/observe";
+import { logExcerpt, observe } from "../../observation/observe";
 import type { NotReady } from "../prove";
 
 const maxLogLines = 4;

@@ -8,7 +8,7 @@ import { mesosDnsMasterNames } from "../../mesos/services/mesos-dns";
 import { cgroupCrashFlags, crashingZookeeper } from "../../mesos/services/zookeeper-java";
 import { disksOf } from "../../model/agent-resources";
 import { sectionOf } from "../../model/logical-names";
-import { dockerWrapper, engineSocket, mountedClient } from "../../model/node-paths";
+import { avoidingVarRun, dockerWrapper, engineSocket, mountedClient } from "../../model/node-paths";
 import { logToStderr } from "../../model/node-settings";
 import type { ClusterPlan, ContainerPlan, UploadPlan } from "../../model/plan";
 import { leaderName } from "../../model/spec/leader-address";
@@ -21,7 +21,6 @@ import {
   onDefaultCgroupRoot,
   plannedFlags,
 } from "../../plan/containers/agent-rights";
-import { avoidingVarRun } from "../../plan/var-run";
 
 interface Plans {
   readonly deployed: ClusterPlan;

@@ -15,27 +15,21 @@ const folders = {
   "core/mesos": open,
   "core/validation": open,
   "core/model": open,
-  "core/redaction": "filter free-text in-cluster in-file in-json in-text redact values",
-  "core/drills": `connections drill-schema earlier facts faults linger message-moment needs-baseline
-    obstacles packet-rules performed scheduler-apps wording`,
-  "core/config": `axes/untested-values
-    cluster/cluster-file cluster/cluster-overrides cluster/cluster-schema cluster/settings
-    compatibility/apache compatibility/clusterd compatibility/environment compatibility/host
-    compatibility/observed compatibility/review compatibility/rules compatibility/security compose/file-text
-    compose/node-settings compose/overrides compose/request compose/run compose/selection
-    compose/version-variables containers/compose-syntax containers/container-settings containers/ignored-keys
-    containers/names containers/shared-folders fields/resources files/build-outputs files/file-schema
-    files/files-beside files/json-schema files/load files/mounted-paths files/wrong-kind
-    flags/closed-acls flags/flag-names flags/known-flags images/image-source matrix/matrix
-    matrix/matrix-of-one-version matrix/test-service matrix/test-upgrade matrix/upgrade-target
-    services/app-env services/mesos-dns-config services/service-specs stack/encrypted-values stack/evaluation
-    stack/program-config stack/project-config stack/stack-keys targets/gcp-rules targets/gcp-schema
-    targets/run-on targets/target targets/target-rules targets/target-schema yaml/flow-text yaml/source`,
+  "core/redaction": "filter free-text in-cluster in-file in-json redact values",
+  "core/drills": "baseline drill-schema earlier faults message-moment obstacles scheduler-apps",
+  "core/config": `cluster/cluster-file cluster/cluster-schema cluster/settings compatibility/apache
+    compatibility/clusterd compatibility/observed compatibility/review compatibility/rules compose/file-text
+    compose/into-config compose/overrides compose/request compose/run containers/container-settings
+    containers/ignored-keys containers/shared-folders files/build-outputs files/file-schema
+    files/files-beside files/json-schema files/load files/mounted-paths files/wrong-kind flags/closed-acls
+    flags/flag-names images/image-source matrix/matrix matrix/matrix-of-one-version matrix/upgrade
+    stack/encrypted-values stack/evaluation stack/program-config stack/project-config targets/gcp-schema
+    targets/run-on targets/target targets/target-rules targets/target-schema yaml/source`,
   "core/placement": `addresses-and-ports crowding fixed-ports gcp host-setups needs placed-nodes port-claims
     ports service-ports`,
-  "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/cgroup-view
-    containers/preload containers/presets containers/user-containers containers/user-flags
-    containers/zookeeper-members contents generated living-containers removal-plans sample-inputs settings var-run`,
+  "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/preload
+    containers/presets containers/user-flags containers/zookeeper-members contents generated
+    living-containers removal-plans sample-inputs`,
   "core/update": `assessment changes/changed-values changes/changes changes/cluster-removal changes/dangers
     changes/operations changes/stages changes/steps changes/unplanned draft edited-plan existing/existing
     existing/recovered-plan existing/stored-contents keep/keep-unedited keep/notes keep/own-choices
@@ -45,16 +39,14 @@ const folders = {
   "core/launch": open,
   "core/system": open,
   "core/engine": open,
-  "core/ssh": `closed-ports control datagrams forwarding helpers host-error link login own-address script-main
-    session settings stored-login tools tunnel-opener tunnels`,
+  "core/ssh": "control forwarding link login own-address session stored-login tunnels",
   "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/socks
-    relay/tunnels routed zookeeper-session`,
-  "core/observation": `ask command-fault dns judge-user last-exit log-excerpt marathon observation observe
-    operator-state stack-traces user-trouble`,
+    relay/tunnels zookeeper-session`,
+  "core/observation": "ask command-fault dns judge-user observation observe operator-state stack-traces",
   "core/readiness": `judge prove ready-task/prove reported-version rollout/gone-agents rollout/hand-over
     rollout/keeper rollout/master-turns rollout/registry-refusal rollout/rollout rollout/rollout-steps
-    rollout/zookeeper-members stop-user-containers variables wait-progress`,
-  "core/apps": "apply check client guard input remove requests",
+    rollout/zookeeper-members stop-user-containers`,
+  "core/apps": "apply check client guard remove requests",
   "core/pulumi": `backend-choice environment failure locate-stack plugins program-state stack stack-folder
     stack-lock stack-state state state-recovery`,
   "core/records": `cluster-record fault-log holds/hold host-record login-files program-record record-kinds
@@ -78,13 +70,11 @@ const folders = {
     failing-nodes former-data holdings lasting-ports libmesos on-engines open-files preloads stopped-nodes
     subnet work-dir`,
   "core/security": "certificates earlier-credentials generated keys passwords",
-  "core/change": `abandoned-apps app-images app-names app-ports app-readiness apply apps change danger-text drift
+  "core/change": `abandoned-apps app-images app-ports app-readiness apply apps change danger-text drift
     forgotten-processes leaving-hosts notes resume retire`,
-  components: `client-access cluster cluster-args deployment hosts/declare-machines hosts/docker-host
-    hosts/gcp-hosts hosts/project/credentials nodes/master-turns program/cluster-in-file program/cluster-spec
-    program/docker-provider program/from-settings program/mocked-cluster program/moved-cluster
-    program/plan-in-program program/preview-notes program/resolve-inputs program/stack-config settings/args
-    settings/inputs settings/open-keys stored-plan`,
+  components: `cluster cluster-args hosts/declare-machines hosts/docker-host hosts/project/credentials
+    nodes/master-turns program/cluster-in-file program/cluster-spec program/preview-notes
+    program/resolve-inputs program/stack-config settings/args settings/inputs settings/open-keys`,
   "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
     container-endpoints endpoints test-variables`,
   "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal
@@ -113,9 +103,9 @@ const folders = {
   "automation/worker": "delegate-removal pool protocol serve spawn",
   "automation/runs": `bisect/bisect bisect/earlier-results bisect/newest-change bisect/series bisect/text
     cell/judge cell/run events machines/cloud-garbage machines/cloud-pools results/confounders
-    results/differences results/merge results/old-runs results/previous-runs results/redact-results results/withhold
-    results/renderers results/run-folder results/timeline results/verdicts run run-options scheduling/order
-    scheduling/overlap selection/dry-run selection/planned-cells selection/selection selection/shard
+    results/differences results/merge results/old-runs results/previous-runs results/redact-results
+    results/renderers results/run-folder results/timeline results/verdicts results/withhold run run-options
+    scheduling/order scheduling/overlap selection/dry-run selection/selection selection/shard
     test/test-start test/user-containers watch/change-filter watch/project-files watch/round-folders
     watch/session`,
   "automation/operations": "caller kill logs manual-test start up",

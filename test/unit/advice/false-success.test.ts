@@ -1,10 +1,10 @@
 // Mistakes after which a command would otherwise succeed without doing what the user asked for.
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
+import { outdentedSettings } from "../../../automation/cli/info/check";
 import { misusedVersion } from "../../../automation/cli/program";
 import { runMatrix } from "../../../automation/library/matrix";
 import { prepareTest } from "../../../automation/runs/test/test-program";
-import { outdentedSettings } from "../../../core/config/stack/stack-keys";
 import { Scratch } from "../../helpers/harness";
 import { KEY, matrix, matrixFile } from "../config/problems";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
+import { HostError } from "../../../core/base/errors";
 import * as connect from "../../../core/hosts/machines/connect";
 import { LABEL } from "../../../core/model/labels";
 import { holdCluster } from "../../../core/records/holds/hold";
-import { HostError } from "../../../core/ssh/host-error";
 import { ownProcess } from "../../../core/system/process-name";
 import { replace } from "../../helpers/replace";
 import type { FakeObject } from "../fake/docker";

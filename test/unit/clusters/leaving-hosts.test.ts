@@ -1,12 +1,12 @@
 // test/e2e/host-swap.test.ts uses the lab's hosts.
 import assert from "node:assert/strict";
+import { HostError } from "../../../core/base/errors";
 import {
   reachLeavingHosts,
   requireCleanNewHosts,
   requireSafeMoves,
   withWayPastDeadHosts,
 } from "../../../core/change/leaving-hosts";
-import { HostError } from "../../../core/ssh/host-error";
 import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf } from "../plan/edits";

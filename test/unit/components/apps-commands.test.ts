@@ -3,9 +3,9 @@ import { CommandWatch, type FailureHistory, withPoll } from "../../../core/apps/
 import { appState, type ShownApp } from "../../../core/apps/health";
 import { explanations, lastLineOf, type ObservedApp } from "../../../core/apps/observe";
 import type { AppClient } from "../../../core/apps/requests";
+import { WaitProgress } from "../../../core/base/wait-progress";
 import { commandFault } from "../../../core/observation/command-fault";
 import { type ExitStreak, withExit } from "../../../core/observation/judge-user";
-import { WaitProgress } from "../../../core/readiness/wait-progress";
 
 const failed = (taskId: string, status = 127, more: ShownApp = {}): ObservedApp => ({
   id: "/w",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { updateApps } from "../../../core/apps/update";
-import type { SentApps } from "../../../core/apps/input";
 import type { AppClient } from "../../../core/apps/requests";
+import type { SentApps } from "../../../core/model/app-input";
 import type { JsonObject } from "../../../core/model/spec/spec";
 import { withAppRevisions } from "../../../core/update/app-revisions";
 import { planCluster } from "../../../core/plan/cluster";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
-import type { ClusterOverrides } from "../../../core/config/cluster/cluster-overrides";
+import type { ClusterOverrides } from "../../../core/model/spec/cluster-overrides";
 import { assertRefused, type Expected, clusterFile, matrix, matrixFile } from "./problems";
 
 const TEST = 'test: { command: ["true"] }';

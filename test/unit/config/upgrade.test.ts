@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import { readTarget } from "../../../automation/cli/cluster/upgrade";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
-import { nodesLeft } from "../../../core/config/matrix/upgrade-target";
 import { matrixNotes } from "../../../core/change/notes";
+import { nodesLeft } from "../../../core/config/matrix/upgrade";
 import { refusalOf, assertRefused, clusterFile, matrix, matrixFile } from "./problems";
 
 const upgraded = (text: string, version = "1.11.0") =>

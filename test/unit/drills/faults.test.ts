@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
+import { connectionsOf, frameworkConnections } from "../../../automation/drills/connections";
 import { drillNames } from "../../../core/model/spec/drill-spec";
-import { factsOfSpec } from "../../../core/drills/obstacles";
-import { connectionsOf, frameworkConnections } from "../../../core/drills/connections";
-import { factsOfPlan } from "../../../core/drills/facts";
+import { factsOfPlan, factsOfSpec } from "../../../core/drills/obstacles";
 import { faultsOf } from "../../../core/drills/faults";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";

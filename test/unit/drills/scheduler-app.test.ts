@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
+import { frameworkConnections } from "../../../automation/drills/connections";
 import { viewOf } from "../../../automation/drills/leader-view";
 import { type DrillSubject, isMomentReached, subjectAfter } from "../../../automation/drills/moment";
 import { buildDrill } from "../../../core/drills/drill-schema";
 import type { DrillMoment } from "../../../core/model/spec/drill-spec";
 import type { JsonObject } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
-import { frameworkConnections } from "../../../core/drills/connections";
 import { schedulerAppOf } from "../../../core/drills/faults";
 import { scene } from "../claims/scene";
 import { assertRefused, matrix, matrixFile } from "../config/problems";

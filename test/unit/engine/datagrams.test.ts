@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { datagrams } from "../../../core/ssh/datagrams";
+import { datagrams } from "../../../core/ssh/tunnels";
 import { needsProgram } from "../../helpers/needs";
 import { finish } from "../../lab/run";
 

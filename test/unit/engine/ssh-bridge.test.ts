@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
+import { bridgeOptions } from "../../../core/hosts/provider-connections";
 import { runProgram, startProgram } from "../../../core/system/program";
-import { bridgeOptions } from "../../../core/ssh/helpers";
 import { needsProgram } from "../../helpers/needs";
 
 needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a socket", () => {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { marathonSessionSeconds } from "../../../core/drills/facts";
 import {
   balancerGroups,
   dnsSettings,
   flagOf,
   marathonFlag,
+  marathonSessionSeconds,
   masterFlag,
   zookeeperPathIn,
   zookeeperTick,

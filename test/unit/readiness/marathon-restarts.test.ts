@@ -4,9 +4,9 @@ import type { EngineEvent, Evidence } from "../../../automation/observation/evid
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { withoutLogNoise } from "../../../core/mesos/log-noise";
+import { marathonSessionSeconds } from "../../../core/model/node-settings";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
-import { marathonSessionSeconds } from "../../../core/drills/facts";
 import { judge, type ReadinessJudgement } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/observation/observation";
 import { at, evidence, logLines } from "../evidence/fixtures";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type ContainerSituation, troubleOf, type Vitals } from "../../../core/observation/user-trouble";
+import { type ContainerSituation, troubleOf, type Vitals } from "../../../core/observation/judge-user";
 
 const running = { status: "running", exitCode: 0 };
 /** Docker also calls a container unhealthy once it has exited. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
 import { SshHost, type SshHostArgs } from "../../../components/hosts/ssh-host";
-import type { ScriptOrder } from "../../../core/ssh/script-main";
 import { clearText, graphOf, plantedKey, type Registered } from "../../helpers/resource-graph";
 import type { FirewallPlan } from "../../../core/model/plan";
+import type { ScriptOrder } from "../../../core/ssh/stored-login";
 
 const firewall: FirewallPlan = {
   host: "h1",

@@ -12,10 +12,10 @@ import {
   mayRunAgain,
   runExitCode,
 } from "../../../automation/runs/results/verdicts";
-import { untestedValues } from "../../../core/config/axes/untested-values";
 import type { CellSpec, RuleNote } from "../../../core/model/spec/spec";
 import { cellResult, runReport } from "../report/fixtures";
 import { isPass } from "../../../automation/report/judged-cell";
+import { untestedValues } from "../../../core/model/spec/untested-values";
 
 /** @param text such as `failed 5` */
 function cell(text: string, more: Partial<CellResult> = {}): CellResult {

@@ -1,8 +1,8 @@
 import { testNodeIn } from "../../../../core/model/user-dependencies";
 import type { Contact } from "../../../report/run-report";
 import type { Cause } from "./cause";
-import { usableName } from "../../../../core/config/containers/names";
 import { plural } from "../../../../core/base/text";
+import { usableName } from "../../../../core/validation/container-names";
 
 /** A failure on another Mesos says as little about the cell's version as a pass does. */
 export const otherMaster: Cause = {

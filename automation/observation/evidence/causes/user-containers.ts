@@ -1,4 +1,4 @@
-import { failsHealthCheck, troubleOf } from "../../../../core/observation/user-trouble";
+import { failsHealthCheck, troubleOf } from "../../../../core/observation/judge-user";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 import { securityProblem } from "./secured";

@@ -1,4 +1,5 @@
-import type { Flow } from "./faults";
+// Pure.
+import type { Flow } from "../../core/drills/faults";
 
 const table = "ip mesos_matrix_drill";
 

@@ -2,7 +2,7 @@
 // `{ secret: NAME }` refers to a secret store, and is passed through.
 import { isMapping, type Mapping } from "../../base/json";
 import type { Path } from "../../validation/fault";
-import type { JsonObject, SecretValue } from "../../model/spec/spec";
+import type { JsonObject, SecretValue } from "./spec";
 
 /** One variable of an app. `path` leads to it from the entry of `apps`. */
 export interface AppVariable {

@@ -1,4 +1,4 @@
-import type { DrillName } from "../model/spec/drill-spec";
+import type { DrillName } from "../../../core/model/spec/drill-spec";
 
 /** A record of a fault that a drill injected and then undid. */
 export interface PerformedDrill {

@@ -1,5 +1,5 @@
 // This is apart from the parser, because public declarations import it and must not reach zod.
-import type { UpgradeBuildInput } from "../inferred.generated";
+import type { UpgradeBuildInput } from "../../config/inferred.generated";
 
 /** The cluster fields that can be overridden on the command line. */
 export interface ClusterOverrides {

@@ -1,4 +1,4 @@
-import { type Finding, show } from "../../validation/fault";
+import { type Finding, show } from "./fault";
 
 /** Our nodes and helper containers, and the words that commands accept in place of a node. */
 const ours =
@@ -44,15 +44,3 @@ export function usableName(service: string): string {
       : `my-${name}`;
   return containerNameRule(valid) === undefined ? valid : service;
 }
-
-const inFile = "name a Compose file instead, as in containers: compose.yaml";
-
-/** Remedies for the keys of Compose that only a Compose file can have. */
-export const fileOnlyKeys: Readonly<Record<string, string>> = {
-  env_file: `write the variables under environment, or ${inFile}`,
-  label_file: `write the labels under labels, or ${inFile}`,
-  extends: `write <<: *anchor, or ${inFile}`,
-  profiles: `remove it, or ${inFile}`,
-  secrets: `write NAME: { secret: { file: PATH } } under environment, or ${inFile}`,
-  configs: `mount the file under volumes, or ${inFile}`,
-};

@@ -1,5 +1,6 @@
-import type { ClusterPlan, ReadinessNode } from "../model/plan";
-import type { NodeConnection } from "./faults";
+// Pure.
+import type { ClusterPlan, ReadinessNode } from "../../core/model/plan";
+import type { NodeConnection } from "../../core/drills/faults";
 
 /** A line of `ss --no-header --tcp --all --numeric --processes --ipv4`. */
 const socketLine = /^(\S+)\s+\d+\s+\d+\s+[\d.]+\S*:(\d+)\s+([\d.]+):(\d+|\*)(?:.*?\bpid=(\d+))?/;

@@ -1,4 +1,4 @@
-import type { SshLink } from "./link";
+import type { SshLink } from "../ssh/link";
 
 /**
  * The connection timeout in seconds. A port that refuses the connection still counts as reachable, because its server

@@ -1,7 +1,7 @@
-import { redactSecretsOf } from "../engine/container-log";
-import { byTime, docker, stamp } from "../engine/docker";
-import { inspectContainers } from "../engine/docker-queries";
-import type { ReadinessNode } from "../model/plan";
+import { redactSecretsOf } from "../../../core/engine/container-log";
+import { byTime, docker, stamp } from "../../../core/engine/docker";
+import { inspectContainers } from "../../../core/engine/docker-queries";
+import type { ReadinessNode } from "../../../core/model/plan";
 
 /** The end of a container's previous run. Docker forgets the exit code when it restarts a container. */
 export interface LastExit {

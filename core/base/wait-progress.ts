@@ -1,4 +1,4 @@
-import { clip, printable } from "../base/text";
+import { clip, printable } from "./text";
 
 /** Most waits are over by then, and need no log. */
 const shortestPause = 5000;

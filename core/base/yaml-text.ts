@@ -1,6 +1,12 @@
 // This YAML is printed to terminals, and the library's `stringify` leaves characters such as U+202E unescaped.
-import { isMapping } from "../../base/json";
-import { yamlText } from "../../validation/fault";
+import { isMapping } from "./json";
+import { printable } from "./text";
+
+/** Quotes `text` if needed, so that it round-trips as a YAML scalar inside a flow-style list or mapping. */
+export function yamlText(text: string): string {
+  const plain = /^[A-Za-z./_][\w./@%+=-]*$/.test(text) && !/^(?:true|false|null|~)$/i.test(text);
+  return plain ? text : printable(JSON.stringify(text));
+}
 
 /** Writes a value as YAML on one line. */
 export function flowText(value: unknown): string {

@@ -1,4 +1,4 @@
-import type { AppPlan, HostPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
+import type { AppPlan, HostPlan, ReadinessNode, ReadinessPlan } from "./plan";
 
 /** The JSON that the process which deploys a cluster's apps reads from stdin. */
 export interface AppsInput {

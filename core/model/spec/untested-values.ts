@@ -1,5 +1,5 @@
 import { list } from "../../base/text";
-import type { CellSpec, MatrixSpec } from "../../model/spec/spec";
+import type { CellSpec, MatrixSpec } from "./spec";
 
 type Cell = Pick<CellSpec, "coordinates" | "refused">;
 

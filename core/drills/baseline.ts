@@ -1,4 +1,11 @@
-import { clusterDrills, type DrillSpec } from "../model/spec/drill-spec";
+import { clusterDrills, type DrillSpec, isAtMessage } from "../model/spec/drill-spec";
+import type { CellSpec } from "../model/spec/spec";
+
+/** Whether a cell's test first runs twice without a fault. */
+export function needsBaseline({ drill, refused }: CellSpec): boolean {
+  if (drill === undefined || refused.length > 0) return false;
+  return drill.when === "every" || (isAtMessage(drill.when) && drill.waive?.includes("outcome") !== true);
+}
 
 /** Roughly how long a step goes on after its fault, apart from the scheduler's start. */
 const stepSeconds = { ofCluster: 45, ofScheduler: 15 };
