@@ -15,10 +15,10 @@ import type { UpOutcome } from "../core/model/cluster-change";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { checkedApiVariable } from "../core/engine/docker";
 import { expectedFailure } from "../core/connection/failure";
+import type { Namesake } from "../core/inventory/labelled-clusters";
 import { type Removal, removeCluster, type RemoveOptions } from "./clusters/removal/remove-cluster";
 import { ClusterHeldError, holdCluster, workFor } from "../core/records/holds/hold";
 import { identityOf } from "../core/model/identity";
-import type { Namesake } from "../core/inventory/namesakes";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
 

@@ -1,4 +1,4 @@
-import { LABEL } from "../core/model/labels";
+import { LABEL, labelList } from "../core/model/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../core/model/service-addresses";
@@ -6,7 +6,6 @@ import { asCreated, asRecreated } from "../core/plan/living-containers";
 import { logSettings } from "../core/model/log-rotation";
 import type { ContainerPlan, Role, UploadPlan } from "../core/model/plan";
 import type { ClusterInfrastructure } from "./infrastructure";
-import { labelList } from "./hosts/docker-host";
 import type { ImageDelivery } from "./hosts/image-delivery";
 import { ignoredSettings } from "./ignored-settings";
 import { knownValue, unknownOutput } from "./known-value";

@@ -1,4 +1,4 @@
-import { LABEL } from "../core/model/labels";
+import { LABEL, labelList } from "../core/model/labels";
 import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
@@ -6,7 +6,7 @@ import { clientScheme } from "../core/model/scheme";
 import { taskRemovalPlan } from "../core/plan/removal-plans";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../core/model/plan";
 import { ChildNames } from "./child-names";
-import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
+import { DockerHost, type Delivery } from "./hosts/docker-host";
 import type { HostConnection } from "./hosts/connection";
 import { GeneratedValues } from "./generated-values";
 import { knownValue } from "./known-value";

@@ -2,8 +2,12 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { ownStack } from "./hosts/connections";
 import { readStoredFor } from "../core/inventory/deployed";
-import type { StoredForComponent } from "../core/inventory/stored-plans";
-import { type AppliedPlan, type Outcome, storedPlanType } from "../core/inventory/applied-plan";
+import {
+  type AppliedPlan,
+  type Outcome,
+  type StoredForComponent,
+  storedPlanType,
+} from "../core/inventory/applied-plan";
 import { same } from "../core/base/same";
 import { portablePlan } from "../core/model/logins";
 import { COMMAND, scopedName } from "../core/model/logical-names";

@@ -1,8 +1,8 @@
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
-import { labelList } from "../../components/hosts/docker-host";
 import { clientEngine, providerSettings } from "../../core/engine/provider-settings";
 import { PreconditionError } from "../../core/base/errors";
+import { labelList } from "../../core/model/labels";
 import { networkName } from "../../core/model/logical-names";
 import { Addresses } from "../../core/model/subnet";
 import { errorText, openStack } from "../../core/pulumi/stack";

@@ -22,8 +22,13 @@ import { packageRoot } from "../../core/system/paths";
 import { ownProcess } from "../../core/system/process-name";
 import { blocker, type DoctorFinding, good, warning } from "./finding";
 import type { TrialPlan } from "./trial-stack";
-import { installEmulator, NoEmulationError, requireRunnable } from "../../core/images/emulation";
-import { enginePlatform, x86 } from "../../core/images/platform";
+import {
+  enginePlatform,
+  installEmulator,
+  NoEmulationError,
+  requireRunnable,
+  x86,
+} from "../../core/images/platform";
 import { isRouted } from "../../core/system/routes";
 
 /** The id of the check that builds a default cluster's images. */

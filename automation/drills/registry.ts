@@ -1,6 +1,6 @@
 import { isPrecondition } from "../../core/connection/failure";
-import type { Registry } from "../../core/images/registry/login";
 import { registryOf } from "../../core/images/registry/look-up";
+import type { Registry } from "../../core/model/spec/image-references";
 import { readRecord } from "../../core/records/cluster-record";
 import { programRegistry } from "../../core/records/program-record";
 

@@ -20,13 +20,13 @@ import { ownershipInStack, updatedOwnership } from "../../core/lifetime/planned-
 import { located } from "../../core/records/host-record";
 import { catchRefusal, findStack } from "../../core/pulumi/stack";
 import { requireOwnProject } from "../../core/inventory/origin";
-import { projectStack } from "../../core/inventory/project-stack";
 import { type Agreement, compareWithPulumi } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
 import { crowdingNotes } from "../../core/placement/crowding";
 import type { Review } from "../../core/model/spec/rule";
 import { refreshVariable } from "../../core/model/update-variables";
 import { project } from "../../core/pulumi/state";
+import { projectStack } from "./project-stack";
 
 /** A proposed cluster compared with an earlier one. */
 export interface ClusterComparison {

@@ -4,8 +4,7 @@ import type { ContainerPlan } from "../../core/model/plan";
 import { onlyPathChanged, onlyScriptChanged, onlyTransportChanged } from "./harmless-updates";
 import type { PulumiOperation } from "./pulumi";
 import { capitalized } from "../../core/base/text";
-import { idOf } from "../../core/inventory/resource-ids";
-import { COMMAND } from "../../core/model/logical-names";
+import { COMMAND, idOf } from "../../core/model/logical-names";
 
 const machineType = "gcp:compute/instance:Instance";
 

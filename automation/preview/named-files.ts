@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import type { AnyImageSource } from "../../core/config/images/image-source";
 import { hasPrivateValue } from "../../core/model/spec/private-values";
 import type { ClusterSpec, MountSpec, TestSpec } from "../../core/model/spec/spec";
 import {
@@ -8,7 +9,6 @@ import {
 } from "../../core/mesos/flags/credentials";
 import { credentialsIn } from "../../core/mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../core/plan/contents";
-import type { AnyImageSource } from "../../core/images/sources/user-image";
 import { isUrl } from "./side";
 import { sectionOf } from "../../core/model/logical-names";
 

@@ -6,7 +6,6 @@ import { ownerOf } from "../../core/model/logical-names";
 import { ConfigError } from "../../core/validation/problem";
 import { engineScheme } from "../../core/hosts/provider-connections";
 import { storedPlans } from "../../core/inventory/deployed";
-import { projectStack } from "../../core/inventory/project-stack";
 import { guardedFolder } from "../../core/system/temp-folders";
 import { agreementOf, type DeployedQuery } from "./against-deployed";
 import { combine, type ProgramPreview, clusterSteps } from "./program-changes";
@@ -14,6 +13,7 @@ import { notesVariable, readNotes } from "../../components/program/preview-notes
 import { type PulumiStep, type PulumiSteps, pulumiSteps } from "./pulumi";
 import { errorMessage } from "../../core/base/errors";
 import { refreshVariable } from "../../core/model/update-variables";
+import { projectStack } from "./project-stack";
 
 /**
  * Previews a stack whose program declares its clusters itself. Only the program knows their settings, so it plans their

@@ -4,13 +4,14 @@ import {
   clusterType,
   COMMAND,
   guardOwner,
+  idOf,
+  isComponent,
   kindOf,
   ownerOf,
   type ResourceKind,
   resourceName,
   typeAndName,
 } from "../../core/model/logical-names";
-import { idOf, isComponent } from "../../core/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
 export interface PulumiOperation {

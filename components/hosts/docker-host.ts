@@ -82,8 +82,3 @@ export class DockerHost {
     return made;
   }
 }
-
-/** Converts labels to the list format that the Docker provider expects. */
-export function labelList(labels: Readonly<Record<string, string>>): { label: string; value: string }[] {
-  return Object.entries(labels).map(([label, value]) => ({ label, value }));
-}

@@ -6,8 +6,8 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { advise } from "../../core/base/advice";
 import { shellWord } from "../../core/base/shell";
-import type { DeclaredData } from "../../core/inventory/undeclared-data";
 import { guardOwner, removalVariable, scopedName } from "../../core/model/logical-names";
+import type { DeclaredData } from "../../core/model/losses";
 import type { ClusterPlan } from "../../core/model/plan";
 import { settled } from "../known-value";
 

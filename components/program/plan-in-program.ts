@@ -6,7 +6,6 @@ import { refuseWith } from "../../core/base/errors";
 import { type ChangeOptions, planChange } from "../../core/change/change";
 import { changeSummary } from "../../core/change/danger-text";
 import { downNodesOf } from "../../core/change/drift";
-import { failingNodes } from "../../core/checks/failing-nodes";
 import type { ClusterSpec } from "../../core/model/spec/spec";
 import { openPortsOf } from "../../core/hosts/open-ports";
 import { readDeclarations } from "../../core/inventory/declarations";
@@ -20,13 +19,13 @@ import {
 import { newIdentity } from "../../core/lifetime/ownership";
 import { ownershipInStack, updatedOwnership, wasCollected } from "../../core/lifetime/planned-expiry";
 import { recordProgramPlan, recordProgramRegistry } from "../../core/records/program-record";
-import { recordOwnPlace } from "../../core/inventory/program-stack";
 import type { ClusterChange, Deployed, Snapshot } from "../../core/model/cluster-change";
 import { crowdingNotes } from "../../core/placement/crowding";
 import { ownershipIn } from "../../core/model/identity";
 import type { Ownership } from "../../core/model/inputs";
 import { recovered, recoveryRefusal } from "./plan-recovery";
 import { billingNotes, buildNotes, ttlNotes } from "../../core/change/notes";
+import { failingNodes } from "../../core/checks/stopped-nodes";
 import { refuseDeadAgent } from "../../core/pulumi/environment";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
 import { ownStack } from "../hosts/connections";
@@ -35,6 +34,7 @@ import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";
 import { noteLine } from "../../core/model/spec/rule";
 import { refreshVariable } from "../../core/model/update-variables";
+import { recordOwnPlace } from "./own-place";
 
 /** The ownership labels of a new cluster in a Pulumi program. An existing one keeps its own. */
 interface ProgramOwner {

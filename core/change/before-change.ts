@@ -1,6 +1,5 @@
 import { advise } from "../base/advice";
 import { PreconditionError, refuseWith } from "../base/errors";
-import { runInWorkDir } from "../checks/work-dir";
 import { linkOf, withHosts } from "../connection/host-links";
 import { newerCheckpoint, readsNewerCheckpoint } from "../mesos/agent-recovery";
 import type { ClusterChange, Deployed } from "../model/cluster-change";
@@ -21,6 +20,7 @@ import { resumeNodes } from "./resume";
 import type { RetryOptions } from "./step";
 import { requireNoUnseenApps } from "./unseen-apps";
 import { plural } from "../base/text";
+import { runInWorkDir } from "../engine/work-dir";
 
 /**
  * Starts the stopped nodes that stay, and takes those that leave out of Mesos and ZooKeeper.

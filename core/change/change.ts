@@ -4,13 +4,11 @@ import { refuseWith } from "../base/errors";
 import { dockerInputs } from "../checks/docker-client";
 import { prepareAccess } from "../checks/engine-access";
 import { engineFacts, reviewForLocalEngine, throwIfRefused } from "../checks/engine-review";
-import { unavailableRights } from "../checks/engine-rights";
-import { failingNodes } from "../checks/failing-nodes";
+import { openFilesLimit, unavailableRights } from "../checks/engine-rights";
 import { outgrownAgents } from "../checks/holdings";
-import { withPinnedPorts } from "../checks/lasting-ports";
 import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
-import { openFilesLimit } from "../checks/open-files";
 import { keyLogs } from "../checks/preloads";
+import { failingNodes } from "../checks/stopped-nodes";
 import { chooseSubnet } from "../checks/subnet";
 import { inspectPath } from "../config/files/load";
 import { withMountedPaths } from "../config/files/mounted-paths";
@@ -60,6 +58,7 @@ import { selectedMachine } from "../system/machine-selection";
 import type { Review } from "../model/spec/rule";
 import { logsKeys } from "../model/node-settings";
 import { gcpPorts } from "../placement/ports";
+import { withPinnedPorts } from "./lasting-ports";
 
 export interface ChangeOptions extends RequestOptions, WorkOptions, Pick<PortOptions, "refusesHeldPorts"> {
   /** Images that the caller has already resolved, as a matrix run does for its cells. */

@@ -2,10 +2,10 @@
 // reporting their tasks as running until it has missed enough pings, and no framework would replace them.
 import { list } from "../base/text";
 import { waitFor } from "../base/wait";
-import { runInWorkDir } from "../checks/work-dir";
 import { docker } from "../engine/docker";
 import { listContainers, liveStates } from "../engine/docker-queries";
 import { linkOf, withHosts } from "../connection/host-links";
+import { runInWorkDir } from "../engine/work-dir";
 import { canMarkAgentsGone, latestAgent } from "../mesos/agent-recovery";
 import { hostName } from "../model/host-moves";
 import { LABEL } from "../model/labels";

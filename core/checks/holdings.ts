@@ -12,6 +12,7 @@ import { type Findings, withFindings } from "../update/losses/findings";
 import type { Holding, Loss } from "../model/losses";
 import { type Change, changesMesos } from "../model/changes";
 import { count, list, plural } from "../base/text";
+import { runInWorkDir } from "../engine/work-dir";
 import type { Deployed } from "../model/cluster-change";
 import type { ClusterPlan } from "../model/plan";
 import { shrinkingAgents } from "../update/work-dirs";
@@ -21,7 +22,6 @@ import { withImageVolumes } from "./image-volumes";
 import { whyOf } from "../update/losses/nodes";
 import { isPidOf } from "../observation/operator-state";
 import { shareCgroupRoot } from "../plan/containers/agent-rights";
-import { runInWorkDir } from "./work-dir";
 
 /** An agent in a master's `/slaves`. */
 interface ListedAgent {

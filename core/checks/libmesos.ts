@@ -3,7 +3,6 @@ import * as path from "node:path";
 import type { ClusterSpec, MountSpec } from "../model/spec/spec";
 import type { WorkOptions } from "../engine/docker";
 import { PreconditionError } from "../base/errors";
-import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
 import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
 import type { VolumeOwner } from "../images/copies/volumes";
 import type { Ownership } from "../model/inputs";
@@ -17,6 +16,7 @@ import { selectedMachine } from "../system/machine-selection";
 import { asCreated } from "../plan/living-containers";
 import { mastersVersion } from "../model/node-settings";
 import { libmesosMountPoint } from "../model/node-paths";
+import { loadErrorHere, loadErrorIn, portableMount } from "./libmesos-loading";
 
 type Environment = Readonly<Record<string, unknown>>;
 

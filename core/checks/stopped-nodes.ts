@@ -5,12 +5,15 @@ import { PreconditionError } from "../base/errors";
 import { hostIdOf } from "../model/host-moves";
 import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
 import type { NodeObservation } from "../observation/observation";
-import { observeContainers } from "../observation/observe";
+import { observe, observeContainers } from "../observation/observe";
 import { hasFinished } from "../observation/judge-user";
 import type { VisibleDeployment } from "../inventory/deployed";
 import { hostId } from "../model/logical-names";
-import { silentHostRemedies } from "../hosts/host-remedies";
 import { plural } from "../base/text";
+import { waitUntil } from "../base/wait";
+import { silentHostRemedies } from "../model/host-remedies";
+import { located } from "../records/host-record";
+import { HostError } from "../ssh/link";
 
 /** A node that is down and will not restart automatically. */
 export interface DownNode {
@@ -92,4 +95,40 @@ export function deadHostLines({ plan, unreachable = [] }: VisibleDeployment): st
       ...(lacksKey ? [] : silentHostRemedies(plan.cluster, host)).map((line) => `  ${line}`),
     ];
   });
+}
+
+/**
+ * How many seconds to wait for a node to respond. This allows for an in-place upgrade, during which an agent is
+ * down for about 7 seconds.
+ */
+const timeoutSeconds = 15;
+const pauseMilliseconds = 500;
+
+/**
+ * Returns the keys of the nodes that do not respond. The caller recreates these nodes, because they have no
+ * state worth keeping and their old settings may be the cause of the failure.
+ */
+export async function failingNodes(
+  plan: ClusterPlan,
+  keys: ReadonlySet<string>,
+): Promise<ReadonlySet<string>> {
+  if (keys.size === 0) return keys;
+  const { readiness } = located(plan);
+  // Include the Docker proxies, because an agent that has a proxy is reached through the proxy's ports.
+  const nodes = readiness.nodes.filter(({ key, role }) => keys.has(key) || role === "docker-proxy");
+  const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
+  try {
+    const { value } = await withHosts(hosts, (links) =>
+      waitUntil(
+        async () => (await observe({ ...readiness, nodes }, links)).filter(({ healthy }) => !healthy),
+        (failing) => failing.length === 0,
+        { timeoutSeconds, pauseMilliseconds },
+      ),
+    );
+    return new Set(value.map(({ node }) => node.key).filter((key) => keys.has(key)));
+  } catch (error) {
+    // Ignore an unreachable host here, because the update reports it later.
+    if (error instanceof HostError) return new Set();
+    throw error;
+  }
 }

@@ -1,5 +1,4 @@
 // Finds the cluster's hosts among the listed machines, whatever their addresses have become.
-import { cleanHostCommand } from "./host-remedies";
 import { listContainers } from "../engine/docker-queries";
 import { expectedFailure } from "../connection/failure";
 import { PreconditionError } from "../base/errors";
@@ -12,6 +11,7 @@ import type { RemoteHost } from "../model/inputs";
 import { hostId } from "../model/logical-names";
 import type { SshHostPlan } from "../model/plan";
 import { withLink } from "../connection/host-links";
+import { cleanHostCommand } from "../model/host-remedies";
 import { survey } from "./survey";
 
 /**

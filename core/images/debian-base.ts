@@ -1,11 +1,16 @@
+import * as path from "node:path";
 import { referencesFor } from "../model/spec/image-references";
 import { PreconditionError } from "../base/errors";
+import { packageRoot } from "../system/paths";
 import { enginePlatform, samePlatform } from "./platform";
 import { unavailable } from "./registry/failures";
 import { copyName, findFor, pullFor } from "./registry/for-platform";
 import { pull, type PullFailure, type PullOptions } from "./registry/pull";
 import { hasSetUp, setUpCommand } from "../system/set-up-command";
 import { sendOwnImage } from "./from-this-machine";
+
+/** The build context's entry for the shell functions that download and unpack Debian's packages. */
+export const packageFunctions = { "packages.sh": path.join(packageRoot, "images", "debian", "packages.sh") };
 
 /** The fallback Debian image. If no registry is reachable during installation, it is built with debootstrap. */
 export const localBase = "mesos-matrix/debian:bookworm";

@@ -1,10 +1,10 @@
 import { text } from "node:stream/consumers";
+import type { Registry } from "../model/spec/image-references";
 import { HostError, SshLink } from "../ssh/link";
 import type { Reachable } from "../ssh/login";
 import { survivingKill } from "../system/survive-kill";
 import { recordedHosts } from "../records/host-record";
 import { deliver } from "./deliver";
-import type { Registry } from "./registry/login";
 
 interface Order {
   readonly id: string;

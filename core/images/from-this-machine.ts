@@ -2,12 +2,12 @@
 // alone, and its containers get the image's id.
 import { PreconditionError } from "../base/errors";
 import { docker, NoEngineError, type WorkOptions } from "../engine/docker";
+import { listedName } from "../model/spec/image-references";
 import { forwardedAddress, onThisMachine, perEngine, selectedMachine } from "../system/machine-selection";
 import { type BuiltImage, type EngineImage, findImage } from "./engine-images";
 import { enginePlatform, processorOf, samePlatform } from "./platform";
 import { copyName, findFor } from "./registry/for-platform";
 import { pull, type PullOptions } from "./registry/pull";
-import { listedName } from "./tags";
 
 type Options = PullOptions & { readonly refresh?: boolean | undefined };
 

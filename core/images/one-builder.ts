@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { WorkOptions } from "../engine/docker";
-import { LockedError, lockHolderOf, takeLock, type Lock, type LockFileHolder } from "../system/lock-file";
+import { LockedError, takeLock, type Lock } from "../system/lock-file";
 import { stateDir } from "../system/paths";
 import { livenessOf } from "../system/process-name";
 import { lastingAddress, selectedMachine } from "../system/machine-selection";
@@ -28,13 +27,7 @@ export async function withBuildLock<T>(
   }
 }
 
-/** Lists the processes that are building or pulling an image. */
-export function builders(): LockFileHolder[] {
-  const files = existsSync(buildLocks()) ? readdirSync(buildLocks()) : [];
-  return files.flatMap((file) => lockHolderOf(path.join(buildLocks(), file)) ?? []);
-}
-
-function buildLocks(): string {
+export function buildLocks(): string {
   return path.join(stateDir(), "builds");
 }
 

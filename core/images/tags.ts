@@ -2,6 +2,7 @@
 import { inBatches } from "../base/collections";
 import { docker } from "../engine/docker";
 import { inspectImages } from "../engine/docker-queries";
+import { listedName } from "../model/spec/image-references";
 import { buildPrefix } from "./build/docker-build";
 
 /** Lists the tags on the selected engine, without our own. */
@@ -23,12 +24,6 @@ export async function tagStamps(tags: readonly string[], engine?: string): Promi
     return [tag, image === undefined ? "" : `${image.Id} ${image.Metadata?.LastTagTime ?? ""}`];
   };
   return new Map(await inBatches(tags, (some) => Promise.all(some.map(stampOf))));
-}
-
-/** Writes a name as `docker image ls` does. */
-export function listedName(name: string): string {
-  const short = name.replace(/^(?:index\.)?docker\.io\//, "").replace(/^library\/(?=[^/]*$)/, "");
-  return /[:@][^/]*$/.test(short) ? short : `${short}:latest`;
 }
 
 /** Lists all the names whose `listedName` is this tag, starting with itself. */

@@ -12,8 +12,9 @@ import { selectedMachine } from "../system/machine-selection";
 import { type EngineImage, findImage, sentName } from "./engine-images";
 import { localImage, onLocalEngine, sharedImage } from "./from-this-machine";
 import type { PullOptions } from "./registry/pull";
-import { listedName, spellingsOf, tagStamps, userTags } from "./tags";
+import { spellingsOf, tagStamps, userTags } from "./tags";
 import { testImageOf } from "../config/images/image-source";
+import { listedName } from "../model/spec/image-references";
 
 /** One of the user's images on this machine. */
 export interface TaskImage extends Pick<EngineImage, "content" | "digests"> {

@@ -1,3 +1,5 @@
+import { existsSync, readdirSync } from "node:fs";
+import * as path from "node:path";
 import { docker } from "../engine/docker";
 import { imageHistory, inspectImages, listContainers } from "../engine/docker-queries";
 import type { DockerImage } from "../engine/docker-types";
@@ -7,7 +9,9 @@ import { localPlan } from "../inventory/deployed";
 import { programClusterNames, programPlan } from "../records/program-record";
 import { stackNames } from "../pulumi/stack-folder";
 import { inBatches } from "../base/collections";
+import { lockHolderOf, type LockFileHolder } from "../system/lock-file";
 import { buildPrefix } from "./build/docker-build";
+import { buildLocks } from "./one-builder";
 
 /** An image that only we have named, and that no container or cluster needs. */
 export interface UnusedImage {
@@ -49,6 +53,12 @@ export async function unusedImages(kinds?: readonly string[]): Promise<UnusedIma
 export async function removeImage({ tags }: UnusedImage): Promise<void> {
   for (const tag of tags.toReversed())
     await docker(["image", "rm", tag], { timeout: 300, ignoreError: /no such image|image not known/i });
+}
+
+/** Lists the processes that are building or pulling an image. */
+export function builders(): LockFileHolder[] {
+  const files = existsSync(buildLocks()) ? readdirSync(buildLocks()) : [];
+  return files.flatMap((file) => lockHolderOf(path.join(buildLocks(), file)) ?? []);
 }
 
 /** A cluster also needs images that no container here has: after an upgrade in place, or if it runs on other hosts. */

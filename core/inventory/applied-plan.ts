@@ -28,6 +28,14 @@ export interface Outcome {
   readonly checked: readonly ReadinessNode[] | undefined;
 }
 
+/** The stored plan of one cluster component. */
+export interface StoredForComponent {
+  readonly applied: AppliedPlan | undefined;
+  /** Set if the plan is only in a component's outputs, as earlier releases stored it. */
+  readonly inherited: ClusterPlan | undefined;
+  readonly hasDigest: boolean;
+}
+
 /**
  * Returns what to store after an update, or undefined if the update left out a part of the plan.
  * @param operations the operations that the plan needs

@@ -5,7 +5,7 @@ import { oldMachines } from "../../legacy/data/old-machines";
 import { advise } from "../base/advice";
 import { programCluster } from "./advised-cluster";
 import { HostError, PreconditionError } from "../base/errors";
-import { withReplacements } from "./applied-plan";
+import { type StoredForComponent, withReplacements } from "./applied-plan";
 import { same } from "../base/same";
 import type { Deployed, Snapshot } from "../model/cluster-change";
 import { generatedType } from "../plan/generated";
@@ -22,6 +22,7 @@ import {
   ownerOf,
   resourceName,
 } from "../model/logical-names";
+import type { DeclaredData } from "../model/losses";
 import type { ClusterPlan } from "../model/plan";
 import { defaultBackend, pointerTo } from "../pulumi/backend-choice";
 import type { OwnResource } from "../pulumi/program-state";
@@ -44,11 +45,10 @@ import {
   lifetimeIn,
   plansIn,
   storedFor,
-  type StoredForComponent,
   type Updates,
   updatesIn,
 } from "./stored-plans";
-import { type DeclaredData, undeclaredData } from "./undeclared-data";
+import { undeclaredData } from "./undeclared-data";
 import { readWarm } from "../records/warm-record";
 import { requireFreeName } from "./name-reservation";
 import { isPool } from "../records/record-kinds";

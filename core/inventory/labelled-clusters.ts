@@ -1,7 +1,12 @@
-import { identityIn } from "../model/identity";
+import { byOwner, identityIn, type OwnIds } from "../model/identity";
 import { LABEL } from "../model/labels";
 import { kindOfImage, type MesosKind } from "../model/mesos-kind";
 import { groupBy } from "../base/collections";
+import { NoEngineError } from "../engine/docker";
+import type { SshHostPlan } from "../model/plan";
+import { readRecord } from "../records/cluster-record";
+import { isPool } from "../records/record-kinds";
+import { type AllEnginesResult, onHosts } from "./all-engines";
 import { type ClusterObject, listObjects } from "./engine-labels";
 
 /** A cluster as described by the labels of its Docker objects. */
@@ -37,6 +42,12 @@ export interface LabelledCluster {
   readonly running: number;
 }
 
+/** Another stack's cluster of the same name. */
+export interface Namesake extends LabelledCluster {
+  /** Undefined on the local engine. */
+  readonly host: SshHostPlan | undefined;
+}
+
 /** Lists all clusters that have objects on the engine, sorted by name. */
 export async function labelledClusters(): Promise<LabelledCluster[]> {
   const byName = groupBy(await listObjects(undefined), ({ labels }) => labels[LABEL.cluster] ?? "");
@@ -44,7 +55,7 @@ export async function labelledClusters(): Promise<LabelledCluster[]> {
 }
 
 /** Describes each cluster among objects of one cluster name. One that has containers comes first. */
-export function clustersAmong(objects: readonly ClusterObject[]): LabelledCluster[] {
+function clustersAmong(objects: readonly ClusterObject[]): LabelledCluster[] {
   const main = objects.map(({ labels }) => identityIn(labels)).find(Boolean) ?? "";
   return [...groupBy(objects, ({ labels }) => identityIn(labels) || main).values()].map(describeCluster);
 }
@@ -86,6 +97,52 @@ export function describeCluster(objects: readonly ClusterObject[]): LabelledClus
     containers: made.length,
     running: made.filter(({ state }) => state === "running").length,
   };
+}
+
+/** What some engines have under one cluster name. */
+export interface FoundObjects extends Pick<AllEnginesResult<unknown>, "unreachable"> {
+  /** The stack's own cluster on all those engines together. Undefined if they have nothing of it. */
+  readonly own: LabelledCluster | undefined;
+  readonly others: readonly Namesake[];
+  /** All of their objects on the local engine. */
+  readonly local: readonly ClusterObject[];
+  /** The stack's own objects on all those engines. */
+  readonly objects: readonly ClusterObject[];
+}
+
+/** Looks for a cluster on these hosts, and on the local engine if `here` is set. */
+export async function lookFor(
+  name: string,
+  ownIds: OwnIds,
+  hosts: readonly SshHostPlan[],
+  here: boolean,
+): Promise<FoundObjects> {
+  const { found, unreachable } = await onHosts(
+    hosts,
+    async ({ engine, host }) => {
+      const objects = await listObjects(name, engine).catch((error: unknown) => noneIfPool(name, error));
+      return { ...byOwner(objects, ownIds), host };
+    },
+    here,
+  );
+  const own = found.flatMap((one) => one.own);
+  return {
+    own: own.length === 0 ? undefined : describeCluster(own),
+    others: found.flatMap(({ others, host }) => namesakesAmong(others, host)),
+    local: found.flatMap((one) => (one.host === undefined ? [...one.own, ...one.others] : [])),
+    objects: own,
+    unreachable,
+  };
+}
+
+export function namesakesAmong(objects: readonly ClusterObject[], host: SshHostPlan | undefined): Namesake[] {
+  return clustersAmong(objects).map((cluster) => ({ ...cluster, host }));
+}
+
+/** Rethrows an error, unless it says that this machine has no engine. A pool of cloud machines needs none. */
+export function noneIfPool(name: string, error: unknown): [] {
+  if (error instanceof NoEngineError && isPool(readRecord(name))) return [];
+  throw error;
 }
 
 function kindOf(containers: readonly ClusterObject[]): MesosKind | undefined {

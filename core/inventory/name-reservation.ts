@@ -10,11 +10,11 @@ import type { ClusterPlan, HostPlan } from "../model/plan";
 import { livenessOf, ownProcess } from "../system/process-name";
 import { type HostEngine, onHosts } from "./all-engines";
 import { type ClusterObject, listClusterVolumes, listObjects } from "./engine-labels";
-import { namesakesAmong } from "./sighting";
 import type { ClusterChange, PreparedCluster } from "../model/cluster-change";
 import { hostId } from "../model/logical-names";
 import { sshHostsOf } from "../model/host-moves";
-import { type Namesake, namesakeText, withoutStateCommand } from "./namesakes";
+import { type Namesake, namesakesAmong } from "./labelled-clusters";
+import { namesakeText, withoutStateCommand } from "./namesakes";
 
 /** How long other machines respect a reservation, such as the one that a failed `pulumi up` leaves. */
 const reservationSeconds = 3600;

@@ -1,14 +1,7 @@
 // What to tell the user about another stack's cluster of the same name. Pure.
 import { advise } from "../base/advice";
 import { listFirst, printable } from "../base/text";
-import type { SshHostPlan } from "../model/plan";
-import type { LabelledCluster } from "./labelled-clusters";
-
-/** Another stack's cluster of the same name. */
-export interface Namesake extends LabelledCluster {
-  /** Undefined on the local engine. */
-  readonly host: SshHostPlan | undefined;
-}
+import type { Namesake } from "./labelled-clusters";
 
 /** Says where another stack has a cluster of this name, and whose it is. */
 export function namesakeText(name: string, others: readonly Namesake[]): string {

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { UnseenStack } from "./unseen-stack";
 import { ownerOf } from "../model/logical-names";
 import { unlessDiskFull } from "../system/full-disk";
-import { backendText, isService, namesOrganization, pointerTo, shortName } from "../pulumi/backend-choice";
+import { backendText, namesOrganization, pointerTo, shortName } from "../pulumi/backend-choice";
 import {
   backendWithPassword,
   type Located,
@@ -14,13 +14,11 @@ import {
   type PulumiProject,
   type Search,
   searchBackends,
-  usersBackend,
 } from "../pulumi/locate-stack";
 import type { ProgramStack } from "../pulumi/stack-folder";
-import type { Unknown } from "../pulumi/failure";
 import { listStacks } from "../pulumi/stack-state";
 import { project as ownProject, type StackState, type StateResource } from "../pulumi/state";
-import { programPlace, type ProgramPlace, recordProgramPlace } from "../records/program-record";
+import { programPlace, recordProgramPlace } from "../records/program-record";
 import { clusterIn } from "./stored-identity";
 import { plansIn } from "./stored-plans";
 
@@ -61,33 +59,6 @@ export async function findInPrograms(name: string): Promise<Search<InProgram> | 
   if (place === undefined || (place.backend === undefined && place.stack === program.stack))
     unlessDiskFull(() => recordProgramPlace(name, { ...program, backend: pointerTo(url) }));
   return answer;
-}
-
-/**
- * Records where the running program's stack is. Pulumi tells a program the stack's full name, but not its backend.
- * @param stack the full name
- */
-export async function recordOwnPlace(name: string, stack: string): Promise<void> {
-  const { PULUMI_BACKEND_URL: given = "" } = process.env;
-  const url = given === "" ? await usersBackend(projectAround()) : given;
-  const launcher = process.env.MESOS_MATRIX_PULUMI_ROOT === undefined ? {} : { usesLauncher: true };
-  recordProgramPlace(name, { ...ownPlace(process.cwd(), stack, url, given !== ""), ...launcher });
-}
-
-/** @param isGiven whether the backend is in the program's environment, rather than the answer of `pulumi whoami` */
-export function ownPlace(
-  folder: string,
-  stack: string,
-  url: string | Unknown | undefined,
-  isGiven: boolean,
-): ProgramPlace {
-  // The `pulumi` on PATH may be another one than the user ran, and may choose another backend.
-  const isPlausible = typeof url === "string" && (isGiven || isService(url) === namesOrganization(stack));
-  return {
-    folder,
-    stack: stack.replace(/^organization\/[^/]+\//, ""),
-    backend: isPlausible ? pointerTo(url) : undefined,
-  };
 }
 
 async function inProject(

@@ -2,10 +2,9 @@ import { same } from "../base/same";
 import type { Deployed } from "../model/cluster-change";
 import { LABEL } from "../model/labels";
 import { asCreated, asRecreated } from "../plan/living-containers";
-import { kindOf, logicalName, typeAndName } from "../model/logical-names";
+import { idOf, isComponent, kindOf, logicalName, typeAndName } from "../model/logical-names";
 import type { ClusterPlan, ContainerPlan } from "../model/plan";
 import type { StackState } from "../pulumi/state";
-import { idOf, isComponent } from "./resource-ids";
 
 export type StateCheck = Pick<Deployed, "applied" | "unknown" | "doubts" | "interrupted">;
 

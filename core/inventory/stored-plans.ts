@@ -2,22 +2,14 @@ import { plansInOutputs } from "../../legacy/data/plan-outputs";
 import { hasDigest } from "../model/short-diff";
 import { noteVariable } from "../engine/orphans";
 import type { AppInput } from "../model/app-input";
-import { type AppliedPlan, storedPlanType } from "./applied-plan";
+import { type AppliedPlan, type StoredForComponent, storedPlanType } from "./applied-plan";
 import type { Deployed } from "../model/cluster-change";
 import type { Lifetime } from "../model/inputs";
 import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../model/logical-names";
-import type { AppPlan, ClusterPlan } from "../model/plan";
+import type { AppPlan } from "../model/plan";
 import type { StateResource } from "../pulumi/state";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
-
-/** The stored plan of one cluster component. */
-export interface StoredForComponent {
-  readonly applied: AppliedPlan | undefined;
-  /** Set if the plan is only in a component's outputs, as earlier releases stored it. */
-  readonly inherited: ClusterPlan | undefined;
-  readonly hasDigest: boolean;
-}
 
 /** How far the updates of a program's cluster got. Both numbers are 0 before the first. */
 export interface Updates {

@@ -1,22 +1,12 @@
 // Finds the volumes and machines in a stack that its program no longer declares.
 import { groupBy } from "../base/collections";
 import { poolType, resourceName } from "../model/logical-names";
-import type { ClusterPlan } from "../model/plan";
+import type { DeclaredData } from "../model/losses";
 import type { StateResource } from "../pulumi/state";
 import { clusterIn } from "./stored-identity";
 import { poolOf } from "./stored-machines";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
-
-/** The clusters, volumes and pools that a program has declared by its end. */
-export interface DeclaredData {
-  readonly plans: ReadonlySet<Pick<ClusterPlan, "cluster" | "volumes">>;
-  /** By their names in Docker. */
-  readonly volumes: ReadonlyMap<string, unknown>;
-  readonly pools: ReadonlySet<string>;
-  /** The clusters whose removal the user has confirmed. */
-  readonly confirmed: ReadonlySet<string>;
-}
 
 /** Groups them by cluster or pool. It leaves out what a cluster's or pool's own plan drops, because planning asks about that. */
 export function undeclaredData(state: readonly Resource[], declared: DeclaredData): Map<string, Resource[]> {

@@ -31,3 +31,8 @@ export const copyRole = "copy";
 
 /** The labels on everything that belongs to the cluster. */
 export type Labels = Readonly<Record<string, string>>;
+
+/** Converts labels to the list format that the Docker provider expects. */
+export function labelList(labels: Readonly<Record<string, string>>): { label: string; value: string }[] {
+  return Object.entries(labels).map(([label, value]) => ({ label, value }));
+}

@@ -152,3 +152,13 @@ export type ResourceKind = "container" | "volume" | "network" | "readiness" | "t
 export function sectionOf(container: string): string {
   return `containers.${container}`;
 }
+
+/** Whether a resource type is a component, which has no provider and creates nothing itself. */
+export function isComponent(type: string): boolean {
+  return type.startsWith("mesos:") || type === "pulumi:pulumi:Stack";
+}
+
+/** An id that is unique within a cluster, such as `container agent-1`. */
+export function idOf(type: string, name: string): string {
+  return `${kindOf(type, name) ?? type} ${name}`;
+}

@@ -1,4 +1,5 @@
 import type { DangerId } from "../mesos/dangers";
+import type { ClusterPlan } from "./plan";
 
 /** The kinds of state that an update can lose. Never rename a value, because `preview --json` prints them. */
 export type Holding =
@@ -66,4 +67,14 @@ export interface Impact {
   readonly losses: readonly Loss[];
   /** The state that is guaranteed to survive, although its node changes. */
   readonly kept: readonly Held[];
+}
+
+/** The clusters, volumes and pools that a program has declared by its end. */
+export interface DeclaredData {
+  readonly plans: ReadonlySet<Pick<ClusterPlan, "cluster" | "volumes">>;
+  /** By their names in Docker. */
+  readonly volumes: ReadonlyMap<string, unknown>;
+  readonly pools: ReadonlySet<string>;
+  /** The clusters whose removal the user has confirmed. */
+  readonly confirmed: ReadonlySet<string>;
 }

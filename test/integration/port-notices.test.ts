@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { withLink } from "../../core/connection/host-links";
-import { announcedPorts, announcePorts } from "../../core/hosts/port-notices";
+import { announcedPorts, announcePorts } from "../../core/hosts/neighbours";
 import { needsLab } from "../helpers/needs";
 import { until } from "../helpers/until";
 import { Lab } from "../lab/lab";

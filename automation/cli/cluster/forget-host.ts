@@ -1,8 +1,8 @@
 import { advise } from "../../../core/base/advice";
 import { printableLines } from "../../../core/base/text";
-import { cleanHostCommand } from "../../../core/hosts/host-remedies";
 import { lossLines } from "../../../core/update/losses/text";
 import { isMade } from "../../../core/model/host-moves";
+import { cleanHostCommand } from "../../../core/model/host-remedies";
 import { forgetHost } from "../../clusters/removal/forget-host";
 import { answer, warn } from "../messages";
 

@@ -1,8 +1,7 @@
 import * as path from "node:path";
 import { expectedFailure, failureMessage } from "../../../core/connection/failure";
 import { PreconditionError } from "../../../core/base/errors";
-import { builders } from "../../../core/images/one-builder";
-import { removeImage, type UnusedImage, unusedImages } from "../../../core/images/unused-images";
+import { builders, removeImage, type UnusedImage, unusedImages } from "../../../core/images/unused-images";
 import { readRecord } from "../../../core/records/cluster-record";
 import { holdersOf } from "../../../core/records/holds/hold";
 import { stackNames } from "../../../core/pulumi/stack-folder";

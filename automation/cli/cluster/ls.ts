@@ -1,11 +1,11 @@
 import * as os from "node:os";
 import { alignedRows, printable } from "../../../core/base/text";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
-import { listClusters, type Listed } from "../../../core/inventory/list-clusters";
 import type { WarmStatus } from "../../../core/records/warm-record";
 import { livenessOf, pidOf } from "../../../core/system/process-name";
 import { widthOf } from "../../terminal/wrap";
 import { answer, info, warn } from "../messages";
+import { listClusters, type Listed } from "./list-clusters";
 
 /**
  * `mesos-matrix ls`: lists every cluster that has resources on the local Docker engine, was created from

@@ -11,14 +11,14 @@ import {
 } from "../../../core/inventory/find-cluster";
 import { holdCluster } from "../../../core/records/holds/hold";
 import { keepHosts, recordedHosts } from "../../../core/records/host-record";
-import { lookFor } from "../../../core/inventory/sighting";
 import { dropDeletedMachines } from "./deleted-machines";
 import { dropHosts } from "./drop-hosts";
 import { hostCalled, planForgetting } from "./plan-forgetting";
 import { removeEverywhere, undoHostSetup } from "./clean-hosts";
-import { dataOnFormerHost } from "../../../core/checks/former-data";
 import { cutOffForgotten } from "../../../core/hosts/forgotten-hosts";
+import { lookFor } from "../../../core/inventory/labelled-clusters";
 import type { Loss } from "../../../core/model/losses";
+import { dataOnFormerHost } from "./former-data";
 
 export type Forgetting = { readonly host: SshHostPlan } & (
   | { readonly did: "forgotten"; readonly warnings: readonly string[] }

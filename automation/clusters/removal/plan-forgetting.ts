@@ -9,7 +9,7 @@ import { isMade } from "../../../core/model/host-moves";
 import type { SshHostPlan } from "../../../core/model/plan";
 import { hostId, hostOfResource, isSameHost } from "../../../core/model/logical-names";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import type { FoundObjects } from "../../../core/inventory/sighting";
+import type { FoundObjects } from "../../../core/inventory/labelled-clusters";
 import { dockerIdsIn, guardsIn, hostsWithResources } from "../../../core/pulumi/state";
 import { withoutStateCommand } from "../../../core/inventory/namesakes";
 

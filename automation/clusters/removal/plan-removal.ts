@@ -3,7 +3,7 @@ import { advise, type ProgramCluster } from "../../../core/base/advice";
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { AbsentCluster, FoundCluster } from "../../../core/inventory/find-cluster";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import type { FoundObjects } from "../../../core/inventory/sighting";
+import type { FoundObjects } from "../../../core/inventory/labelled-clusters";
 import type { LockFacts } from "../../../core/pulumi/stack-lock";
 import { unseenText, waysToStack } from "../../../core/inventory/unseen-stack";
 import type { OwnIds } from "../../../core/model/identity";

@@ -24,7 +24,6 @@ import { removeRecordedHosts, recordedHosts } from "../../../core/records/host-r
 import { removeUnusedLoginFiles } from "../../../core/records/login-files";
 import { namesNoEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
 import { deleteProgramPlan } from "../../../core/records/program-record";
-import { lookFor, noneIfPool } from "../../../core/inventory/sighting";
 import { changeWarm, deleteWarm, readWarm } from "../../../core/records/warm-record";
 import { localHost } from "../../../core/model/logical-names";
 import { hostTag, identityOf } from "../../../core/model/identity";
@@ -75,7 +74,8 @@ import {
 } from "./plan-removal";
 import { type ConnectedMachine, onMachine } from "../../../core/system/machine-selection";
 import { onMachineOf, UnreachableMachineError } from "../../../core/hosts/machines/of-cluster";
-import { type Namesake, namesakeText, withoutStateCommand } from "../../../core/inventory/namesakes";
+import { lookFor, type Namesake, noneIfPool } from "../../../core/inventory/labelled-clusters";
+import { namesakeText, withoutStateCommand } from "../../../core/inventory/namesakes";
 
 export interface RemoveOptions extends Pick<RemovalRequest, "identity" | "isTemporary" | "forget"> {
   /** Whether to also remove the user's containers that are attached to the cluster's network. */

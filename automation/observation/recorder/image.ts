@@ -4,11 +4,10 @@ import type { WorkOptions } from "../../../core/engine/docker";
 import { errorMessage } from "../../../core/base/errors";
 import type { Recorder } from "../exchange/recording";
 import { packageRoot } from "../../../core/system/paths";
-import { packageFunctions } from "../../../core/images/build/package-functions";
-import { baseImage } from "../../../core/images/debian-base";
+import { baseImage, packageFunctions } from "../../../core/images/debian-base";
 import { buildOnce, type BuildContext } from "../../../core/images/build/build-once";
-import type { Registry } from "../../../core/images/registry/login";
 import { registryOf } from "../../../core/images/registry/look-up";
+import type { Registry } from "../../../core/model/spec/image-references";
 
 const folder = path.join(packageRoot, "images", "recorder");
 

@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { lstat, readlink } from "node:fs/promises";
 import * as path from "node:path";
 import { inspectPath, readConfigText } from "../../../core/config/files/load";
-import { filesBelow } from "../../../core/images/content-hash";
+import { filesBelow } from "../../../core/system/files-below";
 
 /** The files that one side of a preview sees: those on disk, or those in a git revision. */
 export interface FileTree {

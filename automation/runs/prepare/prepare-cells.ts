@@ -26,10 +26,10 @@ import type { SentFolder } from "../../../core/images/copies/send";
 import type { VolumeOwner } from "../../../core/images/copies/volumes";
 import { startSharing } from "../../../core/images/from-this-machine";
 import type { TaskImage } from "../../../core/images/task-images";
-import { listedName } from "../../../core/images/tags";
 import { hasDockerTasks } from "../../../core/model/spec/nodes";
 import { testImageOf } from "../../../core/config/images/image-source";
 import { upgradedCluster } from "../../../core/config/matrix/upgrade";
+import { listedName } from "../../../core/model/spec/image-references";
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;

@@ -1,8 +1,8 @@
 import { lstatSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { sum } from "../../../core/base/collections";
+import { filesBelow } from "../../../core/system/files-below";
 import { ConfigError } from "../../../core/validation/problem";
-import { filesBelow } from "../../../core/images/content-hash";
 import type { RunReport } from "../../report/run-report";
 import { isRunFolder } from "../../../core/system/run-output";
 import { dataFile, readRunReport, runFolders } from "./run-folder";

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import type { ImageVendor } from "../../mesos/images/images";
 import { isMapping } from "../../base/json";
 import { filled } from "../../validation/image-rules";
@@ -92,4 +93,25 @@ export function buildOwnImage(input: string | OwnImageInput, version: string): O
 /** Returns the image in which a cluster's test runs. As in a container's, `{version}` is that of the masters. */
 export function testImageOf({ image }: TestSpec, { masters }: ClusterSpec): TestSpec["image"] {
   return typeof image === "string" ? filled(image, masters.version) : image;
+}
+
+/** An image source of any kind. It has a path if the source is a local file or folder. */
+export interface AnyImageSource {
+  readonly kind: string;
+  readonly file?: string;
+  readonly context?: string;
+  readonly dockerfile?: string | undefined;
+  readonly inline?: string;
+  readonly folder?: string;
+}
+
+/** The source's local file or folder, if it is of a kind that has one. */
+export function pathOf(source: AnyImageSource | undefined): string | undefined {
+  return source?.file ?? source?.context ?? source?.folder;
+}
+
+/** Whether the source is an existing local file or folder. */
+export function hasFiles(source: AnyImageSource | undefined): boolean {
+  const path = pathOf(source);
+  return path !== undefined && existsSync(path);
 }

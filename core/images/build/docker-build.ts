@@ -11,8 +11,7 @@ import {
 import { currentContext } from "../../engine/docker-address";
 import { engineVersion, inspectImages } from "../../engine/docker-queries";
 import { isPodman } from "../../engine/podman";
-import { installEmulator, requireRunnable } from "../emulation";
-import { enginePlatform, samePlatform } from "../platform";
+import { enginePlatform, installEmulator, requireRunnable, samePlatform } from "../platform";
 import { containerProxy } from "../proxy/container-proxy";
 import { proxyRemedy, type ProxySettings } from "../proxy/settings";
 import { BuildError, withEllipsis } from "./build-error";

@@ -3,9 +3,9 @@ import { constants } from "node:fs";
 import { chmod, cp, lstat, mkdir, readFile, realpath, writeFile } from "node:fs/promises";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
+import { type PathFilter, filesBelow } from "../../system/files-below";
 import { isRunOutput } from "../../system/run-output";
 import { guardedFolder } from "../../system/temp-folders";
-import { type PathFilter, filesBelow } from "../content-hash";
 import { contextRules } from "../sources/build-context";
 import { openFolders } from "./context";
 

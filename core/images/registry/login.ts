@@ -1,12 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import * as path from "node:path";
+import type { Registry } from "../../model/spec/image-references";
 import { tempFolder } from "../../system/temp-folders";
-
-/** A registry with its password in clear text, which must never be printed. */
-export interface Registry {
-  readonly address: string;
-  readonly login: { readonly username: string; readonly password: string } | undefined;
-}
 
 /** Docker Hub's name in image references and in the docker client. */
 export const hub = "docker.io";

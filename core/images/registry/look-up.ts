@@ -5,7 +5,7 @@ import type { EngineImage } from "../engine-images";
 import { enginePlatform, x86 } from "../platform";
 import { findFor, pullFor } from "./for-platform";
 import { engineInfo } from "../../engine/docker-queries";
-import type { Registry } from "./login";
+import type { Registry } from "../../model/spec/image-references";
 import { isFailedDownload, pull, type PullFailure, type PullOptions } from "./pull";
 import { convert } from "./schema-1/convert";
 import { isConverted, originalDigest } from "./schema-1/converted-name";

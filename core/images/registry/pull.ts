@@ -1,6 +1,7 @@
 import { DockerError, dockerStream, NoEngineError, type WorkOptions } from "../../engine/docker";
 import { engineAddress } from "../../engine/docker-address";
-import { registryHost, withLogin, type Registry } from "./login";
+import type { Registry } from "../../model/spec/image-references";
+import { registryHost, withLogin } from "./login";
 import { splitRepository } from "./tags";
 
 /** The pull timeout in seconds. A Mesos image is a few hundred megabytes. */

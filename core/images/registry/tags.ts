@@ -1,7 +1,8 @@
 import { isHosted } from "../../validation/docker-names";
 import { errorMessage, isError } from "../../base/errors";
+import type { Registry } from "../../model/spec/image-references";
 import { download, type Download } from "../proxy/download";
-import { basic, hub, loginFor, registryHost, type Registry } from "./login";
+import { basic, hub, loginFor, registryHost } from "./login";
 
 /** A repository's tags, or the reason why they could not be listed. */
 export type TagList = { readonly tags: readonly string[] } | { readonly why: string };

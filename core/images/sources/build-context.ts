@@ -2,8 +2,8 @@ import { accessSync, constants } from "node:fs";
 import { readFile } from "node:fs/promises";
 import * as path from "node:path";
 import { looseText } from "../../base/decode";
+import { type PathFilter, filesBelow } from "../../system/files-below";
 import { isRunOutput } from "../../system/run-output";
-import { type PathFilter, filesBelow } from "../content-hash";
 import { ignoreRules } from "../docker-ignore";
 
 /** Leaves out what changes with every commit or run, and so does not count as a change to a folder. */

@@ -1,8 +1,8 @@
 import * as path from "node:path";
 import type { ResolvedImage } from "../../model/inputs";
 import { packageRoot } from "../../system/paths";
-import { packageFunctions } from "../build/package-functions";
 import { buildOnce } from "../build/build-once";
+import { packageFunctions } from "../debian-base";
 import { findImage } from "../engine-images";
 import { samePlatform } from "../platform";
 import { found, type ImageAnswer, type ImageOptions } from "../registry/look-up";

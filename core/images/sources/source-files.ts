@@ -2,10 +2,11 @@ import { createHash } from "node:crypto";
 import { realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
 import type { MountSpec } from "../../model/spec/spec";
-import { contentHash, filesBelow, filesIn } from "../content-hash";
+import { contentHash, filesIn } from "../content-hash";
 import { allFiles, unignoredFiles } from "./build-context";
-import type { AnyImageSource } from "./user-image";
 import { isError } from "../../base/errors";
+import type { AnyImageSource } from "../../config/images/image-source";
+import { filesBelow } from "../../system/files-below";
 
 /**
  * Hashes the user's files that an image is made from. Unlike the image's id, the hash is the same on every machine.

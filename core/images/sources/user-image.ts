@@ -1,5 +1,5 @@
-import { createReadStream, existsSync } from "node:fs";
-import { referencesFor } from "../../model/spec/image-references";
+import { createReadStream } from "node:fs";
+import { listedName, referencesFor } from "../../model/spec/image-references";
 import type { OwnImage } from "../../model/spec/spec";
 import { unavailable } from "../registry/failures";
 import { found, type FoundImage, type ImageOptions, isFailed, lookUp } from "../registry/look-up";
@@ -8,22 +8,13 @@ import { stat } from "node:fs/promises";
 import * as path from "node:path";
 import { docker, DockerError, dockerStream, NoEngineError, type WorkOptions } from "../../engine/docker";
 import { PreconditionError } from "../../base/errors";
+import { type AnyImageSource, hasFiles } from "../../config/images/image-source";
 import { contentHash } from "../content-hash";
 import { findImage, loadedImages, withLoadRetry } from "../engine-images";
 import { selectedMachine } from "../../system/machine-selection";
 import { restoreTag } from "../registry/for-platform";
-import { isOwnName, listedName, tagStamps, userTags } from "../tags";
+import { isOwnName, tagStamps, userTags } from "../tags";
 import { measured, megabytes } from "../transfer-progress";
-
-/** An image source of any kind. It has a path if the source is a local file or folder. */
-export interface AnyImageSource {
-  readonly kind: string;
-  readonly file?: string;
-  readonly context?: string;
-  readonly dockerfile?: string | undefined;
-  readonly inline?: string;
-  readonly folder?: string;
-}
 
 /** Finds, loads or builds a user-supplied image. @throws PreconditionError if it is unavailable */
 export async function ownImage(source: OwnImage, options: ImageOptions): Promise<FoundImage> {
@@ -44,17 +35,6 @@ export async function ownImage(source: OwnImage, options: ImageOptions): Promise
 /** Whether the source is a user-supplied image: `custom`, `archive` or `build`. */
 export function isOwn(image: { readonly kind: string }): image is OwnImage {
   return image.kind === "custom" || image.kind === "archive" || image.kind === "build";
-}
-
-/** The source's local file or folder, if it is of a kind that has one. */
-export function pathOf(source: AnyImageSource | undefined): string | undefined {
-  return source?.file ?? source?.context ?? source?.folder;
-}
-
-/** Whether the source is an existing local file or folder. */
-export function hasFiles(source: AnyImageSource | undefined): boolean {
-  const path = pathOf(source);
-  return path !== undefined && existsSync(path);
 }
 
 /** Whether to use the source of another tag of the same commit, because only that one has files. */

@@ -10,8 +10,7 @@ import {
 } from "../../mesos/services/zookeeper-jars";
 import { PreconditionError } from "../../base/errors";
 import { packageRoot } from "../../system/paths";
-import { packageFunctions } from "../build/package-functions";
-import { baseImage, presentBase } from "../debian-base";
+import { baseImage, packageFunctions, presentBase } from "../debian-base";
 import { buildOnce, buildReference, type BuildContext } from "../build/build-once";
 import { findImage } from "../engine-images";
 import { unavailable } from "../registry/failures";

@@ -1,5 +1,11 @@
 import { isHosted, splitReference } from "../../validation/docker-names";
 
+/** A registry with its password in clear text, which must never be printed. */
+export interface Registry {
+  readonly address: string;
+  readonly login: { readonly username: string; readonly password: string } | undefined;
+}
+
 /** A registry that replaces Docker Hub, such as `mirror.example:5000`. */
 interface Mirror {
   readonly address: string;
@@ -18,4 +24,10 @@ export function repositoriesFor(repository: string, registry: Mirror | undefined
   // Try both names for an official image, because Docker Hub mirrors add `library/` and other registries do not.
   const official = repository.includes("/") ? [] : [`${address}/library/${repository}`];
   return [...official, `${address}/${repository}`];
+}
+
+/** Writes a name as `docker image ls` does. */
+export function listedName(name: string): string {
+  const short = name.replace(/^(?:index\.)?docker\.io\//, "").replace(/^library\/(?=[^/]*$)/, "");
+  return /[:@][^/]*$/.test(short) ? short : `${short}:latest`;
 }

@@ -52,29 +52,24 @@ const folders = {
   "core/records": `cluster-record fault-log holds/hold host-record login-files program-record record-kinds
     warm-record`,
   "core/inventory": `advised-cluster all-engines applied-plan damaged-state declarations deployed
-    engine-labels find-cluster find-stack known-clusters labelled-clusters list-clusters name-reservation
-    namesakes origin own-engine program-stack project-stack reconcile resource-history resource-ids sighting
-    stack-remains stored-machines stored-plans undeclared-data unseen-stack`,
-  "core/images": `build/build-once build/package-functions content-hash copies/cluster-copy
-    copies/differences copies/mounts copies/send copies/snapshot copies/volumes copies/watch debian-base
-    deliver emulation from-this-machine libmesos/load-check tags task-images
-    libmesos/portable-copy on-hosts one-builder platform proxy/download registry/login registry/look-up
-    registry/pull resolve sources/container-image sources/helper-images sources/install-tree/pack
-    sources/preload sources/user-image unused-images`,
+    engine-labels find-cluster find-stack known-clusters labelled-clusters name-reservation namesakes origin
+    own-engine reconcile resource-history stack-remains stored-machines unseen-stack`,
+  "core/images": `build/build-once copies/cluster-copy copies/differences copies/mounts copies/send
+    copies/snapshot copies/volumes copies/watch debian-base deliver from-this-machine libmesos/portable-copy
+    on-hosts platform proxy/download registry/look-up registry/pull resolve sources/container-image
+    sources/helper-images sources/install-tree/pack sources/preload task-images unused-images`,
   "core/gcp": "google-apis refusals ssh-rule stamp stamped-resources",
   "core/lifetime": "confirm-garbage garbage lease left-copies ownership planned-expiry",
-  "core/hosts": `check forgotten-hosts host-remedies hosts-of-stack log-in logins machines/connect
-    machines/connection machines/of-cluster neighbours open-ports platform port-notices prepare
-    provider-connections reserve-ports restore-firewalls script`,
-  "core/checks": `capacity docker-client engine-access engine-review engine-rights
-    failing-nodes former-data holdings lasting-ports libmesos on-engines open-files preloads stopped-nodes
-    subnet work-dir`,
+  "core/hosts": `check forgotten-hosts hosts-of-stack log-in logins machines/connect machines/of-cluster
+    neighbours open-ports platform prepare provider-connections reserve-ports restore-firewalls script`,
+  "core/checks": `capacity docker-client engine-access engine-review engine-rights holdings libmesos
+    on-engines preloads stopped-nodes subnet`,
   "core/security": "certificates earlier-credentials generated keys passwords",
   "core/change": `abandoned-apps app-images app-ports app-readiness apply apps change danger-text drift
     forgotten-processes leaving-hosts notes resume retire`,
-  components: `cluster cluster-args hosts/declare-machines hosts/docker-host hosts/project/credentials
-    nodes/master-turns program/cluster-in-file program/cluster-spec program/preview-notes
-    program/resolve-inputs program/stack-config settings/args settings/inputs settings/open-keys`,
+  components: `cluster cluster-args hosts/declare-machines hosts/project/credentials nodes/master-turns
+    program/cluster-in-file program/cluster-spec program/preview-notes program/resolve-inputs
+    program/stack-config settings/args settings/inputs settings/open-keys`,
   "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
     container-endpoints endpoints test-variables`,
   "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { planDigest, reconcile } from "../../../core/inventory/reconcile";
+import { labelList } from "../../../core/model/labels";
 import type { StackState } from "../../../core/pulumi/state";
-import { labelList } from "../../../components/hosts/docker-host";
 import { asCreated, withSurvivingContainers } from "../../../core/plan/living-containers";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";

@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import * as wait from "../../../core/base/wait";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { movedPortsWarning } from "../../../core/change/drift";
-import * as health from "../../../core/checks/failing-nodes";
+import * as health from "../../../core/checks/stopped-nodes";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { LABEL } from "../../../core/model/labels";
 import { leaderProxyOf } from "../../../core/model/node-settings";

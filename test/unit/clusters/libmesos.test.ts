@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { prepareLibmesos, requirePlatform, setByUser } from "../../../core/checks/libmesos";
-import { complaint } from "../../../core/images/libmesos/load-check";
+import { complaint } from "../../../core/checks/libmesos-loading";
 import { portableCopies } from "../../../core/images/libmesos/portable-copy";
 
 const local = { libmesos: "1.8.1", target: { kind: "local" } } as const;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { openFilesLimit } from "../../../core/checks/engine-rights";
 import { useFakeMachine } from "../fake/machine";
-import { openFilesLimit } from "../../../core/checks/open-files";
 import { clusterSpec } from "../fixtures";
 
 describe("openFilesLimit", () => {

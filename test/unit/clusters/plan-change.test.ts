@@ -19,7 +19,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as certificates from "../../../core/security/certificates";
 import { json } from "../fake/docker";
 import { dangerIds } from "../plan/in-stack";
-import * as health from "../../../core/checks/failing-nodes";
+import * as health from "../../../core/checks/stopped-nodes";
 
 describe("planChange", () => {
   const machine = useFakeMachine("test");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hostCalled } from "../../../automation/clusters/removal/plan-forgetting";
-import { cleanHostCommand } from "../../../core/hosts/host-remedies";
+import { cleanHostCommand } from "../../../core/model/host-remedies";
 import type { SshLogin } from "../../../core/model/spec/spec";
 import { host } from "../removal/fixtures";
 

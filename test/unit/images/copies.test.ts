@@ -3,7 +3,7 @@ import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync
 import { entries } from "tar";
 import { RunSources } from "../../../automation/runs/prepare/run-sources";
 import { needsCopy } from "../../../core/config/containers/shared-folders";
-import { rangesIn, sampleIn } from "../../../core/hosts/machines/connection";
+import { rangesIn, sampleIn } from "../../../core/hosts/machines/connect";
 import { outermost, pathInCopies, planCopies } from "../../../core/images/copies/cluster-copy";
 import { type Differences, differencesOf } from "../../../core/images/copies/differences";
 import {

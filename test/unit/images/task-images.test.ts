@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { isOwnName, listedName, spellingsOf } from "../../../core/images/tags";
+import { isOwnName, spellingsOf } from "../../../core/images/tags";
 import { mentionedNames } from "../../../core/images/task-images";
+import { listedName } from "../../../core/model/spec/image-references";
 import { matrix, matrixFile } from "../config/problems";
 
 describe("the image of a Docker task on another machine", () => {

@@ -1,14 +1,12 @@
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import { describeCluster } from "../../../core/inventory/labelled-clusters";
-import type { FoundObjects } from "../../../core/inventory/sighting";
+import { describeCluster, type FoundObjects, type Namesake } from "../../../core/inventory/labelled-clusters";
 import type { RemovalFacts } from "../../../automation/clusters/removal/plan-removal";
 import { LABEL } from "../../../core/model/labels";
 import type { SshHostPlan } from "../../../core/model/plan";
 import type { SshLogin } from "../../../core/model/spec/spec";
 import type { StateResource } from "../../../core/pulumi/state";
 import type { ClusterRecord } from "../../../core/records/record-kinds";
-import type { Namesake } from "../../../core/inventory/namesakes";
 
 export const ownId = "0a1b2c3d";
 export const otherId = "ffffffff";

@@ -20,7 +20,7 @@ import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
 import { snapshotOf } from "../plan/in-stack";
 import { deployedWith, ownership } from "../plan/requests";
-import * as health from "../../../core/checks/failing-nodes";
+import * as health from "../../../core/checks/stopped-nodes";
 import * as images from "../../../core/images/resolve";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as rollout from "../../../core/readiness/rollout/rollout";

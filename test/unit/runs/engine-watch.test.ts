@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { mock } from "node:test";
 import { EngineWatch } from "../../../automation/runs/machines/engine-watch";
-import { callerIpIn } from "../../../core/hosts/machines/connection";
+import { callerIpIn } from "../../../core/hosts/machines/connect";
 import { useScratch } from "../../helpers/scratch";
 
 describe("the watch on an engine", () => {

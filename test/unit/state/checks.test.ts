@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
+import { dataOnFormerHost } from "../../../automation/clusters/removal/former-data";
 import { emptyAmong } from "../../../core/checks/empty-volumes";
-import { failingNodes } from "../../../core/checks/failing-nodes";
-import { dataOnFormerHost } from "../../../core/checks/former-data";
 import { type Inspected, inspectLosses, inspectRemoval, outgrownAgents } from "../../../core/checks/holdings";
 import {
   deadHostLines,
   downLines,
   type DownNode,
+  failingNodes,
   findDownNodes,
   recreateRemedy,
   withoutLeader,

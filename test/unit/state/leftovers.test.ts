@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { isFullyRunning, leftoversOf, removeLeftovers } from "../../../core/inventory/engine-labels";
-import { labelledClusters } from "../../../core/inventory/labelled-clusters";
+import { labelledClusters, namesakesAmong } from "../../../core/inventory/labelled-clusters";
 import {
   hasUniqueName,
   releaseName,
@@ -18,7 +18,6 @@ import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
 import { replace } from "../../helpers/replace";
 import * as c from "./fixtures";
-import { namesakesAmong } from "../../../core/inventory/sighting";
 import * as hostCleanup from "../../../core/engine/host-cleanup";
 import { namesakeText } from "../../../core/inventory/namesakes";
 

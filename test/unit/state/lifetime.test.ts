@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { listClusters } from "../../../automation/cli/cluster/list-clusters";
 import { readRecord } from "../../../core/records/cluster-record";
 import { confirmGarbage } from "../../../core/lifetime/confirm-garbage";
 import { type ConfirmedFacts, judgeConfirmed, withoutHolders } from "../../../core/lifetime/garbage";
@@ -7,7 +8,6 @@ import { recordMadeHost } from "../../../core/records/host-record";
 import { expiryOf, inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import { extendCluster, keepCluster } from "../../../core/lifetime/lease";
-import { listClusters } from "../../../core/inventory/list-clusters";
 import { newOwnership } from "../../../core/lifetime/ownership";
 import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import {

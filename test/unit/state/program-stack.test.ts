@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
+import { ownPlace, recordOwnPlace } from "../../../components/program/own-place";
 import { useStackOf } from "../../../core/inventory/find-stack";
 import * as record from "../../../core/records/program-record";
 import {
@@ -7,8 +8,6 @@ import {
   findInPrograms,
   type InProgram,
   onlyMatch,
-  ownPlace,
-  recordOwnPlace,
 } from "../../../core/inventory/program-stack";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import type { Search } from "../../../core/pulumi/locate-stack";

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { mock } from "node:test";
 import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation";
-import { projectStack } from "../../../core/inventory/project-stack";
+import { projectStack } from "../../../automation/preview/project-stack";
 import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
 import { locateStack, searchedBackends, type StackQuery } from "../../../core/pulumi/locate-stack";

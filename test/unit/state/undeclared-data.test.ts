@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { type DeclaredData, undeclaredData } from "../../../core/inventory/undeclared-data";
+import { undeclaredData } from "../../../core/inventory/undeclared-data";
 import { LABEL } from "../../../core/model/labels";
+import type { DeclaredData } from "../../../core/model/losses";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { labelList, resource } from "./fixtures";
 

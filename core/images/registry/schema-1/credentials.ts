@@ -5,7 +5,8 @@ import { getCACertificates } from "node:tls";
 import { clientConfigFolder } from "../../../engine/engine-choice";
 import { runProgram } from "../../../system/program";
 import { readClientConfig, type RegistryAuth } from "../../../engine/client-config";
-import { basic, loginFor, loginKey, registryHost, type Registry } from "../login";
+import type { Registry } from "../../../model/spec/image-references";
+import { basic, loginFor, loginKey, registryHost } from "../login";
 
 /** The timeout in seconds for a credential helper. It is long enough for the user to answer a keychain prompt. */
 const helperTimeout = 60;

@@ -1,7 +1,7 @@
 import { open, realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
 import { PreconditionError } from "../../../base/errors";
-import { filesBelow } from "../../content-hash";
+import { filesBelow } from "../../../system/files-below";
 
 /** The output of `make install` in a folder. */
 export interface InstallTree {

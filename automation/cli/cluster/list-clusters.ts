@@ -1,19 +1,19 @@
-import { nameRule } from "../validation/name";
-import { containerStates } from "../engine/container-state";
-import { unseenText } from "./unseen-stack";
-import { identityOf } from "../model/identity";
-import type { ReadinessNode } from "../model/plan";
-import { hasFinished } from "../observation/judge-user";
-import { localBackend, pointerTo, shortName } from "../pulumi/backend-choice";
-import { searchedBackends } from "../pulumi/locate-stack";
-import { listStacks } from "../pulumi/stack-state";
-import { onEngines } from "./all-engines";
-import { readRecord } from "../records/cluster-record";
-import { findCluster, type FoundCluster } from "./find-cluster";
-import { inventory, type KnownCluster, knownOf } from "./known-clusters";
-import { programClusterNames } from "../records/program-record";
-import { inBatches } from "../base/collections";
-import { localPlan } from "./deployed";
+import { nameRule } from "../../../core/validation/name";
+import { containerStates } from "../../../core/engine/container-state";
+import { unseenText } from "../../../core/inventory/unseen-stack";
+import { identityOf } from "../../../core/model/identity";
+import type { ReadinessNode } from "../../../core/model/plan";
+import { hasFinished } from "../../../core/observation/judge-user";
+import { localBackend, pointerTo, shortName } from "../../../core/pulumi/backend-choice";
+import { searchedBackends } from "../../../core/pulumi/locate-stack";
+import { listStacks } from "../../../core/pulumi/stack-state";
+import { onEngines } from "../../../core/inventory/all-engines";
+import { readRecord } from "../../../core/records/cluster-record";
+import { findCluster, type FoundCluster } from "../../../core/inventory/find-cluster";
+import { inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
+import { programClusterNames } from "../../../core/records/program-record";
+import { inBatches } from "../../../core/base/collections";
+import { localPlan } from "../../../core/inventory/deployed";
 
 export interface Listed extends Omit<KnownCluster, "running"> {
   /** Undefined if a host did not answer. */

@@ -1,13 +1,13 @@
 // No plan describes a host that has left the stack, so only the host itself can show which data it has.
-import { DockerError, runAsRoot } from "../engine/docker";
-import { listContainers } from "../engine/docker-queries";
-import { linkOf, withHosts } from "../connection/host-links";
-import type { ClusterObject } from "../inventory/engine-labels";
-import type { Loss } from "../model/losses";
-import { LABEL } from "../model/labels";
-import type { ClusterPlan, SshHostPlan } from "../model/plan";
-import { imageWithShell } from "../engine/shell-image";
-import { type FormerVolume, lossesOnFormerHost } from "../update/losses/findings";
+import { DockerError, runAsRoot } from "../../../core/engine/docker";
+import { listContainers } from "../../../core/engine/docker-queries";
+import { linkOf, withHosts } from "../../../core/connection/host-links";
+import type { ClusterObject } from "../../../core/inventory/engine-labels";
+import type { Loss } from "../../../core/model/losses";
+import { LABEL } from "../../../core/model/labels";
+import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
+import { imageWithShell } from "../../../core/engine/shell-image";
+import { type FormerVolume, lossesOnFormerHost } from "../../../core/update/losses/findings";
 
 /** Prints a volume's top entries, and the folders of Mesos' persistent volumes in it. */
 const listing = "cd /volume && ls -A | head -n 20 && { ls -d volumes/roles/*/* 2>/dev/null || true; }";

@@ -1,13 +1,13 @@
 // Opens a stack of a user's Pulumi project by its name, for a preview.
 import type { Stack } from "@pulumi/pulumi/automation";
-import { PreconditionError } from "../base/errors";
-import { unseenText } from "./unseen-stack";
-import { backendText, givenFullName, namesOrganization, shortName } from "../pulumi/backend-choice";
-import { locateStack, projectAround } from "../pulumi/locate-stack";
-import { openProjectStack } from "../pulumi/stack";
-import { findCluster } from "./find-cluster";
-import { programClusterNames, programPlace } from "../records/program-record";
-import { requireKnown, warnOf } from "../pulumi/failure";
+import { PreconditionError } from "../../core/base/errors";
+import { unseenText } from "../../core/inventory/unseen-stack";
+import { backendText, givenFullName, namesOrganization, shortName } from "../../core/pulumi/backend-choice";
+import { locateStack, projectAround } from "../../core/pulumi/locate-stack";
+import { openProjectStack } from "../../core/pulumi/stack";
+import { findCluster } from "../../core/inventory/find-cluster";
+import { programClusterNames, programPlace } from "../../core/records/program-record";
+import { requireKnown, warnOf } from "../../core/pulumi/failure";
 
 /**
  * Returns undefined if the project has no such stack. The stack runs that project's program rather than an inline one.

@@ -1,6 +1,6 @@
-import { runAsRoot } from "../engine/docker";
-import { listContainers, listVolumes } from "../engine/docker-queries";
 import { LABEL } from "../model/labels";
+import { runAsRoot } from "./docker";
+import { listContainers, listVolumes } from "./docker-queries";
 
 /**
  * Runs a shell script in an agent's work_dir. It gets a container of its own, because the agent's may be stopped or missing.

@@ -1,6 +1,6 @@
 import { advise } from "../base/advice";
-import { hostName, isMade } from "../model/host-moves";
-import type { SshHostPlan } from "../model/plan";
+import { hostName, isMade } from "./host-moves";
+import type { SshHostPlan } from "./plan";
 
 /** Lists the ways past a host that does not answer. The one that keeps its data comes first. */
 export function silentHostRemedies(cluster: string, host: SshHostPlan): string[] {

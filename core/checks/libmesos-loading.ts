@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import * as path from "node:path";
-import type { MountSpec } from "../../model/spec/spec";
-import { bindMountArgs, docker, DockerError, isMissingBindSource, NoEngineError } from "../../engine/docker";
-import { runProgram } from "../../system/program";
-import { libmesosMountPoint } from "../../model/node-paths";
+import type { MountSpec } from "../model/spec/spec";
+import { bindMountArgs, docker, DockerError, isMissingBindSource, NoEngineError } from "../engine/docker";
+import { runProgram } from "../system/program";
+import { libmesosMountPoint } from "../model/node-paths";
 
 /** The timeout for loading libmesos, in seconds. It normally takes less than a second, but emulation is slow. */
 const timeout = 120;
