@@ -1,7 +1,7 @@
 import { statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { alignExchanges } from "../automation/report/formats/page/rows";
 import { explainFailure } from "../automation/observation/difference/compare";
+import { alignExchanges } from "../automation/observation/difference/rows";
 import { readExchange, type Exchange } from "../automation/observation/exchange/message";
 import { scratchFolder } from "./common";
 

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import * as path from "node:path";
-import { Decoder } from "../automation/observation/exchange/capture/decoder";
-import { ExchangeRecord } from "../automation/observation/exchange/capture/record";
+import { Decoder } from "../automation/observation/recorder/capture/decoder";
+import { ExchangeRecord } from "../automation/observation/recorder/capture/record";
 import { execute, row, scratchFolder } from "./common";
 import { eventChunk, http, streamHead, TcpPackets } from "./packets";
 

@@ -1,6 +1,7 @@
 import { forThisShell } from "../../core/system/invocation";
 import type { Caller } from "../operations/caller";
-import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
+import { chooseLogger, type Logger } from "../terminal/logger";
+import type { ViewOptions } from "../terminal/view";
 import { widthOf, wrapped } from "../terminal/wrap";
 
 export { ignoreBrokenPipes } from "../terminal/interruption";

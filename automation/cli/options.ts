@@ -5,8 +5,8 @@ import { optionError } from "../../core/validation/problem";
 import type { Interruption } from "../terminal/interruption";
 import { durationRule, parseDuration, ttlRule } from "../../core/validation/duration";
 import type { Rule } from "../../core/validation/fault";
-import { parseShard, type Shard } from "../runs/selection/shard";
 import { advise } from "../../core/base/advice";
+import type { Shard } from "../runs/selection/selection";
 
 /** Runs a command's implementation, which returns the exit code. */
 export type Act = (work: (interruption: Interruption) => Promise<number>) => Promise<void>;
@@ -125,3 +125,9 @@ export const on = new Option(
   "--on <machines>",
   "run the cells on ssh hosts such as lab1,lab2, on local, or on a value of runOn (default: the file's runOn)",
 );
+
+/** Parses `2/3`. Returns undefined for an invalid shard such as `4/3`. */
+export function parseShard(text: string): Shard | undefined {
+  const [, index = 0, count = 0] = (/^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []).map(Number);
+  return index >= 1 && index <= count ? { index, count } : undefined;
+}

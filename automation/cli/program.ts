@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { packageVersion } from "../../core/system/paths";
-import { logFormats } from "./progress/choose";
+import { logFormats } from "../terminal/view";
 import { addClusterCommands } from "./cluster/commands";
 import { addHelp } from "./help";
 import { addInfoCommands } from "./info/commands";

@@ -38,7 +38,7 @@ export const imagesCheck = "default-images";
 const port = 5050;
 const answerSeconds = 10;
 
-interface Work extends WorkOptions {
+export interface TrialOptions extends WorkOptions {
   readonly signal: AbortSignal;
 }
 
@@ -53,7 +53,7 @@ class StepFailure extends Error {
  * Runs a small test deployment: builds an image, starts a container with Pulumi and sends it a request. Stops
  * at the first step that fails, and removes everything that it created.
  */
-export async function tryMachine(work: Work): Promise<DoctorFinding[]> {
+export async function tryMachine(work: TrialOptions): Promise<DoctorFinding[]> {
   const token = newRunId();
   const spec = defaultCluster({ name: `doctor-${token}` });
   const findings: DoctorFinding[] = [];
@@ -88,14 +88,14 @@ export async function tryMachine(work: Work): Promise<DoctorFinding[]> {
   return [...findings, ...(emulation === undefined ? [] : [emulation]), images];
 }
 
-async function buildTrialImage(token: string, work: Work): Promise<string> {
+async function buildTrialImage(token: string, work: TrialOptions): Promise<string> {
   const folder = path.join(packageRoot, "images", "doctor");
   const files = Object.fromEntries(["Dockerfile", "serve.pl"].map((name) => [name, path.join(folder, name)]));
   const args = { BASE: await baseImage({ ...work, registry: undefined }), TOKEN: token };
   return (await buildOnce({ name: "doctor", files, args }, work)).reference;
 }
 
-async function start(spec: ClusterSpec, run: string, image: string, work: Work): Promise<TrialPlan> {
+async function start(spec: ClusterSpec, run: string, image: string, work: TrialOptions): Promise<TrialPlan> {
   work.onProgress("starting a container");
   const { name } = spec;
   // The owner label lets `gc` clean up if doctor is killed.
@@ -109,7 +109,7 @@ async function start(spec: ClusterSpec, run: string, image: string, work: Work):
 }
 
 /** Sends a request to the test container in the same way that readiness checks query a master. */
-async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Promise<DoctorFinding> {
+async function reach({ name, subnet }: TrialPlan, token: string, work: TrialOptions): Promise<DoctorFinding> {
   const addresses = new Addresses(subnet);
   const address = addresses.master(1);
   const routed = await isRouted(address, addresses.gateway());
@@ -146,7 +146,7 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
  * Builds the default images to verify that Debian and Python packages can be downloaded, since there is no
  * other reliable check. The first `up` would have to build these images anyway.
  */
-async function defaultImages(spec: ClusterSpec, work: Work): Promise<DoctorFinding> {
+async function defaultImages(spec: ClusterSpec, work: TrialOptions): Promise<DoctorFinding> {
   try {
     await resolveImages(spec, work);
     return good(imagesCheck, `${imagesOf(spec)} are ready`);
@@ -164,7 +164,7 @@ function imagesOf({ masters }: ClusterSpec): string {
   return `the images of a default cluster (Mesos ${masters.version})`;
 }
 
-async function remove(name: string, image: string, { onProgress }: Work): Promise<void> {
+async function remove(name: string, image: string, { onProgress }: TrialOptions): Promise<void> {
   const { removeCluster } = await import("../clusters/removal/remove-cluster.js");
   const left = await removeCluster(name, { onProgress, isTemporary: true }).catch((error: unknown) => [
     failureMessage(error),

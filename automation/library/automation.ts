@@ -15,10 +15,10 @@ export type * from "../report/report-types.generated";
 export type { ReportFormat } from "../runs/results/renderers";
 export type { Selection } from "../runs/selection/selection";
 export type { Timings } from "../runs/scheduling/order";
-export type { LookAhead } from "../runs/scheduling/overlap";
+export type { LookAhead } from "../runs/run-options";
 export type { LineBatch, Phase } from "../worker/protocol";
 export type { RunEvent } from "../runs/events";
-export type { Shard } from "../runs/selection/shard";
+export type { Shard } from "../runs/selection/selection";
 
 export { startCluster, withCluster, type StartClusterOptions, type WithClusterOptions } from "./cluster";
 export type { KillOptions, KillResult, LogOptions, RunningCluster, StartedCluster } from "./started-cluster";

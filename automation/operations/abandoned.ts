@@ -24,8 +24,7 @@ export async function deployedUnlessAbandoned(
 ): Promise<Deployed | undefined> {
   const { name, target } = spec;
   // Reading what is deployed logs in to the machines.
-  if (target.kind === "gcp")
-    await (await import("../clusters/update/ssh-access.js")).applySshFrom(spec, target, caller);
+  if (target.kind === "gcp") await (await import("./ssh-access.js")).applySshFrom(spec, target, caller);
   const deployed = await readDeployed(name, "cli", { needsEveryBackend: target.kind === "gcp" });
   const owner = (deployed?.ownership ?? readRecord(name)?.ownership)?.owner;
   if (owner === undefined || process.env.MESOS_MATRIX_CLUSTER === name) return deployed;

@@ -4,10 +4,12 @@ import { defaultOut } from "../../core/system/paths";
 import type { RunEvent } from "./events";
 import type { CloudPools } from "./machines/cloud-pools";
 import type { Timings } from "./scheduling/order";
-import type { LookAhead } from "./scheduling/overlap";
 import type { Selection } from "./selection/selection";
 import { defaultIdleTimeout } from "../clusters/warm/policy";
 import type { TargetSpec } from "../../core/model/spec/spec";
+
+/** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */
+export type LookAhead = "auto" | "always" | "never";
 
 /** A run's options, with those that only our own commands and tests pass. */
 export interface RunnerOptions extends PublicRunOptions {

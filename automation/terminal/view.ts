@@ -5,6 +5,8 @@ import { type LiveOptions, liveView } from "./live";
 import { plainView } from "./plain";
 import type { Stream } from "./wrap";
 
+export const logFormats = ["text", "json"] as const;
+
 export interface ViewOptions extends LiveOptions {
   /** Hide progress messages, and show only the command's errors. */
   readonly quiet?: boolean;

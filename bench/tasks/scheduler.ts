@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
-import { RecordIoReader } from "../../automation/observation/exchange/capture/body";
+import { RecordIoReader } from "../../automation/observation/recorder/capture/body";
 
 interface Id {
   readonly value: string;

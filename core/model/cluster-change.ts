@@ -185,3 +185,6 @@ export type UpOutcome =
     };
 
 export type UpFailure = Exclude<UpOutcome, { kind: "ready" }>;
+
+/** Plans the cell's cluster as a new cluster with the given name and owner. */
+export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;

@@ -4,6 +4,7 @@ import {
   constants,
   type Dirent,
   existsSync,
+  fstatSync,
   lstatSync,
   openSync,
   readdirSync,
@@ -60,4 +61,27 @@ export function namesIn(folder: string): string[] {
 /** Like `namesIn`, but returns whole paths. */
 export function entryPaths(folder: string): string[] {
   return namesIn(folder).map((name) => path.join(folder, name));
+}
+
+/** How many bytes are read from the end of a log file to find its last lines. */
+const window = 64 * 1024;
+
+/** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
+export function tail(file: string, lines: number, bytes: number = window): string[] {
+  const text = orUndefined(() => {
+    const fd = openSync(file, "r");
+    try {
+      const { size } = fstatSync(fd);
+      const start = Math.max(0, size - bytes);
+      const buffer = Buffer.alloc(size - start);
+      const read = readSync(fd, buffer, 0, buffer.length, start);
+      const text = buffer.subarray(0, read).toString("utf8");
+      // Drop the first line, which may be incomplete. Of a single line, drop the first word: it may be the end of a secret.
+      return start === 0 ? text : text.replace(/^[^\n]*\n(?!$)|^\S*/, "");
+    } finally {
+      closeSync(fd);
+    }
+  });
+  if (text === undefined || text === "") return [];
+  return text.replace(/\n$/, "").split("\n").slice(-lines);
 }

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import { markdownPreview } from "../../automation/preview/formats/markdown";
-import { namedPaths } from "../../automation/runs/watch/named-paths";
 import { loadAnyFile, loadMatrixFile, loadSettings } from "../../core/config/files/load";
 import { ConfigError } from "../../core/validation/problem";
 import type { ContainerSpec } from "../../core/model/spec/spec";
 import { planned } from "../../automation/cli/info/plan";
+import { namedPaths } from "../../automation/cli/watch/named-paths";
 import { matrixNotes } from "../../core/change/notes";
 import { withCompose, writeFiles } from "../helpers/compose-project";
 import { matrixFile } from "../helpers/matrix-file";

@@ -12,10 +12,10 @@ import type { Evidence, TestEvidence } from "../../automation/observation/eviden
 import { gather } from "../../automation/observation/evidence/gather";
 import { keepEvidence } from "../../automation/observation/evidence/keep";
 import { storyOf } from "../../automation/observation/evidence/story";
-import { TestLines } from "../../automation/observation/evidence/test-lines";
 import { exchangeFile } from "../../automation/observation/exchange/message";
 import type { Recording } from "../../automation/observation/exchange/recording";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
+import { TestLines } from "../../automation/runs/test/test-lines";
 import { runChild } from "../../core/system/child-process";
 import type { UpOutcome } from "../../core/model/cluster-change";
 import { docker } from "../../core/engine/docker";

@@ -5,13 +5,8 @@ import { PreconditionError } from "../../../core/base/errors";
 import { usesTls } from "../../../core/model/scheme";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { localCommand, withAccess } from "../../clusters/access/access";
-import { type Gateway, openGateway } from "../../clusters/access/browser/gateway";
-import { findBrowser, runBrowser } from "../../clusters/access/browser/launch";
-import { planRoutes } from "../../clusters/access/browser/routes";
-import { findTlsSites, findVirtualHosts } from "../../clusters/access/browser/sites";
 import { reachCluster } from "../../clusters/access/connect";
-import { containerRows } from "../../clusters/access/container-endpoints";
-import { urlOf, webServices, type Endpoints } from "../../clusters/access/endpoints";
+import { containerRows, urlOf, webServices, type Endpoints } from "../../clusters/access/endpoints";
 import { runChild, shellCode } from "../../../core/system/child-process";
 import type { Interruption } from "../../terminal/interruption";
 import { print, info, warn } from "../messages";
@@ -20,6 +15,10 @@ import { startPage } from "./start-page";
 import { manualTest } from "../../operations/manual-test";
 import { deadHostLines } from "../../../core/checks/stopped-nodes";
 import { reachablePart, visibleDeployment } from "../../../core/inventory/deployed";
+import { type Gateway, openGateway } from "../browser/gateway";
+import { findBrowser, runBrowser } from "../browser/launch";
+import { planRoutes } from "../browser/routes";
+import { findTlsSites, findVirtualHosts } from "../browser/sites";
 
 /**
  * `mesos-matrix connect NAME [--open | -- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into

@@ -7,6 +7,7 @@ import type { Interruption } from "../../terminal/interruption";
 import { print, rest, info, warn, working } from "../messages";
 import { avoidFullTmpdir } from "../../../core/system/temp-folders";
 import { nearest } from "../../../core/base/nearest";
+import { isTestVariable } from "../../../core/model/spec/container-variables";
 import { stackNames } from "../../../core/pulumi/stack-folder";
 import { programClusterNames } from "../../../core/records/program-record";
 
@@ -50,7 +51,6 @@ export async function downCommand(
   // If the variables of `eval "$(mesos-matrix env NAME)"` stayed set, they could point a test at another cluster that
   // now uses the same addresses.
   if (process.env.MESOS_MATRIX_CLUSTER === name) {
-    const { isTestVariable } = await import("../../clusters/access/test-variables.js");
     const names = Object.keys(process.env).filter(isTestVariable);
     info(`this shell still has the cluster's variables: unset ${names.join(" ")}`);
   }

@@ -1,7 +1,6 @@
 import { advise } from "../../../core/base/advice";
 import { advisedCluster } from "../../../core/inventory/advised-cluster";
-import { urlOf, type Endpoints } from "../../clusters/access/endpoints";
-import { containerRows } from "../../clusters/access/container-endpoints";
+import { containerRows, urlOf, type Endpoints } from "../../clusters/access/endpoints";
 
 /** Returns a function that indents a labelled row, with room for the longest of these nodes' names. */
 export function rowFormat(

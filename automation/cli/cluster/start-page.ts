@@ -2,10 +2,10 @@ import { advise } from "../../../core/base/advice";
 import { LABEL } from "../../../core/model/labels";
 import { kindOfImage } from "../../../core/model/mesos-kind";
 import type { ClusterPlan } from "../../../core/model/plan";
-import type { VirtualHost } from "../../clusters/access/browser/sites";
 import { type Endpoints, type NodeEndpoint, urlOf } from "../../clusters/access/endpoints";
 import { hasGeneratedLogins } from "../../../core/security/passwords";
 import { type Markup, markup } from "../../../core/base/markup";
+import type { VirtualHost } from "../browser/sites";
 
 type Link = readonly [label: string, url: string, note: string];
 

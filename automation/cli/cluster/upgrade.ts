@@ -8,7 +8,6 @@ import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { shellWord } from "../../../core/base/shell";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { planChange } from "../../../core/change/change";
-import { upgradeSteps } from "../../clusters/update/upgrade-steps";
 import { readRecord } from "../../../core/records/cluster-record";
 import { deployedPlan, readDeployed } from "../../../core/inventory/deployed";
 import { requireHoldable } from "../../../core/records/holds/hold";
@@ -25,6 +24,7 @@ import { nodesLeft, targetName } from "../../../core/config/matrix/upgrade";
 import { ConfigError } from "../../../core/validation/problem";
 import { checkSchema } from "../../../core/validation/schema-check";
 import { readSource } from "../../../core/config/yaml/source";
+import { upgradeSteps } from "./upgrade-steps";
 
 export interface UpgradeCommandOptions {
   readonly to: string;

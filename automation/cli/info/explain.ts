@@ -1,7 +1,6 @@
 import { show } from "../../../core/validation/fault";
 import { printable, printableLines } from "../../../core/base/text";
-import { nearTopics, topicsOf } from "../../explain/explain";
-import { topicText } from "../../explain/topic";
+import { nearTopics, topicsOf, topicText } from "../../explain/explain";
 import { answer, warn } from "../messages";
 
 /**

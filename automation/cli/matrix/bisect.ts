@@ -1,9 +1,7 @@
 import * as path from "node:path";
 import { loadMatrixFile, readConfigText } from "../../../core/config/files/load";
 import { bisect, searchName } from "../../runs/bisect/bisect";
-import { bisectionText } from "../../runs/bisect/text";
 import { earlierReports } from "../../runs/bisect/earlier-results";
-import { newestChange } from "../../runs/bisect/newest-change";
 import { CloudPools } from "../../runs/machines/cloud-pools";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../../terminal/view";
@@ -13,6 +11,8 @@ import { widthOf } from "../../terminal/wrap";
 import { warmNote } from "./next-steps";
 import { runWithProgress } from "../../terminal/run-with-progress";
 import { parseOnOption } from "../../../core/config/targets/run-on";
+import { bisectionText } from "./bisect-text";
+import { newestChange } from "./newest-change";
 
 export interface BisectCommandOptions extends ViewOptions {
   readonly good: string;

@@ -6,13 +6,13 @@ import { nearestPassing } from "../../runs/results/differences";
 import { runFolderOf } from "../../runs/results/previous-runs";
 import { isMoot } from "../../runs/results/verdicts";
 import type { RunnerOptions } from "../../runs/run-options";
-import type { Shard } from "../../runs/selection/shard";
 import { readWarm } from "../../../core/records/warm-record";
 import { answerLines, hasLead, tiedFindings } from "../../report/explanation";
 import type { CellResult } from "../../report/run-report";
 import { defaultOut } from "../../../core/system/paths";
 import { currentCommandLine } from "../typed";
 import { plural } from "../../../core/base/text";
+import type { Shard } from "../../runs/selection/selection";
 
 interface FinishedRun extends Pick<RunnerOptions, "keep"> {
   readonly on?: string;

@@ -4,19 +4,19 @@ import type { MatrixSpec } from "../../../core/model/spec/spec";
 import { expectedFailure } from "../../../core/connection/failure";
 import type { RunnerOptions } from "../../runs/run-options";
 import { chooseCells } from "../../runs/selection/selection";
-import { type ProjectListeners, ProjectWatcher } from "../../runs/watch/project-files";
-import { RoundFolders } from "../../runs/watch/round-folders";
-import { isJudged, type Round, WatchSession } from "../../runs/watch/session";
 import type { CellResult } from "../../report/run-report";
 import type { Interruption } from "../../terminal/interruption";
 import { info, warn } from "../messages";
 import type { ViewOptions } from "../../terminal/view";
 import { warmNote } from "./next-steps";
 import { printReport } from "./report";
-import { keysHint, listenToKeys } from "./watch-keys";
-import { gapNote, fileList, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
 import { runWithProgress } from "../../terminal/run-with-progress";
 import { withoutStep } from "../../../core/model/spec/drill-spec";
+import { keysHint, listenToKeys } from "../watch/keys";
+import { gapNote, fileList, notRunNote, outdatedNote, untestedNote } from "../watch/messages";
+import { type ProjectListeners, ProjectWatcher } from "../watch/project-files";
+import { RoundFolders } from "../watch/round-folders";
+import { isJudged, type Round, WatchSession } from "../watch/session";
 
 /** The options of `mesos-matrix run --watch`. */
 export interface WatchCommand {

@@ -3,10 +3,8 @@ import * as path from "node:path";
 import { LABEL } from "../../../core/model/labels";
 import type { TestLibmesos } from "../../../core/model/test-libmesos";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { containerVariables } from "./container-endpoints";
 import { passwordVariable } from "./credentials";
-import type { Endpoints, ServiceEndpoint } from "./endpoints";
-import { isAddressVariable, testVariables } from "../../../core/model/spec/container-variables";
+import { containerVariables, type Endpoints, type ServiceEndpoint } from "./endpoints";
 import { mastersVersion } from "../../../core/model/node-settings";
 
 /** The values of a test's variables that do not come from its cluster. */
@@ -57,12 +55,6 @@ export function clusterVariables(
     ...(library === undefined ? {} : { MESOS_NATIVE_JAVA_LIBRARY: library }),
     ...(setsAddress ? { LIBPROCESS_IP: hostIp } : {}),
   };
-}
-
-/** Whether a variable is one that we give a test: about the cluster, about one of the user's containers, or for libmesos. */
-export function isTestVariable(name: string): boolean {
-  const forLibmesos = /^(?:MESOS_NATIVE_JAVA_LIBRARY$|LIBPROCESS_IP$|LIBPROCESS_SSL_|SSL_ENABLED$)/;
-  return testVariables.includes(name) || isAddressVariable(name) || forLibmesos.test(name);
 }
 
 /**

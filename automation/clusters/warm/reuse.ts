@@ -1,4 +1,4 @@
-import type { ClusterChange, PreparedCluster } from "../../../core/model/cluster-change";
+import type { ClusterChange, ClusterPlanner, PreparedCluster } from "../../../core/model/cluster-change";
 import { same } from "../../../core/base/same";
 import type { Ownership } from "../../../core/model/inputs";
 import { keepUnedited } from "../../../core/update/keep/keep-unedited";
@@ -11,9 +11,6 @@ import { resetCluster, type LastTest } from "./reset";
 import { signatureOf } from "./signature";
 import { hasCurrentContents } from "./uploads";
 import { isBusy } from "../../../core/records/record-kinds";
-
-/** Plans the cell's cluster as a new cluster with the given name and owner. */
-export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;
 
 /**
  * Checks whether a cell can reuse a warm cluster. It plans the cell under that cluster's name, and returns

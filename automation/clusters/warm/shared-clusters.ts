@@ -2,7 +2,7 @@
 // no caretaker. To every other command, they are ordinary clusters of their run, and garbage once it has died.
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { failureMessage } from "../../../core/connection/failure";
-import type { ClusterChange } from "../../../core/model/cluster-change";
+import type { ClusterChange, ClusterPlanner } from "../../../core/model/cluster-change";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { cellName } from "../../../core/system/names";
 import type { UpProgress } from "../update/prove-again";
@@ -10,7 +10,7 @@ import { readRecord } from "../../../core/records/cluster-record";
 import { holdCluster, type Hold } from "../../../core/records/holds/hold";
 import { newOwnership } from "../../../core/lifetime/ownership";
 import type { LastTest } from "./reset";
-import { resetIfCurrent, type ClusterPlanner } from "./reuse";
+import { resetIfCurrent } from "./reuse";
 import type { Checkout } from "./warm-clusters";
 import { watchZookeeper } from "./zookeeper-watch";
 

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../../core/base/errors";
 import type { CellSpec, TestSpec } from "../../../core/model/spec/spec";
-import type { ClusterChange } from "../../../core/model/cluster-change";
+import type { ClusterChange, ClusterPlanner } from "../../../core/model/cluster-change";
 import { overlaps } from "../../../core/model/subnet-choice";
 import type { UpProgress } from "../update/prove-again";
 import { NoSubnetError } from "../../../core/checks/subnet";
@@ -30,7 +30,7 @@ import { ensureCaretaker, wakeCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
 import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
 import { removeWarm } from "./remove-warm";
-import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
+import { matchingChange, readyForTest } from "./reuse";
 import { watchZookeeper } from "./zookeeper-watch";
 import { sum } from "../../../core/base/collections";
 import { machineToRecord } from "../../../core/system/machine-selection";

@@ -1,10 +1,10 @@
 import type { MessageMoment } from "../../../core/model/spec/drill-spec";
 import { stepText } from "../../../core/drills/message-moment";
 import { StepReader } from "../claims/steps";
-import { Connection, type WireMessage, type Request } from "../../observation/exchange/capture/connection";
-import type { Definitions } from "../../observation/exchange/capture/protobuf";
-import { Translator } from "../../observation/exchange/capture/translate";
 import type { Message } from "../../observation/exchange/message";
+import { Connection, type WireMessage, type Request } from "../../observation/recorder/capture/connection";
+import type { Definitions } from "../../observation/recorder/capture/protobuf";
+import { Translator } from "../../observation/recorder/capture/translate";
 import type { SocketEvents, Sockets } from "./wire";
 
 /** A connection through the gate. */

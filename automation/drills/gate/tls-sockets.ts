@@ -6,7 +6,7 @@ import { fileText } from "../../../core/engine/container-log";
 import { requiresClientCertificates, sslSetting } from "../../../core/mesos/flags/ssl";
 import { ownServerName } from "../../../core/model/own-requests";
 import type { ContainerPlan } from "../../../core/model/plan";
-import { isClientHello } from "../../observation/exchange/capture/tls/handshake";
+import { isClientHello } from "../../observation/recorder/capture/tls/handshake";
 import type { SocketEvents, Sockets } from "./wire";
 
 /** A master's TLS settings, with the contents of its files. */

@@ -1,8 +1,8 @@
 import { checkedApiVariable } from "../../../core/engine/docker";
 import { ownAddresses } from "../../../core/model/own-requests";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
-import { PipedContainer } from "../../observation/exchange/capture/piped-container";
 import { keyLogAddress } from "../../../core/model/node-settings";
+import { PipedContainer } from "../../observation/recorder/capture/piped-container";
 
 /** Receives what happens on the sockets. A client's socket has an even number, and the socket to its server the next. */
 export interface SocketEvents {

@@ -1,3 +1,4 @@
+import type { DockerContainer } from "../../../core/engine/docker-types";
 import type { AllocatorState } from "../../../core/mesos/allocation";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import type { Exchange } from "../exchange/message";
@@ -5,6 +6,7 @@ import type { IntendedFault } from "../../../core/records/fault-log";
 import type { DriverException } from "./driver-exception";
 import type { EngineStop, TestOutcome } from "./facts";
 import type { UpOutcome } from "../../../core/model/cluster-change";
+import type { CellEvent } from "../../report/run-report";
 
 /** One line that a container or a test wrote. */
 export interface LogLine {
@@ -181,4 +183,34 @@ export function moment(stamp: string): string {
 /** Whether the container is stopped or missing. */
 export function isDown({ finalState }: NodeEvidence): boolean {
   return finalState?.status !== "running";
+}
+
+export function containerStatusOf({
+  State: state,
+  RestartCount: restarts,
+}: DockerContainer): ContainerStatus {
+  return {
+    status: state.Status,
+    exitCode: state.ExitCode,
+    restarts,
+    outOfMemory: state.OOMKilled,
+    error: state.Error,
+    ...(state.Health ? { health: state.Health.Status } : {}),
+    lived: livedSeconds(state),
+  };
+}
+
+/** Merges two event lists by time. */
+export function mergeByTime(one: readonly CellEvent[], other: readonly CellEvent[]): CellEvent[] {
+  return [...one, ...other].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
+}
+
+/**
+ * Computes how long a container ran before it exited. Returns undefined for a running container, whose FinishedAt
+ * refers to the previous run, and for a container that never started.
+ */
+function livedSeconds({ StartedAt, FinishedAt }: DockerContainer["State"]): number | undefined {
+  if (StartedAt.startsWith("0001-")) return undefined;
+  const seconds = (Date.parse(FinishedAt) - Date.parse(StartedAt)) / 1000;
+  return seconds >= 0 ? seconds : undefined;
 }

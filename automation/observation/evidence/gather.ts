@@ -14,6 +14,7 @@ import type { UpOutcome } from "../../../core/model/cluster-change";
 import { emptiedAt } from "../../clusters/warm/empty-zookeeper";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
+  containerStatusOf,
   moment,
   type EngineEvent,
   type Evidence,
@@ -23,7 +24,6 @@ import {
   type TaskOutput,
   type TestEvidence,
 } from "./evidence";
-import { containerStatusOf } from "./inspect";
 import { withoutOwnRequests } from "./own-requests";
 import { taskOutputs } from "./task-output";
 import { zookeeperTree } from "./zookeeper-tree";

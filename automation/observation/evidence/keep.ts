@@ -10,14 +10,15 @@ import { causeLabel } from "../../report/explanation";
 import { unknownCause } from "../../report/summary";
 import type { CellEvent, Claim } from "../../report/run-report";
 import type { UpOutcome } from "../../../core/model/cluster-change";
+import { regularFilesIn } from "../../../core/system/files-below";
+import { tail } from "../../../core/system/try-read";
 import type { LikelyCause, KeptEvidence } from "./facts";
 import { likelyCause } from "./causes/table";
 import { driverException } from "./driver-exception";
-import { taskFile, type Evidence, type TestEvidence } from "./evidence";
-import { regularFilesIn, tail } from "./files";
+import { mergeByTime, taskFile, type Evidence, type TestEvidence } from "./evidence";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
 import { redactEvidence } from "./redact-evidence";
-import { mergeByTime, withoutMiddle, storyOf } from "./story";
+import { withoutMiddle, storyOf } from "./story";
 import { exchangeFile, readExchange } from "../exchange/message";
 import { failedTasksIn } from "./failed-tasks";
 

@@ -4,7 +4,7 @@ import { inspectContainers } from "../../../core/engine/docker-queries";
 import type { DockerContainer } from "../../../core/engine/docker-types";
 import { linkOf, withHosts } from "../../../core/connection/host-links";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { crashOutput } from "./crash-output";
+import { crashOutput } from "../../../core/observation/stack-traces";
 import type { OwnCrash } from "./facts";
 import { linesOf, outputsOnAgents } from "./task-output";
 

@@ -111,11 +111,6 @@ export function storyOf(evidence: Evidence): CellEvent[] {
   );
 }
 
-/** Merges two event lists by time. */
-export function mergeByTime(one: readonly CellEvent[], other: readonly CellEvent[]): CellEvent[] {
-  return [...one, ...other].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
-}
-
 /** Shortens the list to `limit` events by replacing the events in the middle with a placeholder. */
 export function withoutMiddle(events: readonly CellEvent[], limit: number): CellEvent[] {
   if (events.length <= limit) return [...events];

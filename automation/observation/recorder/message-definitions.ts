@@ -7,11 +7,11 @@ import { apacheVersions } from "../../../core/mesos/images/apache";
 import { atLeast, findVersion } from "../../../core/mesos/versions";
 import { LABEL } from "../../../core/model/labels";
 import type { ClusterPlan } from "../../../core/model/plan";
-import type { Definitions } from "../exchange/capture/protobuf";
 import { cacheDir } from "../../../core/system/paths";
 import { replaceFile } from "../../../core/system/replace-file";
 import { tryReadJson } from "../../../core/system/try-read";
 import { mastersVersion } from "../../../core/model/node-settings";
+import type { Definitions } from "./capture/protobuf";
 
 /** Prints Mesos' library, or the master if it is linked statically. Debug sections come last, and are cut off. */
 const printLibrary = `
@@ -61,7 +61,7 @@ async function extract(key: string, image: string, cluster: string): Promise<Def
   ]);
   const timer = setTimeout(source.end, readSeconds * 1000);
   const library = await buffer(source.output).finally(() => clearTimeout(timer));
-  const { definitionsIn } = await import("../exchange/capture/definitions.js");
+  const { definitionsIn } = await import("./capture/definitions.js");
   const definitions = (await source.failure()) === undefined ? definitionsIn(library) : undefined;
   if (definitions === undefined) return void without.add(image);
   try {

@@ -4,17 +4,17 @@ import { within } from "../../../core/base/wait";
 import { tlsMode } from "../../../core/mesos/flags/ssl";
 import { ownAddresses } from "../../../core/model/own-requests";
 import type { ClusterPlan, HostPlan } from "../../../core/model/plan";
-import { agentTraffic } from "../exchange/capture/agent-traffic";
-import type { CaptureSite } from "../exchange/capture/capture";
-import { ContactWatch } from "../exchange/capture/contact-watch";
-import { Decoder } from "../exchange/capture/decoder";
-import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
-import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
 import { located } from "../../../core/records/host-record";
 import { findStandby } from "../../clusters/warm/standby-recorders";
 import { keyLogAddress } from "../../../core/model/node-settings";
+import { agentTraffic } from "./capture/agent-traffic";
+import type { CaptureSite } from "./capture/capture";
+import { ContactWatch } from "./capture/contact-watch";
+import { Decoder } from "./capture/decoder";
+import { ExchangeRecord, type RecordOptions } from "./capture/record";
+import { Tap } from "./capture/tap";
 
 export interface RecordingOptions extends RecordOptions {
   readonly recorder: Recorder;

@@ -1,7 +1,7 @@
+import { code, codeBlock, commentLimit, fit, tableRow } from "../../../core/base/markdown";
 import { clip, joinRemedy, printable } from "../../../core/base/text";
 import type { Row } from "../../../core/update/rows/rows";
 import { settingsText } from "../../../core/update/rows/text";
-import { code, codeBlock, commentLimit, fit, tableRow } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
 import type { MatrixPreview, PreviewReport } from "../report";
 import { detailSections } from "./details";

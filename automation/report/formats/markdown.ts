@@ -1,7 +1,7 @@
+import { code, codeBlock, commentLimit, fit, tableRow } from "../../../core/base/markdown";
 import { claimCounts, claimLines, drillSummary } from "../claims";
 import { joinRemedy, listFirst } from "../../../core/base/text";
 import { axesOf, gridOf, type Grid } from "./grid";
-import { code, codeBlock, commentLimit, fit, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";
 import { causeLines, changeLines, evidenceLines } from "../explanation";
 import {

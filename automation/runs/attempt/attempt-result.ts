@@ -1,5 +1,4 @@
 import type { RuleNote } from "../../../core/model/spec/spec";
-import { mergeByTime } from "../../observation/evidence/story";
 import type { TestOutcome } from "../../observation/evidence/facts";
 import type { CellEvent, CellResult } from "../../report/run-report";
 import { noFramework } from "../../report/summary";
@@ -10,8 +9,10 @@ import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { withCleanup } from "../cell/judge";
 import type { Attempt } from "./context";
 import * as path from "node:path";
-import { regularFilesIn, tail } from "../../observation/evidence/files";
 import { noteLine } from "../../../core/model/spec/rule";
+import { regularFilesIn } from "../../../core/system/files-below";
+import { tail } from "../../../core/system/try-read";
+import { mergeByTime } from "../../observation/evidence/evidence";
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
 export interface Ended {

@@ -28,9 +28,9 @@ import { cellSetup } from "./setup";
 import { Lease } from "./lease";
 import { ifCounts, settleLease } from "./setback";
 import { StallWatch } from "./stall";
-import { leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import { isPass, type Judged } from "../../report/judged-cell";
+import { leftOnStoppedEngine } from "../machines/engine-stop";
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(

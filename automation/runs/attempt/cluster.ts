@@ -1,5 +1,5 @@
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
+import type { ClusterChange, ClusterPlanner, Deployed } from "../../../core/model/cluster-change";
 import type { Ownership, PlanInputs } from "../../../core/model/inputs";
 import { planChange } from "../../../core/change/change";
 import type { PlannedCopy } from "../../../core/images/copies/cluster-copy";
@@ -7,7 +7,6 @@ import { readRecord } from "../../../core/records/cluster-record";
 import { readDeployed } from "../../../core/inventory/deployed";
 import { after as later } from "../../../core/model/identity";
 import { newOwnership } from "../../../core/lifetime/ownership";
-import type { ClusterPlanner } from "../../clusters/warm/reuse";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import type { Phase } from "../../worker/protocol";
 import { type Attempt, reportProgress } from "./context";

@@ -1,11 +1,11 @@
 import { removeCluster } from "../../clusters/removal/remove-cluster";
-import { findEngineStop } from "../../observation/evidence/engine-stop";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { warningsWith } from "../../report/warnings";
 import { endLeftoverProcesses } from "../../../core/system/leftover-processes";
 import type { CellJob, CellOutcome, JudgedAttempt } from "../../worker/protocol";
 import { leftAfter } from "../cell/cleanup";
 import { outcomeOf } from "../cell/judge";
+import { findEngineStop } from "../machines/engine-stop";
 import { redactFolder } from "../results/redact-results";
 import type { Attempt } from "./context";
 

@@ -1,13 +1,13 @@
 import { advise } from "../../../core/base/advice";
 import { errorMessage } from "../../../core/base/errors";
 import { removeCluster } from "../../clusters/removal/remove-cluster";
-import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
 import { changeRecord, recordCluster } from "../../../core/records/cluster-record";
 import { keepCluster } from "../../../core/lifetime/lease";
 import { type Cleanup, type JudgedAttempt, type Judgement, runnerDiedReason } from "../../worker/protocol";
 import type { EngineStop } from "../../observation/evidence/facts";
 import type { Cell } from "./cell";
 import { isPass } from "../../report/judged-cell";
+import { findEngineStop, leftOnStoppedEngine } from "../machines/engine-stop";
 
 /** After its cell, a cluster is kept for the user, reused by another cell or run, removed, or abandoned to `gc`. */
 type CleanupChoice = "keep" | "reuse" | "remove" | "abandon";

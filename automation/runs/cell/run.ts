@@ -1,9 +1,7 @@
 // The worker's side of one attempt at a cell. ../attempt/attempt.ts has planned its cluster, and reports its outcome.
 import { mkdirSync } from "node:fs";
-import { findEngineStop } from "../../observation/evidence/engine-stop";
 import type { TestEvidence } from "../../observation/evidence/evidence";
 import type { AttemptFacts, KeptEvidence } from "../../observation/evidence/facts";
-import { TestLines } from "../../observation/evidence/test-lines";
 import { warningsWith } from "../../report/warnings";
 import type { CellJob, CellOutcome, Judgement } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
@@ -18,6 +16,8 @@ import { type Companions, companionsOf } from "./companions/companions";
 import { CellRecorder } from "./companions/recorder";
 import { judgeAttempt, outcomeOf } from "./judge";
 import { isPass, type Judged } from "../../report/judged-cell";
+import { findEngineStop } from "../machines/engine-stop";
+import { TestLines } from "../test/test-lines";
 
 /** Runs one attempt at a cell. If it throws, the runner saves the evidence and removes the cluster. */
 export async function runCell(job: CellJob, worker: JobContext): Promise<CellOutcome> {

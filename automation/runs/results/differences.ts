@@ -6,7 +6,6 @@ import { findVersion } from "../../../core/mesos/versions";
 import { explainFailure, listChanges } from "../../observation/difference/compare";
 import type { RecordedRun } from "../../observation/difference/cases";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
-import { refusedRequests } from "../../observation/difference/refusals";
 import { confoundersOf } from "./confounders";
 import {
   blamesVersion,
@@ -22,6 +21,7 @@ import { unknownCause } from "../../report/summary";
 import { isMoot } from "./verdicts";
 import { drillAxis, stepAxis } from "../../../core/model/spec/drill-spec";
 import { isPass, type StoredCell } from "../../report/judged-cell";
+import { refusedRequests } from "./refusals";
 
 /**
  * Compares each failed cell of a run with the nearest passing one, and each passing candidate with the nearest

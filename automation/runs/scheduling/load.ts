@@ -1,8 +1,8 @@
 import * as os from "node:os";
 import { machineCapacity, measureIdleProcessors } from "../../../core/checks/capacity";
 import type { Load } from "./next-step";
-import type { LookAhead } from "./overlap";
 import { steadyClock } from "../results/timeline";
+import type { LookAhead } from "../run-options";
 
 /** How long each measurement takes, in milliseconds. */
 const period = 1000;

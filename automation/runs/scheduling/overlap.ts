@@ -1,10 +1,8 @@
 import { agentSetting, usesDocker, wantsDockerProxy } from "../../../core/model/spec/nodes";
 import { writableMounts } from "../../../core/config/containers/shared-folders";
 import type { CellSpec, ClusterSpec } from "../../../core/model/spec/spec";
+import type { LookAhead } from "../run-options";
 import type { Overlap } from "./next-step";
-
-/** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */
-export type LookAhead = "auto" | "always" | "never";
 
 /**
  * Decides which work on a cell's cluster may happen while other cells have their turn.

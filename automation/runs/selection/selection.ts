@@ -6,7 +6,6 @@ import { oneOf } from "../../../core/base/text";
 import type { RunReport } from "../../report/report-types.generated";
 import { mayRunAgain } from "../results/verdicts";
 import type { RunCell } from "./planned-cells";
-import { isInShard, type Shard } from "./shard";
 import { stepAxis, withoutStep } from "../../../core/model/spec/drill-spec";
 import { render } from "../../../core/validation/mistake";
 
@@ -163,4 +162,17 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
 /** The clusters of the cells that no rule refuses. */
 export function clustersOf(cells: readonly ChosenCell[]): ClusterSpec[] {
   return cells.flatMap(({ cell }) => (cell.refused.length === 0 ? [cell.cluster] : []));
+}
+
+/** The part of a matrix that one of several parallel jobs runs. */
+export interface Shard {
+  /** This job's number, counted from 1. */
+  readonly index: number;
+  /** The number of jobs. */
+  readonly count: number;
+}
+
+/** Whether a shard gets the item at this position. Items are dealt out in turn, and without a shard all are taken. */
+export function isInShard(position: number, shard: Shard | undefined): boolean {
+  return shard === undefined || position % shard.count === shard.index - 1;
 }

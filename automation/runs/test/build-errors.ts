@@ -1,4 +1,4 @@
-import { fatalException } from "../../observation/evidence/exceptions";
+import { fatalException } from "../../../core/observation/stack-traces";
 
 type Lines = readonly string[];
 

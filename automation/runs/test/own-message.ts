@@ -1,10 +1,9 @@
-import { fatalException } from "../../observation/evidence/exceptions";
 import { readableLine } from "../../report/text";
 import { clip } from "../../../core/base/text";
 import { withoutJvmBoilerplate } from "../../../core/mesos/jvm-output";
 import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";
-import { withoutErrorFields } from "../../../core/observation/stack-traces";
+import { fatalException, withoutErrorFields } from "../../../core/observation/stack-traces";
 
 /** How many lines at the end of a test's output are examined. */
 export const linesForMessage = 300;

@@ -1,10 +1,10 @@
 import type { ClusterPlan } from "../../../core/model/plan";
-import { observeContact } from "../../observation/recorder/contact";
 import { startUserContainers } from "../../clusters/update/prove-again";
 import { recordEarlier } from "../../drills/earlier";
 import { located } from "../../../core/records/host-record";
 import type { Contact } from "../../report/run-report";
 import type { UpFailure } from "../../../core/model/cluster-change";
+import { observeContact } from "./contact";
 
 /** A test that has begun. Dispose of it when the test has ended. */
 export interface StartedTest extends Disposable {

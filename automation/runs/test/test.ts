@@ -2,7 +2,6 @@
 import * as path from "node:path";
 import { apiVariable } from "../../../core/engine/docker";
 import { type ClusterAccess, localCommand, withAccess } from "../../clusters/access/access";
-import { observeContact } from "../../observation/recorder/contact";
 import { recordEarlier } from "../../drills/earlier";
 import { located } from "../../../core/records/host-record";
 import { warningsWith } from "../../report/warnings";
@@ -18,6 +17,7 @@ import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
 import { createTestContainer } from "./test-container";
 import { testNodeIn } from "../../../core/model/user-dependencies";
+import { observeContact } from "./contact";
 import { hasUserContainers, onTheirHost } from "./user-containers";
 import type { TestProcess } from "./test-process";
 import { serviceProcess } from "./test-service";

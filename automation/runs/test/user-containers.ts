@@ -4,13 +4,12 @@ import { errorMessage } from "../../../core/base/errors";
 import { linkOf, withHosts } from "../../../core/connection/host-links";
 import type { ClusterPlan, ReadinessNode } from "../../../core/model/plan";
 import { troubleOf } from "../../../core/observation/judge-user";
+import { crashOutput } from "../../../core/observation/stack-traces";
 import { stopUserContainers } from "../../../core/readiness/stop-user-containers";
-import { containerStatusOf } from "../../observation/evidence/inspect";
-import type { EngineEvent } from "../../observation/evidence/evidence";
+import { containerStatusOf, type EngineEvent } from "../../observation/evidence/evidence";
 import { intendedFaults, type IntendedFault } from "../../../core/records/fault-log";
 import { located } from "../../../core/records/host-record";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
-import { crashOutput } from "../../observation/evidence/crash-output";
 
 /** Go prints the stack of every goroutine after its error. */
 const linesRead = 5000;

@@ -57,6 +57,12 @@ export function isAddressVariable(name: string): boolean {
   return /^MESOS_MATRIX_\w+_(?:HOST|PORT|PORT_\d+)$/.test(name);
 }
 
+/** Whether a variable is one that we give a test: about the cluster, about one of the user's containers, or for libmesos. */
+export function isTestVariable(name: string): boolean {
+  const forLibmesos = /^(?:MESOS_NATIVE_JAVA_LIBRARY$|LIBPROCESS_IP$|LIBPROCESS_SSL_|SSL_ENABLED$)/;
+  return testVariables.includes(name) || isAddressVariable(name) || forLibmesos.test(name);
+}
+
 /**
  * Builds the variables that say where a container is.
  * @param ports each port in the container, with the port at which `host` offers it

@@ -70,45 +70,38 @@ const folders = {
   components: `cluster cluster-args hosts/declare-machines hosts/project/credentials nodes/master-turns
     program/cluster-in-file program/cluster-spec program/preview-notes program/resolve-inputs
     program/stack-config settings/args settings/inputs settings/open-keys`,
-  "automation/clusters/access": `access browser/gateway browser/launch browser/routes browser/sites connect
-    container-endpoints endpoints test-variables`,
+  "automation/clusters/access": "access connect endpoints",
   "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal
     remove-cluster without-state`,
   "automation/clusters/machines": "machines-stack project",
-  "automation/clusters/update": "in-stages program prove-again ssh-access up upgrade-steps",
-  "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm reuse shared-clusters
+  "automation/clusters/update": "in-stages program prove-again up",
+  "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm shared-clusters
     signature standby-recorders warm-clusters`,
-  "automation/observation/exchange": `capture/agent-traffic capture/capture capture/connection
-    capture/contact-watch capture/decoder capture/definitions capture/piped-container capture/protobuf
-    capture/record capture/tap capture/tls/handshake capture/translate delivery fields mask message
-    recording`,
-  "automation/observation/difference": "action actions cases compare match refusals result",
+  "automation/observation/exchange": "delivery fields mask message recording",
+  "automation/observation/difference": "actions cases compare result rows",
   "automation/report": `agents claims explanation fault-moment formats/html formats/json formats/junit
-    formats/markdown formats/markdown-text formats/reply formats/table judged-cell reason-labels run-report
-    summary text warnings`,
-  "automation/observation/recorder": "agent-census contact image message-definitions recording",
+    formats/markdown formats/reply formats/table judged-cell reason-labels run-report summary text warnings`,
+  "automation/observation/recorder": `capture/connection capture/piped-container capture/protobuf
+    capture/tls/handshake capture/translate image message-definitions recording`,
   "automation/drills/claims": `baseline-facts judge ledger monitor outcome/claim outcome/compare
     outcome/footprint outcome/launches outcome/observer outcome/rest outcome/step-outcome outcome/work steps
     visibility witness`,
-  "automation/observation/evidence": `causes/other-master crash-loops crash-output engine-events
-    engine-stop evidence exceptions facts files inspect keep own-crashes story task-output test-lines
-    traces values-on-nodes`,
+  "automation/observation/evidence": `causes/other-master crash-loops engine-events evidence facts keep
+    own-crashes task-output values-on-nodes`,
   "automation/drills": `actions baseline baselines/coverage baselines/learn clear deliveries earlier
     gate/open journal leader-view moment perform poll problem registry running-cluster with-faults`,
   "automation/worker": "delegate-removal pool protocol serve spawn",
-  "automation/runs": `bisect/bisect bisect/earlier-results bisect/newest-change bisect/series bisect/text
-    cell/judge cell/run events machines/cloud-garbage machines/cloud-pools results/confounders
-    results/differences results/merge results/old-runs results/previous-runs results/redact-results
-    results/renderers results/run-folder results/timeline results/verdicts results/withhold run run-options
-    scheduling/order scheduling/overlap selection/dry-run selection/selection selection/shard
-    test/test-start test/user-containers watch/change-filter watch/project-files watch/round-folders
-    watch/session`,
+  "automation/runs": `bisect/bisect bisect/earlier-results bisect/series cell/judge cell/run events
+    machines/cloud-garbage machines/cloud-pools results/confounders results/differences results/merge
+    results/old-runs results/previous-runs results/redact-results results/renderers results/run-folder
+    results/timeline results/verdicts results/withhold run run-options scheduling/order selection/dry-run
+    selection/selection test/test-start test/user-containers`,
   "automation/operations": "caller kill logs manual-test start up",
-  "automation/doctor": "finding findings machine trial",
-  "automation/explain": "explain topic",
+  "automation/doctor": "doctor",
+  "automation/explain": "explain",
   "automation/preview": `formats/github-annotations formats/markdown formats/text preview report
     stack-source`,
-  "automation/terminal": "interruption json run-with-progress status-line summary view wrap",
+  "automation/terminal": "interruption logger run-with-progress summary view wrap",
   "automation/library": "lending/cluster-error lending/lend",
   "automation/cli": "",
   "automation/declarations": "",

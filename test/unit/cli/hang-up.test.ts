@@ -26,7 +26,7 @@ describe("a command whose terminal is closed", () => {
       const { setTimeout: pause } = require("node:timers/promises");
       ignoreBrokenPipes();
       const interruption = new (${cli("interruption")}.CommandInterruption)();
-      const restore = ${cli("matrix/watch-keys")}.listenToKeys(process.stdin, () => {});
+      const restore = ${cli("watch/keys")}.listenToKeys(process.stdin, () => {});
       const work = setTimeout(() => {}, 20_000);
       interruption.signal.onabort = async () => {
         clearTimeout(work);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { runInNewContext } from "node:vm";
-import { openGateway } from "../../../automation/clusters/access/browser/gateway";
-import { findBrowser } from "../../../automation/clusters/access/browser/launch";
-import { planRoutes, type Routes } from "../../../automation/clusters/access/browser/routes";
-import { virtualHostsOf } from "../../../automation/clusters/access/browser/sites";
+import { openGateway } from "../../../automation/cli/browser/gateway";
+import { findBrowser } from "../../../automation/cli/browser/launch";
+import { planRoutes, type Routes } from "../../../automation/cli/browser/routes";
+import { virtualHostsOf } from "../../../automation/cli/browser/sites";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { httpGet } from "../../../core/engine/http-get";
 import { runProgram } from "../../../core/system/program";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
+import type { Contact } from "../../../automation/report/run-report";
 import {
   contactBetween,
   type FrameworkCensus,
   type MasterCounts,
-} from "../../../automation/observation/recorder/contact";
-import type { Contact } from "../../../automation/report/run-report";
+} from "../../../automation/runs/test/contact";
 
 const testSeconds = 20;
 

@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
-import {
-  clusterVariables,
-  isTestVariable,
-  withVariables,
-} from "../../../automation/clusters/access/test-variables";
+import { clusterVariables, withVariables } from "../../../automation/clusters/access/test-variables";
+import { isTestVariable } from "../../../core/model/spec/container-variables";
 import { planCluster } from "../../../core/plan/cluster";
 import type { TestLibmesos } from "../../../core/model/test-libmesos";
 import { Scratch } from "../../helpers/harness";

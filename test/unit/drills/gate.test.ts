@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { Gate } from "../../../automation/drills/gate/gate";
 import type { Sockets } from "../../../automation/drills/gate/wire";
-import type { Definitions } from "../../../automation/observation/exchange/capture/protobuf";
+import type { Definitions } from "../../../automation/observation/recorder/capture/protobuf";
 import type { MessageMoment } from "../../../core/model/spec/drill-spec";
 import { ownUserAgent } from "../../../core/model/own-requests";
 

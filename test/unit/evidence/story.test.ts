@@ -6,8 +6,8 @@ import { withoutSecretValues } from "../../../automation/observation/evidence/re
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
 import { Scratch } from "../../helpers/harness";
 import { withoutMiddle, storyOf } from "../../../automation/observation/evidence/story";
+import { TestLines } from "../../../automation/runs/test/test-lines";
 import { SecretFilter } from "../../../core/redaction/filter";
-import { TestLines } from "../../../automation/observation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 
 describe("the timeline of a matrix cell", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Capture } from "../../../automation/observation/exchange/capture/capture";
-import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
-import type { PacketSink } from "../../../automation/observation/exchange/capture/decoder";
-import { TestRequests } from "../../../automation/observation/exchange/capture/test-requests";
+import type { Capture } from "../../../automation/observation/recorder/capture/capture";
+import { ContactWatch } from "../../../automation/observation/recorder/capture/contact-watch";
+import type { PacketSink } from "../../../automation/observation/recorder/capture/decoder";
+import { TestRequests } from "../../../automation/observation/recorder/capture/test-requests";
 import { planCluster } from "../../../core/plan/cluster";
 import { Addresses } from "../../../core/model/subnet";
 import type { ClusterPlan } from "../../../core/model/plan";

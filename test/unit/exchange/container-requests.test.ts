@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { agentTraffic } from "../../../automation/observation/exchange/capture/agent-traffic";
-import type { Capture } from "../../../automation/observation/exchange/capture/capture";
-import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
-import type { ExecOptions } from "../../../automation/observation/exchange/capture/container-execs";
-import type { Decoder, PacketSink } from "../../../automation/observation/exchange/capture/decoder";
+import { agentTraffic } from "../../../automation/observation/recorder/capture/agent-traffic";
+import type { Capture } from "../../../automation/observation/recorder/capture/capture";
+import { ContactWatch } from "../../../automation/observation/recorder/capture/contact-watch";
+import type { ExecOptions } from "../../../automation/observation/recorder/capture/container-execs";
+import type { Decoder, PacketSink } from "../../../automation/observation/recorder/capture/decoder";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";

@@ -3,10 +3,10 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import * as protobuf from "protobufjs";
 import { FileDescriptorProto } from "protobufjs/ext/descriptor";
-import { Decoder, type DecoderOptions } from "../../../automation/observation/exchange/capture/decoder";
-import { definitionsIn } from "../../../automation/observation/exchange/capture/definitions";
-import { LineFilter } from "../../../automation/observation/exchange/capture/redact-lines";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
+import { Decoder, type DecoderOptions } from "../../../automation/observation/recorder/capture/decoder";
+import { definitionsIn } from "../../../automation/observation/recorder/capture/definitions";
+import { LineFilter } from "../../../automation/observation/recorder/capture/redact-lines";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
 import { filterOf } from "../../../core/redaction/redact";
 

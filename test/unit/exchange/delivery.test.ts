@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { correctDeliveries, deliveriesIn } from "../../../automation/drills/deliveries";
 import type { DrillOutcome } from "../../../automation/observation/evidence/facts";
-import { ExchangeRecord } from "../../../automation/observation/exchange/capture/record";
 import { deactivation, type Message, readExchange } from "../../../automation/observation/exchange/message";
-import { refusedRequests } from "../../../automation/observation/difference/refusals";
+import { ExchangeRecord } from "../../../automation/observation/recorder/capture/record";
 import { heldMessageOf } from "../../../automation/report/fault-moment";
+import { refusedRequests } from "../../../automation/runs/results/refusals";
 import type { DrillName } from "../../../core/model/spec/drill-spec";
 import { Scratch } from "../../helpers/harness";
 import { call, event, exchangeOf, gap, response, type Sent, subscribe } from "../claims/wire";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { crashOutput } from "../../../automation/observation/evidence/crash-output";
 import { ownMessage } from "../../../automation/runs/test/own-message";
 import { lastOwnLine } from "../../../automation/observation/evidence/task-output";
 import { withoutLogNoise } from "../../../core/mesos/log-noise";
+import { crashOutput } from "../../../core/observation/stack-traces";
 
 const error = "EXIT with status 1: Failed to perform recovery: Failed to run 'docker ps -a'";
 const advice = [

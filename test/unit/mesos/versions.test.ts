@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { topicsOf } from "../../../automation/explain/explain";
-import { topicText } from "../../../automation/explain/topic";
+import { topicsOf, topicText } from "../../../automation/explain/explain";
 import { amongKnownVersions } from "../../../core/model/spec/version-order";
 import { changeBehind } from "../../../core/mesos/changes/traces";
 import { acceptsFlag } from "../../../core/mesos/flags/flags";

@@ -12,7 +12,7 @@ import {
   type PreviewReport,
 } from "../../../automation/preview/report";
 import { textPreview } from "../../../automation/preview/formats/text";
-import { commentLimit } from "../../../automation/report/formats/markdown-text";
+import { commentLimit } from "../../../core/base/markdown";
 import { dangers } from "../../../core/mesos/dangers";
 import { matrix, matrixFile } from "../config/problems";
 import { useWorkingFolder } from "../../helpers/scratch";

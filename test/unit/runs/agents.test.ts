@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import type { Json, Message } from "../../../automation/observation/exchange/message";
-import { AgentCensus } from "../../../automation/observation/recorder/agent-census";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
@@ -8,6 +7,7 @@ import { replyReport } from "../../../automation/report/formats/reply";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { standingOf } from "../../../automation/report/summary";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
+import { AgentCensus } from "../../../automation/runs/test/agent-census";
 import { cluster, clusterFile } from "../config/problems";
 import { cellResult, runReport } from "../report/fixtures";
 import { factsOf, lenient, plain } from "./attempt-facts";

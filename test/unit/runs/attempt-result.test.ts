@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { mock } from "node:test";
 import * as removal from "../../../automation/clusters/removal/remove-cluster";
-import * as engineStops from "../../../automation/observation/evidence/engine-stop";
+import * as engineStops from "../../../automation/runs/machines/engine-stop";
 import * as keep from "../../../automation/observation/evidence/keep";
 import { noFramework } from "../../../automation/report/summary";
 import { clusterFields, resultOf } from "../../../automation/runs/attempt/attempt-result";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import os from "node:os";
 import { mock } from "node:test";
+import type { LookAhead } from "../../../automation/runs/run-options";
 import { watchLoad } from "../../../automation/runs/scheduling/load";
-import type { LookAhead } from "../../../automation/runs/scheduling/overlap";
 
 /** Measures a machine with eight processors, of which so many are busy in each second. */
 function idleAfter(busy: readonly number[], lookAhead: LookAhead, engineProcessors?: number): number[] {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import * as removal from "../../../automation/clusters/removal/remove-cluster";
-import * as engineStops from "../../../automation/observation/evidence/engine-stop";
+import * as engineStops from "../../../automation/runs/machines/engine-stop";
 import * as evidence from "../../../automation/observation/evidence/keep";
 import type { Cell } from "../../../automation/runs/cell/cell";
 import { cleanUp, chooseCleanup } from "../../../automation/runs/cell/cleanup";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { parseShard } from "../../../automation/cli/options";
 import type { CellSpec } from "../../../core/model/spec/spec";
 import { chooseCells, type Selection } from "../../../automation/runs/selection/selection";
-import { parseShard } from "../../../automation/runs/selection/shard";
 import type { Verdict } from "../../../automation/report/run-report";
 import { clusterSpec } from "../fixtures";
 import { placedCell, runReport } from "../report/fixtures";

@@ -2,13 +2,12 @@ import assert from "node:assert/strict";
 import { setImmediate as settle } from "node:timers/promises";
 import { holdersOf } from "../../../core/records/holds/hold";
 import { allWarm } from "../../../core/records/warm-record";
-import type { ClusterPlanner } from "../../../automation/clusters/warm/reuse";
 import { SharedClusters, type Family } from "../../../automation/clusters/warm/shared-clusters";
 import { withDefaults, type RunnerOptions } from "../../../automation/runs/run-options";
 import { sharingFamilies } from "../../../automation/runs/scheduling/sharing";
 import { ownProcess } from "../../../core/system/process-name";
 import type { CellSpec } from "../../../core/model/spec/spec";
-import type { ClusterChange } from "../../../core/model/cluster-change";
+import type { ClusterChange, ClusterPlanner } from "../../../core/model/cluster-change";
 import { matrix, matrixFile } from "../config/problems";
 import { useStateFolder } from "../../helpers/scratch";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRequestOfTest } from "../../../automation/observation/evidence/traces";
+import { isRequestOfTest } from "../../../automation/runs/test/traces";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { planCluster } from "../../../core/plan/cluster";
 import { clusterSpec, planInputs } from "../fixtures";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from "node:fs";
-import { FileWatcher } from "../../../automation/runs/watch/file-watcher";
-import { type WatchGap, ProjectWatcher } from "../../../automation/runs/watch/project-files";
-import { hasMoreFilesThan, isInScope, planScope } from "../../../automation/runs/watch/watch-scope";
+import { FileWatcher } from "../../../automation/cli/watch/file-watcher";
+import { type WatchGap, ProjectWatcher } from "../../../automation/cli/watch/project-files";
+import { hasMoreFilesThan, isInScope, planScope } from "../../../automation/cli/watch/watch-scope";
 import { inspectPath } from "../../../core/config/files/load";
 import { until } from "../../helpers/until";
 import { WatchedFolder } from "./watched-folder";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
+import { RoundFolders } from "../../../automation/cli/watch/round-folders";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
 import { runMatrixSpec } from "../../../automation/runs/run";
-import { RoundFolders } from "../../../automation/runs/watch/round-folders";
 import { matrix, matrixFile } from "../config/problems";
 import { WatchedFolder } from "./watched-folder";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { untestedNote } from "../../../automation/cli/matrix/watch-messages";
-import { ProjectWatcher } from "../../../automation/runs/watch/project-files";
-import { type Round, WatchSession } from "../../../automation/runs/watch/session";
+import { untestedNote } from "../../../automation/cli/watch/messages";
+import { ProjectWatcher } from "../../../automation/cli/watch/project-files";
+import { type Round, WatchSession } from "../../../automation/cli/watch/session";
 import type { Verdict } from "../../../automation/report/run-report";
 import { until } from "../../helpers/until";
 import { WatchedFolder } from "./watched-folder";

@@ -1,4 +1,4 @@
-import { fatalException } from "../exceptions";
+import { fatalException } from "../../../../core/observation/stack-traces";
 import type { Cause } from "./cause";
 
 /** Errors from which a JVM program rarely recovers, even if it logs them and shuts down in good order. */

@@ -1,9 +1,9 @@
 import { failsHealthCheck, troubleOf } from "../../../../core/observation/judge-user";
+import { crashOutput } from "../../../../core/observation/stack-traces";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 import { securityProblem } from "./secured";
 import { oneLine } from "../../../report/text";
-import { crashOutput } from "../crash-output";
 import { loggedProblemOf } from "./logged-problem";
 
 /** A cause is cut at a fixed length, and its remedy comes last. */

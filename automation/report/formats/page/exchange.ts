@@ -1,6 +1,5 @@
 import { posix } from "node:path";
 import { sortIntoActions } from "../../../observation/difference/actions";
-import { alignExchanges } from "./rows";
 import { timedCases, type TimedCase } from "../../../observation/difference/cases";
 import type { Exchange, Records } from "../../../observation/exchange/message";
 import { casesOf, findingLabel, testStart, tiedFindings } from "../../explanation";
@@ -14,6 +13,7 @@ import { address, anchor } from "./matrix";
 import { type Column, withCommas, hasPackedSteps, type Room, type Sequence, sequence } from "./sequence";
 import { type FaultLine, type FindingMark, sequenceSteps } from "./steps";
 import { markup, type Markup } from "../../../../core/base/markup";
+import { alignExchanges } from "../../../observation/difference/rows";
 
 const longestName = 60;
 const longestLine = 1000;

@@ -1,7 +1,7 @@
 import type { PlacedFault } from "../../fault-moment";
-import type { AlignedRow } from "./rows";
 import type { TimedCase } from "../../../observation/difference/cases";
 import type { RecordComparison } from "../../../observation/difference/result";
+import type { AlignedRow } from "../../../observation/difference/rows";
 import { type Exchange, type Gap, listAt, type Message, textAt } from "../../../observation/exchange/message";
 
 export type RowSide = keyof AlignedRow;

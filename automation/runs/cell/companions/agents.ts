@@ -1,8 +1,8 @@
 import { askEach, askNode } from "../../../../core/observation/ask";
 import { located } from "../../../../core/records/host-record";
 import type { Json } from "../../../observation/exchange/message";
-import { AgentCensus } from "../../../observation/recorder/agent-census";
 import { warningsWith } from "../../../report/warnings";
+import { AgentCensus } from "../../test/agent-census";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";
 

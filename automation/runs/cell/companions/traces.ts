@@ -1,5 +1,5 @@
 import { located } from "../../../../core/records/host-record";
-import { countTaskCalls, hasLoggedRequest } from "../../../observation/evidence/traces";
+import { countTaskCalls, hasLoggedRequest } from "../../test/traces";
 import { hasUserContainers } from "../../test/user-containers";
 import type { Cell } from "../cell";
 import type { Companion } from "./companion";

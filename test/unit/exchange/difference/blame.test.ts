@@ -4,7 +4,7 @@ import { explainFailure, listChanges } from "../../../../automation/observation/
 import type { RecordComparison } from "../../../../automation/observation/difference/result";
 import { mismatches } from "../../../../automation/observation/difference/shape";
 import type { Json } from "../../../../automation/observation/exchange/message";
-import { refusedRequests } from "../../../../automation/observation/difference/refusals";
+import { refusedRequests } from "../../../../automation/runs/results/refusals";
 import { Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();

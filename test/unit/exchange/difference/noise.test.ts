@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { alignExchanges } from "../../../../automation/report/formats/page/rows";
 import { listChanges } from "../../../../automation/observation/difference/compare";
+import { alignExchanges } from "../../../../automation/observation/difference/rows";
 import type { Exchange, Json } from "../../../../automation/observation/exchange/message";
 import { compareExchanges, Script } from "./script";
 
