@@ -15,7 +15,7 @@ const { Tester } = require("./tester");
 
 /** @typedef {import("./instrument").Mutant} Mutant */
 /** @typedef {import("./report").Status} Status */
-/** @typedef {{mutant: Mutant, file: string} & import("./worker").Coverage} Trial a mutant, and the tests of one file that reach it */
+/** @typedef {{mutant: Mutant, file: string, titles?: string[], hits: number, seconds: number}} Trial some tests that reach a mutant */
 
 const usage = `usage: npm run test:mutation [-- [--shard K/N] [--minutes N] PATH...]
 
@@ -65,7 +65,8 @@ async function main(args) {
     // Most mutants fail a quick test, so few are left for the slow ones.
     for (const trial of byFile.flat().toSorted((a, b) => a.seconds - b.seconds)) {
       const earlier = statuses.get(trial.mutant);
-      if (earlier === "killed") continue;
+      // A mutant that hangs would cost each further test its whole timeout.
+      if (earlier === "killed" || earlier === "timed out") continue;
       const status = performance.now() > deadline ? "unfinished" : await tryMutant(tester, trial);
       if (status !== "survived" || earlier === "not covered") statuses.set(trial.mutant, status);
     }
@@ -88,13 +89,29 @@ async function trialsIn(tester, file, mutants, reload) {
     console.error(`${file} ${end} without a mutant, so it kills none\n${failure}`);
     return [];
   }
-  const trials = mutants.flatMap((mutant) => {
-    const reached = coverage[mutant.id];
-    if (reached === undefined || (reached.titles === undefined && !reload.includes(mutant.module))) return [];
-    return { mutant, file, ...reached };
+  const reached = mutants.filter(
+    ({ id, module }) => id in coverage && (coverage[id]?.tests !== undefined || reload.includes(module)),
+  );
+  console.error(`${file} reaches ${reached.length} mutants in ${seconds.toFixed(1)} s`);
+  return reached.flatMap((mutant) => {
+    const { hits, tests } = /** @type {import("./worker").Coverage} */ (coverage[mutant.id]);
+    const batches = tests === undefined ? [{ seconds }] : batchesOf(tests);
+    return batches.map((batch) => ({ mutant, file, hits, ...batch }));
   });
-  console.error(`${file} reaches ${trials.length} mutants in ${seconds.toFixed(1)} s`);
-  return trials;
+}
+
+/**
+ * A mutant that many tests reach usually fails one of the first, so it must not wait for the time that all of them take.
+ * @param {Record<string, number>} tests the seconds, by title
+ */
+function batchesOf(tests) {
+  const sorted = Object.entries(tests).toSorted(([, a], [, b]) => a - b);
+  return [sorted.slice(0, 3), sorted.slice(3, 12), sorted.slice(12)]
+    .filter((batch) => batch.length > 0)
+    .map((batch) => ({
+      titles: batch.map(([title]) => title),
+      seconds: batch.reduce((sum, [, seconds]) => sum + seconds, 0),
+    }));
 }
 
 /** @param {InstanceType<typeof Tester>} tester @param {Trial} trial @returns {Promise<Status>} */

@@ -20,8 +20,8 @@ const { root } = require("../../../core/launch/layout");
 /**
  * @typedef {object} Coverage
  * @property {number} hits
- * @property {string[]} [titles] without them, the mutant also runs while the file loads
- * @property {number} seconds how long those tests take
+ * @property {Record<string, number>} [tests] the seconds of each test that reaches the mutant, by its title. Without
+ *   them, the mutant also runs while the file loads.
  */
 /**
  * @typedef {object} Outcome
@@ -41,7 +41,7 @@ const { root } = require("../../../core/launch/layout");
 const stryker = { mutantCoverage: { static: {}, perTest: {} } };
 Object.assign(globalThis, { __stryker__: stryker });
 
-/** The seconds that each test and suite of the current file took, by its title. @type {Map<string, number>} */
+/** The seconds that each test of the current file took, by its title. @type {Map<string, number>} */
 const durations = new Map();
 
 process.once("message", (/** @type {{compiled: Record<string, string>}} */ { compiled }) => {
@@ -90,7 +90,7 @@ async function runFile({ file, titles, reload, isBaseline, mutant }) {
   if (mutant !== undefined) unload(reload);
 
   const seconds = (performance.now() - started) / 1000;
-  return { ...result, seconds, coverage: isBaseline ? coverage(seconds) : {} };
+  return { ...result, seconds, coverage: isBaseline ? coverage() : {} };
 }
 
 /** @typedef {Omit<Outcome, "seconds" | "coverage">} Result */
@@ -120,16 +120,11 @@ function runMocha(file, titles) {
   });
 }
 
-/** Mocha's own durations leave out hooks and suites. @param {Mocha.Runner} runner */
+/** Mocha's own durations leave out the hooks. @param {Mocha.Runner} runner */
 function recordDurations(runner) {
-  /** @type {Map<Mocha.Suite | Mocha.Test, number>} */
-  const starts = new Map();
-  const start = (/** @type {Mocha.Suite | Mocha.Test} */ part) => starts.set(part, performance.now());
-  const end = (/** @type {Mocha.Suite | Mocha.Test} */ part) => {
-    const now = performance.now();
-    durations.set(part.fullTitle(), (now - (starts.get(part) ?? now)) / 1000);
-  };
-  runner.on("suite", start).on("test", start).on("suite end", end).on("test end", end);
+  let start = 0;
+  runner.on("test", () => (start = performance.now()));
+  runner.on("test end", (test) => durations.set(test.fullTitle(), (performance.now() - start) / 1000));
 }
 
 /** @param {Error & {code?: unknown}} error @returns {Result} */
@@ -143,18 +138,19 @@ function startsWithOneOf(titles) {
   return titles.length === 0 ? /(?!)/ : new RegExp(`^(${patterns.join("|")})`);
 }
 
-/** @param {number} seconds of the whole file @returns {Record<string, Coverage>} */
-function coverage(seconds) {
+/** @returns {Record<string, Coverage>} */
+function coverage() {
   const { static: whileLoading, perTest } = stryker.mutantCoverage;
   /** @type {Record<string, Coverage>} */
-  const all = Object.fromEntries(Object.entries(whileLoading).map(([id, hits]) => [id, { hits, seconds }]));
-  for (const [title, reached] of Object.entries(perTest))
+  const all = Object.fromEntries(Object.entries(whileLoading).map(([id, hits]) => [id, { hits }]));
+  for (const [title, reached] of Object.entries(perTest)) {
+    const tests = Object.fromEntries([...durations].filter(([test]) => test.startsWith(title)));
     for (const [id, hits] of Object.entries(reached)) {
-      const entry = (all[id] ??= { hits: 0, titles: [], seconds: 0 });
+      const entry = (all[id] ??= { hits: 0, tests: {} });
       entry.hits += hits;
-      entry.titles?.push(title);
-      entry.seconds = Math.min(seconds, entry.seconds + (durations.get(title) ?? 0));
+      if (entry.tests !== undefined) Object.assign(entry.tests, tests);
     }
+  }
   return all;
 }
 
