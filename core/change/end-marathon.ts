@@ -101,7 +101,7 @@ async function removeFramework(
 }
 
 /** A name is not enough, because a user may run a Marathon of their own. */
-export function frameworksOfMarathon(
+function frameworksOfMarathon(
   marathons: readonly ContainerPlan[],
   listed: readonly ListedFramework[],
 ): ListedFramework[] {

@@ -133,21 +133,8 @@ describe("what an update deletes beyond the edits of its file", () => {
     });
     /** Runs the cluster of a plan, with a Marathon that has these apps. */
     async function marathonWith(running: ClusterPlan, ...apps: { id: string }[]): Promise<void> {
-      const marathon = new SimulatedMarathon();
-      for (const one of apps) await marathon.byHand("PUT", `/v2/apps${one.id}`, one);
       machine.deploy(running);
-      await machine.serve(
-        running.readiness.nodes.find(({ role }) => role === "marathon")!,
-        async (url, text, method) => {
-          if (url === "/v2/leader") return {};
-          const { status, body } = await marathon.ask(
-            method,
-            url,
-            text === "" ? undefined : JSON.parse(text),
-          );
-          return Response.json(body ?? {}, { status });
-        },
-      );
+      await SimulatedMarathon.serving(machine, running, apps);
     }
     const settings = withShop(app("/shop/cart"));
     const shop = planOf(settings);

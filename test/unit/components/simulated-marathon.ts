@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import type { MarathonAnswer } from "../../../core/apps/client";
+import type { ClusterPlan } from "../../../core/model/plan";
 import { leaderReply } from "../../../packages/simulator/src/marathon/api";
 import { marathonConfig } from "../../../packages/simulator/src/marathon/config";
 import { checkedPort } from "../../../packages/simulator/src/marathon/health-checker";
 import type { Offer } from "../../../packages/simulator/src/marathon/launch";
 import { advanceMarathon, type MarathonEvent } from "../../../packages/simulator/src/marathon/machine";
 import { newMarathonState, Step, type Task } from "../../../packages/simulator/src/marathon/model";
+import type { FakeMachine } from "../fake/machine";
 
 const chance = { uuid: randomUUID };
 
@@ -23,6 +25,23 @@ export class SimulatedMarathon {
   constructor(version = "1.7.216") {
     this.#state = newMarathonState(marathonConfig(version, new Map()));
     this.#happen({ kind: "subscribed", frameworkId: "f" });
+  }
+
+  /** Lets the Marathon of a plan answer on a fake machine, with these apps. */
+  static async serving(
+    machine: FakeMachine,
+    plan: ClusterPlan,
+    apps: readonly { id: string }[],
+  ): Promise<SimulatedMarathon> {
+    const marathon = new SimulatedMarathon();
+    for (const one of apps) await marathon.byHand("PUT", `/v2/apps${one.id}`, one);
+    const node = plan.readiness.nodes.find(({ role }) => role === "marathon")!;
+    await machine.serve(node, async (url, text, method) => {
+      if (url === "/v2/leader") return {};
+      const { status, body } = await marathon.ask(method, url, text === "" ? undefined : JSON.parse(text));
+      return Response.json(body ?? {}, { status });
+    });
+    return marathon;
   }
 
   get tasks(): Task[] {

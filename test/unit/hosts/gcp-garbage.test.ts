@@ -90,7 +90,7 @@ describe("the stamp in a Google Cloud description", () => {
   });
 
   it("fits a service account, and still shows a program's stack if the creator is cut off", () => {
-    const creator = `jöhn@${"x".repeat(300)} with the stack acme/infra/dev`;
+    const creator = `jöhn${"x".repeat(300)}${newIdentity("acme/infra/dev").creator}`;
     const text = stampText(stampOf(network, { run: "Run 1", cell: "c", expires: undefined, creator }));
     assert.equal(Buffer.byteLength(text), 256);
     const { run, expires, isOfProgram } = parseStamp(text) ?? {};

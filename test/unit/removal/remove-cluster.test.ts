@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { down, type DownOptions, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
 import { LABEL } from "../../../core/model/labels";
+import { type WarmRecord, warmStatus, writeWarm } from "../../../core/records/warm-record";
 import { otherId, ownId, resource } from "./fixtures";
-import { useFakeMachine } from "../fake/machine";
+import { localEngine, useFakeMachine } from "../fake/machine";
 
 const name = "doomed";
 const master = resource("Container", "c-master-1");
@@ -26,7 +27,8 @@ describe("on a machine with a lasting cluster,", () => {
   const verbs = (): string[] => machine.changes.map((call) => call.replace(/ --?\w+/g, ""));
   const failing = (command: string, reason: string): void =>
     machine.fail(new RegExp(`^pulumi ${command}`), `error: ${reason}`);
-  const attachMine = (): unknown => machine.add("c-net", { kind: "network", attached: ["mine"] });
+  const attachMine = (): unknown =>
+    machine.add("c-net", { kind: "network", attached: ["c-master-1", "mine"] });
   const addNamesake = (): unknown => machine.add("c-other", { labels: { [LABEL.run]: otherId } });
 
   describe("removeCluster", () => {
@@ -78,6 +80,15 @@ describe("on a machine with a lasting cluster,", () => {
       machine.add("c-master-1", { stuck: "device busy" });
       assert.match((await removeCluster(name)).join(), /^container c-master-1/);
       assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("leaves a warm cluster dirty if it fails halfway, and otherwise no record of it", async () => {
+      writeWarm({ schema: 1, name, engine: localEngine, state: "ready" } as WarmRecord);
+      machine.add("c-master-1", { stuck: "device busy" });
+      await removeCluster(name);
+      assert.equal(warmStatus(name)?.state, "dirty");
+      machine.add("c-master-1");
+      assert.deepEqual([await removeCluster(name), warmStatus(name)], [[], undefined]);
     });
 
     it("claims the stack, and frees the network and the volumes, before the destroy", async () => {
@@ -186,11 +197,30 @@ describe("on a machine with a lasting cluster,", () => {
       assert.deepEqual(verbs(), []);
     });
 
-    it("deletes only the stack and the record of a cluster whose engine is gone", async () => {
+    it("refuses a cluster that only another stack has", async () => {
+      machine.add("d-master-1", { labels: { [LABEL.cluster]: "d" } });
+      await assert.rejects(downHere("d"), /nothing changed: .*belongs to another stack/s);
+      assert.deepEqual(verbs(), []);
+    });
+
+    it("deletes only the stack and the record of a cluster whose engine is gone, and only on request", async () => {
       machine.addRecord(name, { engine: "unix:///elsewhere/docker.sock", ownership: { run: otherId } });
+      await assert.rejects(downHere(name), /elsewhere/);
+      await assert.rejects(downHere(name, asked({ forgetHosts: ["local", "h1"] })), /elsewhere/);
+      assert.deepEqual(machine.remains(), everything);
       const { forgotten } = await downHere(name, asked({ forgetHosts: ["local"] }));
       assert.deepEqual([forgotten, machine.remains()], [true, ["c-master-1"]]);
     });
+
+    for (const [answers, remains] of [
+      [true, []],
+      [false, ["c-master-1"]],
+    ] as const)
+      it(`--forget-host local ${answers ? "removes a cluster whose engine answers" : "forgets one whose engine is silent"}`, async () => {
+        if (!answers) machine.withoutEngine = ["local"];
+        const { forgotten = false } = await downHere(name, asked({ forgetHosts: ["local"] }));
+        assert.deepEqual([forgotten, machine.remains()], [!answers, remains]);
+      });
   });
 
   describe("down --without-state", () => {
@@ -206,6 +236,12 @@ describe("on a machine with a lasting cluster,", () => {
       addNamesake();
       assert.match((await remove()).note ?? "", /your own stays/);
       assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("removes a cluster of which no stack knows, and then reports that there is none", async () => {
+      machine.add("d-master-1", { labels: { [LABEL.cluster]: "d" } });
+      const existed = async (): Promise<boolean> => (await downWithoutState("d", undefined, asked())).existed;
+      assert.deepEqual([await existed(), await existed(), machine.remains()], [true, false, everything]);
     });
 
     it("refuses a protected cluster", async () => {

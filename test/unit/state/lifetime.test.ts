@@ -9,6 +9,7 @@ import { expiryOf, inventory, type KnownCluster, knownOf } from "../../../core/i
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import { extendCluster, keepCluster } from "../../../core/lifetime/lease";
 import { newOwnership } from "../../../core/lifetime/ownership";
+import { updatedOwnership } from "../../../core/lifetime/planned-expiry";
 import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import {
   allWarm,
@@ -449,6 +450,17 @@ describe("the clusters that this machine knows", () => {
     await extendCluster("c", soon);
     assert.equal(readRecord("pool")?.extended, soon);
   });
+
+  for (const [what, ttl, isKept] of [
+    ["keep the expiry that an earlier release gave them for the same ttl", 3600, true],
+    ["get a new expiry for another ttl", 7200, false],
+  ] as const)
+    it(what, async () => {
+      const released = c.planOf({ expires: "2026-01-31T13:00:00.000Z" });
+      deploy(released);
+      const { lifetime } = await updatedOwnership({ name: "c", ttl }, ownershipIn(released));
+      assert.equal(lifetime === undefined, isKept);
+    });
 
   it("get an owner only if they end with this process, and always an expiry if they are temporary", () => {
     deploy(expired);

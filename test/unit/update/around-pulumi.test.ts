@@ -3,17 +3,19 @@ import assert from "node:assert/strict";
 import { settleAgents } from "../../../core/change/after-change";
 import { beginUpdate, repairCluster, settleNodes } from "../../../core/change/apply";
 import { downWarning } from "../../../core/change/drift";
-import { frameworksOfMarathon } from "../../../core/change/end-marathon";
-import { marathonFlag } from "../../../core/model/node-settings";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
 import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { LABEL } from "../../../core/model/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
+import { sshHostsOf } from "../../../core/model/host-moves";
+import { hostId } from "../../../core/model/logical-names";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { clusterSpec, image, marathon, planInputs } from "../fixtures";
+import { clusterSpec, image, planInputs } from "../fixtures";
+import { imageOf, ImageStores } from "../fake/images";
 import { useFakeMachine } from "../fake/machine";
-import { specOf } from "../plan/edits";
+import { planOf, specOf } from "../plan/edits";
+import { deployedWith, onHosts } from "../plan/requests";
 
 const images = { ...planInputs().images, "agents[0]": { ...image("agent"), keeper: true } } as const;
 const prepared = preparedCluster(clusterSpec({ name: "c", readyTimeout: 0 }), planInputs(1, { images }));
@@ -44,16 +46,6 @@ function withVersion(version: string): ClusterPlan {
   const nodes = plan.readiness.nodes.map((node) => ({ ...node, version }));
   return { ...plan, readiness: { ...plan.readiness, nodes } };
 }
-
-describe("the end of Marathon", () => {
-  it("removes only the framework that has its name and its host name", () => {
-    const { containers } = preparedCluster(clusterSpec({ marathon: marathon() }), planInputs()).plan;
-    const marathons = containers.filter(({ role }) => role === "marathon");
-    const own = { id: "own", name: "marathon", hostname: marathonFlag(marathons[0]!, "hostname") ?? "" };
-    const listed = [{ ...own, name: "spark" }, own, { ...own, hostname: "laptop" }];
-    assert.deepEqual(frameworksOfMarathon(marathons, listed), [own]);
-  });
-});
 
 describe("on a cluster with a leading master,", () => {
   const machine = useFakeMachine();
@@ -145,6 +137,22 @@ describe("on a cluster with a leading master,", () => {
       machine.add("c-master-8", { labels: { [LABEL.id]: "ffffffff" } });
       await begin(changeWith({}, [{ kind: "container", key: "master-9", operation: "delete" }]));
       assert.deepEqual(starts(), ["docker stop -t 10 c-master-9"]);
+    });
+
+    it("takes surplus ZooKeeper servers out of the ensemble before it stops them, the leader last", async () => {
+      for (const n of [8, 9]) machine.add(`c-zookeeper-${n}`, { labels: { [LABEL.role]: "zookeeper" } });
+      machine.on(/^docker exec c-zookeeper-8 .*echo leads/s, { stdout: "leads\n" });
+      await begin(changeWith({}, [{ kind: "container", key: "zookeeper-9", operation: "delete" }]));
+      assert.deepEqual(
+        starts()
+          .filter((call) => !call.includes("leads"))
+          .map((call) => call.replace(/ sh -c .* leave .*/, " leave")),
+        [
+          "docker exec c-zookeeper-9 leave",
+          "docker exec c-zookeeper-8 leave",
+          "docker stop -t 10 c-zookeeper-8 c-zookeeper-9",
+        ],
+      );
     });
 
     for (const [from, to, deletes] of [
@@ -325,5 +333,27 @@ describe("on a cluster with a leading master,", () => {
         assert.equal(await removeOrphanedContainers(plan, errors), removes);
         assert.deepEqual(machine.changes, removes ? [`docker container rm --force ${id}`] : []);
       });
+  });
+});
+
+describe("the repair of a cluster on hosts", () => {
+  const machine = useFakeMachine("test");
+
+  it("sends a host the images that it has lost, from another host if this machine lacks them", async () => {
+    const settings = { ...onHosts(1, 2), zookeeper: { count: 1 }, masters: { count: 1 } };
+    const planned = planOf(settings);
+    const ids = [...new Set(planned.containers.map((one) => one.image))];
+    const stores = new ImageStores(machine);
+    const all = ids.map((Id) => imageOf(Id, [], { Id }));
+    const lost = planned.containers.find(({ host }) => host === "h2")!.image;
+    const change = {
+      before: deployedWith(planned, { hosts: sshHostsOf(planned).map(hostId) }),
+      after: { spec: specOf(settings), plan: planned },
+    };
+    for (const local of [all, []]) {
+      stores.images = { local, h1: all, h2: all.filter(({ Id }) => Id !== lost) };
+      await repairCluster(change as unknown as ClusterChange, { ...quiet, isRetry: false });
+    }
+    assert.deepEqual(stores.transfers, [`local > h2: ${lost}`, `h1 > h2: ${lost}`]);
   });
 });
