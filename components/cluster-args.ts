@@ -14,7 +14,8 @@ import { generatedInProgram } from "../core/security/generated";
 import { linkInstallation } from "../core/system/installation";
 import { readContents } from "../core/system/secrets";
 import type { HostConnection } from "./hosts/connection";
-import { connections, ownStack } from "./hosts/connections";
+import { ownStack } from "../core/pulumi/program-state";
+import { existingConnections } from "./hosts/existing-connections";
 import type { MachineOptions } from "./hosts/declare-machines";
 import { gcpConnections } from "./hosts/gcp-connections";
 import type { GcpHosts } from "./hosts/gcp-hosts";
@@ -64,7 +65,8 @@ export async function resourceArgs(prepared: PreparedCluster, own?: MachineOptio
   const generated = await generatedInProgram(prepared);
   // The update generates other values than its preview, so a saved plan must not contain them.
   const unknown = pulumi.runtime.isDryRun() ? (generated?.fresh ?? []) : [];
-  const reached = machines === undefined ? await connections(prepared) : gcpConnections(spec.name, machines);
+  const reached =
+    machines === undefined ? await existingConnections(prepared) : gcpConnections(spec.name, machines);
   const hosts =
     spec.target.kind === "local" ? reached : adopting(reached, await adoptsRemoteCommands(spec.name));
   // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.

@@ -1,6 +1,6 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { ownStack } from "./hosts/connections";
+import { ownStack } from "../core/pulumi/program-state";
 import { readStoredFor } from "../core/inventory/deployed";
 import {
   type AppliedPlan,

@@ -10,7 +10,7 @@ import { LocalLink } from "../../core/connection/local-link";
 import { LABEL } from "../../core/model/labels";
 import { Addresses } from "../../core/model/subnet";
 import { waitUntil } from "../../core/base/wait";
-import { prepareAccess } from "../../core/checks/engine-access";
+import { prepareRelay } from "../../core/change/prepare-relay";
 import { throwIfRefused, reviewForLocalEngine } from "../../core/checks/engine-review";
 import { chooseSubnet } from "../../core/checks/subnet";
 import { baseImage } from "../../core/images/debian-base";
@@ -100,7 +100,7 @@ async function start(spec: ClusterSpec, run: string, image: string, work: TrialO
   const { name } = spec;
   // The owner label lets `gc` clean up if doctor is killed.
   const labels = { [LABEL.cluster]: name, [LABEL.run]: run, [LABEL.owner]: ownProcess() };
-  await prepareAccess(spec, work);
+  await prepareRelay(spec, work);
   const plan = { name, labels, image, port, subnet: await chooseSubnet(spec) };
   // Import Pulumi's SDK lazily, because it is slow to load and is not needed if an earlier check fails.
   const { startTrial } = await import("./trial-stack.js");

@@ -5,7 +5,7 @@ import type { LoginFiles, StoredHost } from "../../core/ssh/stored-login";
 import { portableLogin } from "../../core/model/logins";
 import type { StoredIn } from "../../core/model/plan";
 import { writeLoginFile } from "../../core/records/login-files";
-import { ownStack } from "./connections";
+import { ownStack } from "../../core/pulumi/program-state";
 import { engineUrl, providerOptions } from "../../core/hosts/provider-connections";
 import { recordMadeHost, relyOnRecordedHosts } from "../../core/records/host-record";
 import { usableLogin } from "../../core/hosts/logins";

@@ -28,7 +28,7 @@ import { billingNotes, buildNotes, ttlNotes } from "../../core/change/notes";
 import { failingNodes } from "../../core/checks/stopped-nodes";
 import { refuseDeadAgent } from "../../core/pulumi/environment";
 import { resourceArgs, type ResourceArgs } from "../cluster-args";
-import { ownStack } from "../hosts/connections";
+import { ownStack } from "../../core/pulumi/program-state";
 import { requireConsent, requireConsentToRenaming } from "./consent";
 import { isObserved, noteChange } from "./preview-notes";
 import { programUpdate } from "./update-steps";

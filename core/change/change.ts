@@ -2,7 +2,7 @@
 // functions in core/update/ decide. Nothing here changes a cluster.
 import { refuseWith } from "../base/errors";
 import { dockerInputs } from "../checks/docker-client";
-import { prepareAccess } from "../checks/engine-access";
+import { prepareRelay } from "./prepare-relay";
 import { engineFacts, reviewForLocalEngine, throwIfRefused } from "../checks/engine-review";
 import { openFilesLimit, unavailableRights } from "../checks/engine-rights";
 import { outgrownAgents } from "../checks/holdings";
@@ -240,7 +240,7 @@ async function reserveAddresses(
 ): Promise<Pick<PlanInputs, "subnet" | "remote">> {
   switch (spec.target.kind) {
     case "local":
-      await prepareAccess(spec, work);
+      await prepareRelay(spec, work);
       return { subnet: await chooseSubnet(spec), remote: undefined };
     case "gcp":
       return { subnet: undefined, remote: gcpPorts(spec, before) };

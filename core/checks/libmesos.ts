@@ -11,7 +11,7 @@ import { same } from "../base/same";
 import { list } from "../base/text";
 import type { TestLibmesos } from "../model/test-libmesos";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "../model/plan";
-import { isDefaultBridgeRouted } from "./engine-access";
+import { isDefaultBridgeRouted } from "./bridge-route";
 import { selectedMachine } from "../system/machine-selection";
 import { asCreated } from "../plan/living-containers";
 import { mastersVersion } from "../model/node-settings";

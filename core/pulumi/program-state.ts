@@ -10,6 +10,11 @@ export type OwnResource = Pick<StateResource, "type" | "urn" | "outputs">;
  */
 const read = new WeakMap<object, Promise<OwnResource[]>>();
 
+/** The full name of the running program's stack. */
+export function ownStack(): string {
+  return `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+}
+
 /** The resources of the running program's stack, as of its last update. Empty outside Pulumi. */
 export async function ownState(): Promise<OwnResource[]> {
   const monitor = pulumi.runtime.getMonitor() as object | undefined;
@@ -20,11 +25,10 @@ export async function ownState(): Promise<OwnResource[]> {
 }
 
 async function readState(): Promise<OwnResource[]> {
-  const stackName = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
   // Read the stack's resources through Pulumi's built-in provider. A StackReference would see only stack
   // outputs, and would add a resource.
   const token = "pulumi:pulumi:readStackResourceOutputs";
-  const answer = (await pulumi.runtime.invoke(token, { stackName })) as {
+  const answer = (await pulumi.runtime.invoke(token, { stackName: ownStack() })) as {
     outputs?: Record<string, Omit<OwnResource, "urn">>;
   };
   return Object.entries(answer.outputs ?? {}).map(([urn, resource]) => ({ ...resource, urn }));

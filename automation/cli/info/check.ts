@@ -89,12 +89,12 @@ function checkPlace(matrix: MatrixSpec, on: TargetSpec | undefined): string[] | 
   const { name, cells, test } = matrix;
   const runOn = machinesOf(matrix, on);
   if (runOn !== undefined) return runOnNotes(matrix);
-  const spread = cells.find(
+  const remote = cells.find(
     ({ cluster }) => cluster.libmesos !== undefined && cluster.target.kind !== "local",
   );
   const hasAddress = setByUser({ ...(test.image === undefined && process.env), ...test.env }).address;
-  if (spread === undefined || hasAddress || test.service !== undefined) return undefined;
-  const [message = "", ...remedy] = tunnelsOnlyError(spread.cluster.target.kind).message.split("\n");
+  if (remote === undefined || hasAddress || test.service !== undefined) return undefined;
+  const [message = "", ...remedy] = tunnelsOnlyError(remote.cluster.target.kind).message.split("\n");
   const place = { file: name, line: 0, column: 0 };
   throw new ConfigError([problemAt(place, "cluster.libmesos", { message, remedy: remedy.join("; ") })]);
 }

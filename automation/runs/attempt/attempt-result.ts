@@ -20,7 +20,7 @@ export interface Ended {
   readonly checkout: Checkout | undefined;
   readonly images: CellResult["images"];
   readonly setup?: CellResult["setup"];
-  /** The names of the hosts over which the cluster was spread. */
+  /** The names of the hosts that the cluster spanned. */
   readonly hosts?: string | undefined;
 }
 

@@ -28,7 +28,7 @@ export interface CellHost {
 export type HostChoice = { readonly chosen: readonly CellHost[] } | { readonly clashes: readonly Clash[] };
 
 /**
- * Spreads a cell's nodes as widely as those of a lasting cluster, but over the least loaded hosts that have their ports
+ * Places a cell's nodes as far apart as those of a lasting cluster, but on the least loaded hosts that have their ports
  * free. Among equals, the first in the list wins, because it is the most likely to have the images.
  * @param candidates hosts that can hold the cell
  */

@@ -44,8 +44,8 @@ export async function planOrCheckOut(
     plan({ ...spec, name: about.name }, ownershipOf(attempt), deployed);
   const { target } = cell.cluster;
   if (target.kind !== "ssh") return { change: await planOwn(cell.cluster), checkout };
-  const { planSpread } = await import("./spread.js");
-  return { ...(await planSpread(attempt, target, planOwn, deployed?.plan)), checkout };
+  const { planSpanningCell } = await import("./spanning-cell.js");
+  return { ...(await planSpanningCell(attempt, target, planOwn, deployed?.plan)), checkout };
 }
 
 /** Plans the copies of a cell's files on another machine, which its worker then makes. */

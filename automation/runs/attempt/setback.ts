@@ -52,7 +52,7 @@ export async function settleLease(
   return { ...rest, lostMachine: namesOf(named) };
 }
 
-/** The removal of a cloud pool, which follows an interruption, takes the clusters that are spread over it along. */
+/** The removal of a cloud pool, which follows an interruption, takes the clusters that span it along. */
 function goesWithPool({ run: { options, hosts }, lease }: Attempt): boolean {
   return options.signal.aborted && lease.machines.every(({ listed }) => hosts?.isOwn(listed) === true);
 }

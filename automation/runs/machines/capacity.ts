@@ -48,8 +48,8 @@ export function poolFor(target: GcpTargetSpec, demand: Demand): MachinePool {
   return { target: { ...target, count }, cgroupV1: clusters.some((cluster) => hostNeeds(cluster).cgroupV1) };
 }
 
-/** The capacity for cells that are spread over some hosts. As on this machine, a concurrency that the user chose is kept. */
-export function spreadCapacity(
+/** The capacity for cells that span some hosts. As on this machine, a concurrency that the user chose is kept. */
+export function spanningCapacity(
   concurrency: number | "auto",
   clusters: readonly ClusterSpec[],
   hosts: readonly MachineSize[],
@@ -61,7 +61,7 @@ export function spreadCapacity(
   return { ...here, slots: concurrency === "auto" ? slots : concurrency, engineMemory };
 }
 
-/** Estimates the sizes of the Google Cloud machines over which some clusters are spread. */
+/** Estimates the sizes of the Google Cloud machines that some clusters span. */
 export function cloudHosts(clusters: readonly ClusterSpec[]): MachineSize[] {
   return machinePools(clusters.map((cluster) => ({ cluster }))).flatMap(({ target }) =>
     Array.from({ length: target.count }, () => sizeOfMachineType(target.machineType)),

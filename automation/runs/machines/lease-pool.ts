@@ -1,5 +1,5 @@
 // A run's other machines, from their logins to the end of the run. They join as they become ready, and a lost one may
-// come back. A cell of `runOn` leases one of them, and a cell that `target` spreads leases several.
+// come back. A cell of `runOn` leases one of them, and a cell with a `target` leases several.
 import { addAbortListener, EventEmitter, once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
@@ -183,7 +183,7 @@ export class LeasePool<M extends PoolMachine = PoolMachine> {
   vouchFor(cell: string, machines: readonly PoolMachine[]): void {
     for (const machine of machines) this.#trusted.add(machine);
     for (const { machines: suspects, why } of this.#suspects.get(cell) ?? []) {
-      // If several hosts of a spread cell were exchanged, we cannot tell which one it was.
+      // If several hosts of one cell were exchanged, we cannot tell which one it was.
       const [suspect, ...others] = suspects.filter((one) => !machines.includes(one));
       if (suspect !== undefined && others.length === 0 && !this.#trusted.delete(suspect))
         suspect.leaveOut(`it could not create a cluster that another machine could: ${why}`);

@@ -1,4 +1,4 @@
-// The hosts over which `cluster.target` spreads the cells.
+// The hosts of `cluster.target`, which the cells span.
 import { advise } from "../../../core/base/advice";
 import { throwCombined } from "../../../core/connection/host-links";
 import { listContainers } from "../../../core/engine/docker-queries";

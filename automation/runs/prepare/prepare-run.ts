@@ -31,9 +31,9 @@ export interface PreparedRun extends Run {
   readonly local: PreparedEngine | undefined;
   /** The machines of `runOn`. */
   readonly remote: LeasePool<PreparedMachine> | undefined;
-  /** The cloud machines over which the cells are spread. */
+  /** The cloud machines that the cells span. */
   readonly pools: readonly Pool[];
-  /** The hosts over which `cluster.target` spreads the cells. */
+  /** The hosts of `cluster.target`, which the cells span. */
   readonly hosts: LeasePool<TargetHost> | undefined;
   readonly room: Room;
   /** The folders that several cells can write to, so that they take turns. */
@@ -83,18 +83,18 @@ export function preparedEngines({
   return local === undefined ? (remote?.all ?? []) : [local];
 }
 
-/** Prepares for cells that run on this machine's engine, or are spread over the hosts of their `target`. */
+/** Prepares for cells that run on this machine's engine, or span the hosts of their `target`. */
 async function prepareHere(run: Run, test: TestSpec): Promise<Place> {
   const { cells, options, record, note } = run;
   const target = clustersOf(cells)[0]?.target;
-  const isSpread = target !== undefined && target.kind !== "local";
-  if (options.reuse && isSpread)
+  const spansHosts = target !== undefined && target.kind !== "local";
+  if (options.reuse && spansHosts)
     note("a cluster that spans hosts cannot be reused; every cell gets a new one");
   const remove = (name: string): Promise<readonly string[]> => removeInWorker(run, name);
   const local = await prepareEngine(run, cells, {
     ...workOf(run),
     test,
-    reuse: options.reuse && !isSpread,
+    reuse: options.reuse && !spansHosts,
     remove,
   });
   if (target !== undefined) await installPluginsFor(run, target.kind);
@@ -118,7 +118,7 @@ async function prepareHere(run: Run, test: TestSpec): Promise<Place> {
   return { cells, local, remote: undefined, pools, hosts, room };
 }
 
-/** Logs in to the hosts over which the clusters are spread, if they are. */
+/** Logs in to the hosts that the clusters span, if any. */
 async function capacityFor(
   run: Run,
   clusters: readonly ClusterSpec[],
@@ -127,11 +127,11 @@ async function capacityFor(
   const { concurrency } = run.options;
   if (clusters[0] === undefined) return { machine: machineCapacity(concurrency) };
   if (clusters[0].target.kind === "local") return { machine: await localCapacity(concurrency) };
-  const { cloudHosts, spreadCapacity } = await import("../machines/capacity.js");
+  const { cloudHosts, spanningCapacity } = await import("../machines/capacity.js");
   const { openHosts } = await import("../machines/target-hosts.js");
   const hosts = await openHosts(run, clusters[0], pools, poolOptions(run));
   const sizes = pools.length > 0 ? cloudHosts(clusters) : hosts.available.map(({ facts }) => facts);
-  return { hosts, machine: spreadCapacity(concurrency, clusters, sizes) };
+  return { hosts, machine: spanningCapacity(concurrency, clusters, sizes) };
 }
 
 /** Prepares for cells of which each runs on one of the machines of `runOn`. */

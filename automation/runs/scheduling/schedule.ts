@@ -108,7 +108,7 @@ const noMachine = "no machine is left to run it";
 
 /** The work that the scheduler starts, and what it observes. */
 export interface SchedulerWork<Cell extends QueuedCell, M extends SchedulableMachine = never> {
-  /** Absent if the cells run on this machine, or are spread over hosts. */
+  /** Absent if the cells run on this machine, or span hosts. */
   readonly machines?: Machines<M> | undefined;
   /** Finds the machine that has a warm cluster for a cell. */
   readonly homeOf?: (cell: Cell) => M | undefined;

@@ -25,7 +25,7 @@ import {
   measureHost,
   mostAtOnce,
   poolFor,
-  spreadCapacity,
+  spanningCapacity,
 } from "../machines/capacity";
 import { sameEngineNote } from "../machines/machine";
 import { noteLine, refusedCell } from "../../../core/model/spec/rule";
@@ -110,7 +110,7 @@ function onTarget({ cells, test, concurrency }: Demand): Place {
     slots,
     memory,
     engineMemory = Infinity,
-  } = spreadCapacity(concurrency, clusters, cloudHosts(clusters));
+  } = spanningCapacity(concurrency, clusters, cloudHosts(clusters));
   const fitting = Math.max(1, Math.floor(engineMemory / Math.max(1, ...clusters.map(clusterMemory))));
   const subnet = target?.kind === "local" ? target.subnet : undefined;
   const subnets = subnet === undefined ? Infinity : candidates([subnet], [], "").length;

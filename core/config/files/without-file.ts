@@ -23,6 +23,6 @@ export function withoutFile(problem: Problem, isUpgrade = false): Problem {
     ...problem,
     place: commandLine,
     path,
-    cure: problem.cure + forFile,
+    remedy: problem.remedy + forFile,
   };
 }

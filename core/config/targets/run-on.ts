@@ -93,7 +93,7 @@ function obstacles({ name, cells, test }: MatrixSpec): Problem[] {
     {
       applies: clusters.some(({ target }) => target.kind !== "local"),
       path: "cluster.target",
-      message: "runOn puts each cell on one machine, but target spreads it over several",
+      message: "runOn puts each cell on one machine, but with target it spans several",
       remedy: "remove one of the two, or pass --on local to use target",
     },
     {

@@ -18,7 +18,7 @@ import { effectOnService, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
 import { clusterEdits, type Edits, editsBetween, noSettings } from "./edits";
 import { indirectKeys, isUnder, layoutKeys, sharedKeys, withCauses } from "./causes";
-import { indirectReason, ownReasons } from "./reasons";
+import { indirectReason, directReasons } from "./reasons";
 import { hasFixedPorts } from "../../placement/fixed-ports";
 import { same } from "../../base/same";
 import { stepsOf } from "./steps";
@@ -151,14 +151,16 @@ function reasonsByOwner(
     key: "target",
     edit: { action: "Replace the machines", settings: [{ key: "target", how: "changed" }] },
   };
-  const ofServers = owners.flatMap((owner) => (owner.role === "zookeeper" ? ownReasons(owner, edits) : []));
+  const ofServers = owners.flatMap((owner) =>
+    owner.role === "zookeeper" ? directReasons(owner, edits) : [],
+  );
   const common = [...ofCluster, ...ofServers.map((one) => ({ ...one, what: `ZooKeeper ${one.what}` }))];
   return (owner) => {
     const stays = owner.before.length > 0 && owner.after.length > 0;
     const reasons = [
       ...(owner.after.some(({ host }) => renewed.has(host)) ? [machines] : []),
       ...moveReasons(owner, owners),
-      ...ownReasons(owner, edits),
+      ...directReasons(owner, edits),
       ...common.filter((one) => stays && sharedKeys[owner.role]?.some((key) => isUnder(one, key))),
     ];
     // An edit of `count` does not explain why the other agents change.

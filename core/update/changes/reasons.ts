@@ -1,4 +1,5 @@
-// Says why a section's containers change: for its own edits, for a fact that no settings have, or as a result of other edits.
+// Says why the containers of one config section change, which an `Owner` describes. A direct reason is an edit of that
+// section, or a new file or image. Without one, they change as a result of other edits, and get the indirect reason.
 import { isMapping } from "../../base/json";
 import { list } from "../../base/text";
 import { majorityOf } from "../../mesos/majority";
@@ -16,14 +17,14 @@ import { changedFields, changeText, type Edits, followsVersion, groupSettings, s
 import type { Owner } from "./owners";
 
 /** Lists a section's edits, and the changes of its files and its image. */
-export function ownReasons(owner: Owner, edits: Edits): Reason[] {
+export function directReasons(owner: Owner, edits: Edits): Reason[] {
   const edited = owner.role === "user" ? containerEdits(owner, edits) : sectionEdits(owner.name, edits);
-  return [...membership(owner, edits), ...edited, ...newContents(owner, edited), ...newImage(owner, edits)];
+  return [...countReasons(owner, edits), ...edited, ...newContents(owner, edited), ...newImage(owner, edits)];
 }
 
-/** Explains a section that changes although it has no reason of its own. */
+/** Explains a section that changes although it has no direct reason. */
 export function indirectReason(owner: Owner, { before }: Edits): Reason {
-  const names = [...new Set(differencesIn(owner).map((one) => nameOf(one, owner.role)))];
+  const names = [...new Set(differencesIn(owner).map((one) => differenceName(one, owner.role)))];
   const what = names.length === 0 ? "what it depends on changes" : `it differs in ${list(names, 6)}`;
   const isUnknown = before.isPartial === true && hasSettings(owner.role);
   const note = isUnknown
@@ -39,27 +40,19 @@ function hasSettings(role: Role): boolean {
 }
 
 /** Explains the containers that are added or removed. */
-function membership({ name, role, before, after, versions }: Owner, edits: Edits): Reason[] {
+function countReasons(owner: Owner, edits: Edits): Reason[] {
+  const { name, role, before, after, versions } = owner;
   if (before.length === after.length || role === "docker-proxy" || role === "resolver") return [];
   const grows = after.length > before.length;
   const verb = grows ? "Add" : "Remove";
   const keysOf = (containers: readonly ContainerPlan[]): string[] =>
     containers.map(({ key }) => key.replace(/@.*/, ""));
   const nodes = keysOf(grows ? after : before).filter((key) => !keysOf(grows ? before : after).includes(key));
-  const [from = 0, to = 0] = [edits.before, edits.after].map(({ cluster, sections: { [name]: section } }) =>
-    role === "leader-proxy"
-      ? Number(cluster[name] ?? 0)
-      : Number(section === undefined ? 0 : (section.count ?? 1)),
-  );
-  // The proxy for a program's `leaderUrl` has no setting of its own.
-  if (from === to && (from > 0 || role !== "leader-proxy")) {
-    const what = grows ? "the stack has lost it" : "an update that did not finish has left it";
-    const named = role === "user" ? partName(name) : list(nodes, 4);
-    const action = grows ? `Create ${named} again` : `Remove ${named}`;
-    return [
-      { what, key: "nothing: no edit", edit: { action, nodes, note: `No edit causes this: ${what}.` } },
-    ];
-  }
+  const from = writtenCount(owner, edits.before);
+  const to = writtenCount(owner, edits.after);
+  // The proxy for a program's `leaderUrl` has no setting of its own, so its count stays 0.
+  const isUnedited = from === to && (from > 0 || role !== "leader-proxy");
+  if (isUnedited) return [repairReason(role === "user" ? partName(name) : list(nodes, 4), nodes, grows)];
   if (role !== "agent" && (from === 0 || to === 0)) {
     // Several masters get an address for their leader without being asked.
     const follows = role === "leader-proxy" && { follows: ["masters.count"] };
@@ -77,6 +70,20 @@ function membership({ name, role, before, after, versions }: Owner, edits: Edits
   return [`count ${from} -> ${to}`, ...quorum].map((what) => ({ what, key, edit }));
 }
 
+/** How many containers the settings ask for. The leader's proxy has a key of the cluster instead of a section. */
+function writtenCount({ name, role }: Owner, { cluster, sections }: Edits["before"]): number {
+  if (role === "leader-proxy") return Number(cluster[name] ?? 0);
+  const section = sections[name];
+  return section === undefined ? 0 : Number(section.count ?? 1);
+}
+
+/** Explains nodes that are created or removed only to make the stack match its settings again. */
+function repairReason(named: string, nodes: readonly string[], areMissing: boolean): Reason {
+  const what = areMissing ? "the stack has lost it" : "an update that did not finish has left it";
+  const action = areMissing ? `Create ${named} again` : `Remove ${named}`;
+  return { what, key: "nothing: no edit", edit: { action, nodes, note: `No edit causes this: ${what}.` } };
+}
+
 /** Lists the edits of one of the user's containers. Any of its values may be a password, so nearly none is shown. */
 function containerEdits(owner: Owner, { before, after, filter }: Edits): Reason[] {
   // `{version}` in the name of its image is that of the masters.
@@ -91,10 +98,10 @@ function containerEdits(owner: Owner, { before, after, filter }: Edits): Reason[
     if (field === "environment") {
       const [was = {}, is = {}] = [old[field], now[field]].map((one) => (isMapping(one) ? one : {}));
       return changedFields(was, is).map((name) =>
-        unshownEdit(owner, `${field}.${name}`, howChanged(was[name], is[name])),
+        editWithoutValues(owner, `${field}.${name}`, howChanged(was[name], is[name])),
       );
     }
-    const reason = unshownEdit(owner, field, "changed");
+    const reason = editWithoutValues(owner, field, "changed");
     if (field === "volumes") {
       const [was, is] = [owner.before, owner.after].map((side) =>
         side.flatMap((one) => one.mounts.map(({ volume }) => shownVolume(volume, one))).join(";"),
@@ -109,7 +116,7 @@ function containerEdits(owner: Owner, { before, after, filter }: Edits): Reason[
 }
 
 /** Describes an edit without its values. @param path its key within the section */
-function unshownEdit(
+function editWithoutValues(
   { name, role, before, after }: Owner,
   path: string,
   how: ReturnType<typeof howChanged>,
@@ -133,7 +140,7 @@ function newContents(owner: Owner, edited: readonly Reason[]): Reason[] {
     uploads.flatMap((upload) => (stays(upload.path) ? (outdatedSource(upload) ?? []) : [])),
   );
   return [...new Set(sources)]
-    .map((source) => unshownEdit(owner, source.slice(`${owner.name}.`.length), "changed"))
+    .map((source) => editWithoutValues(owner, source.slice(`${owner.name}.`.length), "changed"))
     .filter(({ key }) => !edited.some((edit) => isUnder(edit, key)))
     .map((reason) => ({ ...reason, what: `new content of ${reason.key}` }));
 }
@@ -149,7 +156,7 @@ function newImage(owner: Owner, { before, after }: Edits): Reason[] {
     /^(?:version|commit|image|java|install|registry)$/.test(key),
   );
   if (image === undefined || isEdited || before.isPartial === true || !hasSettings(owner.role)) return [];
-  const reason = unshownEdit(owner, "image", "changed");
+  const reason = editWithoutValues(owner, "image", "changed");
   return [owner.role === "user" ? reason : { ...reason, what: `image ${changeText(image.from, image.to)}` }];
 }
 
@@ -160,7 +167,7 @@ function differencesIn({ before, after }: Owner): Difference[] {
 }
 
 /** Names what differs, but no value. In the user's containers, even a name may come from a private value. */
-function nameOf({ aspect, name }: Difference, role: Role): string {
+function differenceName({ aspect, name }: Difference, role: Role): string {
   if (aspect === "setting") return `its ${name}`;
   if (name === "") return `its ${aspect}`;
   if (role === "user") return `a ${aspect}`;

@@ -62,11 +62,11 @@ const folders = {
   "core/lifetime": "confirm-garbage garbage lease left-copies ownership planned-expiry",
   "core/hosts": `check forgotten-hosts hosts-of-stack log-in logins machines/connect machines/of-cluster
     neighbours open-ports platform prepare provider-connections reserve-ports restore-firewalls script`,
-  "core/checks": `capacity docker-client engine-access engine-review engine-rights holdings libmesos
-    on-engines preloads stopped-nodes subnet`,
+  "core/checks": `bridge-route capacity docker-client engine-review engine-rights holdings libmesos on-engines
+    preloads stopped-nodes subnet`,
   "core/security": "certificates earlier-credentials generated keys passwords",
   "core/change": `abandoned-apps app-images app-ports app-readiness apply apps change danger-text drift
-    forgotten-processes leaving-hosts notes resume retire`,
+    forgotten-processes leaving-hosts notes prepare-relay resume retire`,
   components: `cluster cluster-args hosts/declare-machines hosts/project/credentials nodes/master-turns
     program/cluster-in-file program/cluster-spec program/preview-notes program/resolve-inputs
     program/stack-config settings/args settings/inputs settings/open-keys`,

@@ -22,7 +22,7 @@ const engines = [
 ];
 const hosts = [
   named(
-    "host spread-hosts port-notices healthy-cluster ssh- shared-logins login-keys prepared-hosts replaced-machine neighbours",
+    "host spanning-hosts port-notices healthy-cluster ssh- shared-logins login-keys prepared-hosts replaced-machine neighbours",
   ),
   "gcp",
 ];
@@ -48,7 +48,7 @@ const subjects = {
   tsconfig: [...basics, "api"],
 
   "automation/": basics,
-  "automation/runs/machines/": [named("run-on spread-hosts pool")],
+  "automation/runs/machines/": [named("run-on spanning-hosts pool")],
   "core/system/machine-selection": [named("run-on")],
   "core/hosts/machines/": [named("run-on")],
   "core/images/copies/": [named("run-on copies")],
@@ -102,7 +102,7 @@ const subjects = {
   ],
   "automation/report/": [named("report"), "api", "pairs"],
   "automation/runs/": [named("run\\. pairs"), "pairs"],
-  "automation/runs/attempt/": [named("run-on spread-hosts pool")],
+  "automation/runs/attempt/": [named("run-on spanning-hosts pool")],
   "automation/runs/baselines/": [named("message-drills"), "sweeps", "framework-drills"],
   "automation/runs/bisect/": [named("bisect")],
   "automation/runs/cell/": [named("verdicts early-verdict interruption")],

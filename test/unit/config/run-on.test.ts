@@ -142,13 +142,13 @@ describe("how many cells other machines run", () => {
     );
   });
 
-  it("follows the pool and not this machine, if the cells are spread", async () => {
-    const spread = matrix(undefined, {
+  it("follows the pool and not this machine, if the cells span hosts", async () => {
+    const spanning = matrix(undefined, {
       versions,
       cluster: { ...marathon.cluster, target: { ...gcp, machineType: "e2-highcpu-4" } },
     });
     const slots = async (concurrency: number | "auto"): Promise<number> =>
-      (await plannedRun(spread, { concurrency })).slots;
+      (await plannedRun(spanning, { concurrency })).slots;
     assert.deepEqual([await slots("auto"), await slots(12)], [3, 3]);
   });
 

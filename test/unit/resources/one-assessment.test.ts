@@ -28,7 +28,7 @@ import * as agreement from "../../../automation/preview/agreement";
 import * as appGuard from "../../../core/apps/guard";
 import * as appUpdates from "../../../core/apps/apply";
 import * as ask from "../../../core/observation/ask";
-import * as hostConnections from "../../../components/hosts/connections";
+import * as programState from "../../../core/pulumi/program-state";
 import * as inPulumi from "../../../automation/preview/pulumi";
 import * as inState from "../../../core/inventory/deployed";
 import * as requests from "../../../core/apps/requests";
@@ -149,7 +149,7 @@ function setUp(
   replace(stacks, "findStack", () => ({ workspace: {} }));
   replace(inPulumi, "pulumiPreview", () => []);
   replace(agreement, "compareWithPulumi", () => ({ more: [], disagreements: [] }));
-  replace(hostConnections, "ownStack", () => "org/project/dev");
+  replace(programState, "ownStack", () => "org/project/dev");
   replace(pulumi.runtime, "isDryRun", () => true);
   replace(pulumi.log, "info", () => Promise.resolve());
   return (isCli) => {

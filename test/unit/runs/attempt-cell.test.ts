@@ -20,7 +20,7 @@ import { samplePlan } from "../fixtures";
 import { onHosts } from "../hosts/shared-hosts";
 import { factsOf, plain } from "./attempt-facts";
 import { bare } from "./cell-scene";
-import { useSpreadRun } from "./spread-run";
+import { useSpanningRun } from "./spanning-run";
 
 const passed = outcomeOf(factsOf(), plain);
 const failed = outcomeOf(factsOf({ code: 1 }), plain);
@@ -35,7 +35,7 @@ interface Worker extends CellLink {
 type Script = (worker: Worker) => unknown;
 
 describe("an attempt", () => {
-  const { machines, run, hostsFor } = useSpreadRun();
+  const { machines, run, hostsFor } = useSpanningRun();
   let told: string[];
   let fault: probes.EngineFault | undefined;
   let given: AbortController;

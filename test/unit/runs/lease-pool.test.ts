@@ -5,10 +5,10 @@ import type { PoolMachine } from "../../../automation/runs/machines/machine";
 import { listMachines } from "../../../core/hosts/machines/connect";
 import type { SshTarget } from "../../../core/model/spec/spec";
 import { onHosts } from "../hosts/shared-hosts";
-import { useSpreadRun } from "./spread-run";
+import { useSpanningRun } from "./spanning-run";
 
 describe("the machines of a run", () => {
-  const { run } = useSpreadRun();
+  const { run } = useSpanningRun();
   const cluster = onHosts("a", 2);
   let pool: LeasePool;
   afterEach(() => pool.close());

@@ -8,7 +8,7 @@ import type { ClusterSpec, SshTarget } from "../../../core/model/spec/spec";
 import { readRecord } from "../../../core/records/cluster-record";
 import { replace } from "../../helpers/replace";
 import { onHosts } from "../hosts/shared-hosts";
-import { type StartedCell, useSpreadRun } from "./spread-run";
+import { type StartedCell, useSpanningRun } from "./spanning-run";
 
 const outcome = (verdict: string, up = "ready", more: object = {}) => ({
   judged: { verdict, reason: "why", exitCode: 5 },
@@ -22,7 +22,7 @@ const uncreated = outcome("error", "error");
 const cleared = { kept: false, left: [], engineStop: undefined };
 
 describe("an attempt on other machines", () => {
-  const { machines, run, start } = useSpreadRun();
+  const { machines, run, start } = useSpanningRun();
   let removals: unknown[];
   let unremoved: string[];
 

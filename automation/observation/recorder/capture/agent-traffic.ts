@@ -1,4 +1,4 @@
-import type { ClusterPlan } from "../../../../core/model/plan";
+import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
 import { keyLogAddress, keyLogPort } from "../../../../core/model/node-settings";
 import type { Decoder, PacketSink } from "./decoder";
 import { keyLineIn } from "./tls/key-ring";
@@ -13,52 +13,86 @@ export interface AgentTraffic extends PacketSink {
 
 const tcp = 6;
 
-/** Returns undefined if the host has no agent. */
+/** Sorts a host's captured packets by agent, for the decoder. Returns undefined if the host has no agent. */
 export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder): AgentTraffic | undefined {
-  const { nodes } = plan.readiness;
-  const agents = nodes.filter((node) => node.role === "agent" && node.host === host);
+  const agents = plan.readiness.nodes.filter((node) => node.role === "agent" && node.host === host);
   if (agents.length === 0) return undefined;
   const sinks = new Map(
-    agents.map(({ key, address, port }) => [
-      `${address}:${port}`,
-      decoder.packetsOf(key, `${address}:${port}`, "agent"),
-    ]),
+    agents.map((agent) => [socketOf(agent), decoder.packetsOf(agent.key, socketOf(agent), "agent")]),
   );
+  const keyLogs = keyLogSockets(plan, agents);
+  const isLocal = plan.network !== undefined;
   // On ssh hosts, the far ends of the test's tunnels have the addresses of nodes, so only the decoder can tell.
   const ours = plan.containers.filter(({ role }) => role !== "user");
-  const notTheTest = new Set(plan.network === undefined ? [] : ours.map(({ address }) => address));
-  const anyOf = (terms: readonly string[]): string => `(${[...new Set(terms)].join(" or ")})`;
-  const masters = nodes.flatMap(({ role, address }) => (role === "master" ? `host ${address}` : []));
-  const filter =
-    plan.network === undefined
-      ? anyOf(agents.map(({ address, port }) => `(host ${address} and port ${port})`))
-      : `net ${plan.network.subnet} and ${anyOf(agents.map(({ port }) => `port ${port}`))} and not ${anyOf(masters)}`;
-  // A local agent's keys show by their sender, and those on an ssh host by where they are sent.
-  const keyLogs = new Map<string, string>(
-    agents.flatMap(({ key, address, port }) => {
-      const target = keyLogAddress(plan, key);
-      return target === undefined ? [] : [[plan.network ? address : target, `${address}:${port}`] as const];
-    }),
-  );
-  const keySenders =
-    plan.network === undefined
-      ? anyOf([...keyLogs.keys()].map((target) => `dst host ${target}`))
-      : `dst host ${plan.network.gateway} and not ${anyOf(masters)}`;
-  const keys = keyLogs.size === 0 ? "" : ` or (udp dst port ${keyLogPort} and ${keySenders})`;
+  const notTheTest = new Set(isLocal ? ours.map(({ address }) => address) : []);
   return {
-    filter: `(tcp and ${filter})${keys}`,
+    filter: captureFilter(plan, agents, [...keyLogs.keys()]),
     add: (packet, at) => {
-      const from = packet.subarray(12, 16).join(".");
-      const to = packet.subarray(16, 20).join(".");
-      if (keyLineIn(packet) !== undefined)
-        sinks.get(keyLogs.get(plan.network ? from : to) ?? "")?.add(packet, at);
-      if (packet[9] !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
-      const start = (packet.readUInt8(0) & 15) * 4;
-      const ends = [`${from}:${packet.readUInt16BE(start)}`, `${to}:${packet.readUInt16BE(start + 2)}`];
-      for (const end of ends) sinks.get(end)?.add(packet, at);
+      const { protocol, from, to, headerLength } = ipHeader(packet);
+      if (keyLineIn(packet) !== undefined) sinks.get(keyLogs.get(isLocal ? from : to) ?? "")?.add(packet, at);
+      if (protocol !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
+      // A TCP header begins with the two ports.
+      const source = `${from}:${packet.readUInt16BE(headerLength)}`;
+      const destination = `${to}:${packet.readUInt16BE(headerLength + 2)}`;
+      for (const socket of [source, destination]) sinks.get(socket)?.add(packet, at);
     },
     pause: () => undefined,
     end: () => sinks.forEach((sink) => sink.end()),
     miss: (why) => decoder.gap("cut-short", `requests to agents may be missing: ${why}`, true),
+  };
+}
+
+function socketOf({ address, port }: ReadinessNode): string {
+  return `${address}:${port}`;
+}
+
+/**
+ * With TLS, agents send their session keys in UDP datagrams. This maps the address that identifies a datagram to its
+ * agent's socket. That is the sender in a local cluster, and the destination on an ssh host, whose agents share an address.
+ */
+function keyLogSockets(plan: ClusterPlan, agents: readonly ReadinessNode[]): Map<string, string> {
+  return new Map(
+    agents.flatMap((agent) => {
+      const destination = keyLogAddress(plan, agent.key);
+      if (destination === undefined) return [];
+      return [[plan.network === undefined ? destination : agent.address, socketOf(agent)] as const];
+    }),
+  );
+}
+
+/** Builds the tcpdump expression for the agents' connections and for the datagrams with their keys. */
+function captureFilter(
+  { network, readiness }: ClusterPlan,
+  agents: readonly ReadinessNode[],
+  keyAddresses: readonly string[],
+): string {
+  const anyOf = (terms: readonly string[]): string => `(${[...new Set(terms)].join(" or ")})`;
+  const masters = anyOf(
+    readiness.nodes.flatMap(({ role, address }) => (role === "master" ? `host ${address}` : [])),
+  );
+  const connections =
+    network === undefined
+      ? anyOf(agents.map(({ address, port }) => `(host ${address} and port ${port})`))
+      : `net ${network.subnet} and ${anyOf(agents.map(({ port }) => `port ${port}`))} and not ${masters}`;
+  if (keyAddresses.length === 0) return `(tcp and ${connections})`;
+  const keys =
+    network === undefined
+      ? anyOf(keyAddresses.map((address) => `dst host ${address}`))
+      : `dst host ${network.gateway} and not ${masters}`;
+  return `(tcp and ${connections}) or (udp dst port ${keyLogPort} and ${keys})`;
+}
+
+/** Reads the header of an IPv4 packet. Source: RFC 791, section 3.1. */
+function ipHeader(packet: Buffer): {
+  protocol: number | undefined;
+  from: string;
+  to: string;
+  headerLength: number;
+} {
+  return {
+    protocol: packet[9],
+    from: packet.subarray(12, 16).join("."),
+    to: packet.subarray(16, 20).join("."),
+    headerLength: ((packet[0] ?? 0) & 15) * 4,
   };
 }

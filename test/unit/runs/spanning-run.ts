@@ -1,7 +1,7 @@
 // A run whose cells are planned on the fake machine's hosts, but never started.
 import type { Attempt } from "../../../automation/runs/attempt/context";
 import { Lease } from "../../../automation/runs/attempt/lease";
-import { planSpread, type SpreadCell } from "../../../automation/runs/attempt/spread";
+import { planSpanningCell, type SpanningCell } from "../../../automation/runs/attempt/spanning-cell";
 import type { LeasePool } from "../../../automation/runs/machines/lease-pool";
 import { openHosts, type TargetHost } from "../../../automation/runs/machines/target-hosts";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
@@ -13,7 +13,7 @@ import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { recordHosts } from "../../../core/records/host-record";
 import { useSharedHosts } from "../hosts/shared-hosts";
 
-export interface StartedCell extends SpreadCell {
+export interface StartedCell extends SpanningCell {
   readonly attempt: Attempt;
   /** The names of its hosts. */
   readonly hosts: string;
@@ -38,7 +38,7 @@ function newRun() {
 }
 
 /** The hosts of a test's first cell become those of its run. Later cells may list only the first few of them. */
-export function useSpreadRun() {
+export function useSpanningRun() {
   const machines = useSharedHosts();
   const notes: string[] = [];
   const run = {
@@ -94,7 +94,7 @@ export function useSpreadRun() {
       signal: run.stop.signal,
       onProgress: () => undefined,
     } as unknown as Attempt;
-    const cell = await planSpread(attempt, target, plan, undefined);
+    const cell = await planSpanningCell(attempt, target, plan, undefined);
     stays.push(cell.stay);
     const { hosts } = cell.change.after.spec.target as SshTarget;
     return { ...cell, attempt, hosts: hosts.map(({ name }) => name).join() };

@@ -4,10 +4,10 @@ import { settleLease } from "../../../automation/runs/attempt/setback";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { ownProcess } from "../../../core/system/process-name";
 import { containersOf, onHosts, writtenRange } from "../hosts/shared-hosts";
-import { useSpreadRun } from "./spread-run";
+import { useSpanningRun } from "./spanning-run";
 
-describe("cells that are spread over hosts", () => {
-  const { machines, run, start } = useSpreadRun();
+describe("cells that span hosts", () => {
+  const { machines, run, start } = useSpanningRun();
   const { notes } = run;
   const hostsOf = async (...cells: ClusterSpec[]): Promise<string[]> =>
     (await Promise.all(cells.map(start))).map(({ hosts }) => hosts);

@@ -17,7 +17,7 @@ import type { TargetHost } from "../machines/target-hosts";
 import { type Attempt, reportProgress } from "./context";
 import { PortWait } from "./port-wait";
 
-export interface SpreadCell {
+export interface SpanningCell {
   readonly change: ClusterChange;
   /** The cell counts as running on its hosts, and has their ports, until this is disposed of. */
   readonly stay: AsyncDisposable;
@@ -29,15 +29,15 @@ type Planner = (spec: ClusterSpec) => Promise<ClusterChange>;
  * @param earlier the plan of an earlier attempt that could not be removed. The cell then stays on those hosts.
  * @throws PreconditionError if the hosts cannot hold the cell, or its ports are not going to be free
  */
-export async function planSpread(
+export async function planSpanningCell(
   attempt: Attempt,
   target: SshTarget,
   plan: Planner,
   earlier: ClusterPlan | undefined,
-): Promise<SpreadCell> {
+): Promise<SpanningCell> {
   const { run, cell, about, lease } = attempt;
   const { hosts: pool } = run;
-  if (pool === undefined) throw new Error("a run whose cells are spread needs hosts");
+  if (pool === undefined) throw new Error("a run whose cells span hosts has none");
   const ports = new PortWait(attempt, pool);
   for (;;) {
     lease.take([]);
@@ -120,7 +120,7 @@ async function planOn(
   usable: readonly TargetHost[],
   chosen: readonly CellHost[],
   plan: Planner,
-): Promise<SpreadCell | undefined> {
+): Promise<SpanningCell | undefined> {
   const { cell, about, signal, lease } = attempt;
   const nodesOn = new Map(chosen.map(({ host, nodes }) => [host.name, nodes]));
   const leased = usable.filter(({ name }) => nodesOn.has(name));
@@ -134,7 +134,7 @@ async function planOn(
   };
   lease.take(leased);
   for (const { name, nodes } of leased) nodes.set(about.name, nodesOn.get(name) ?? []);
-  let planned: SpreadCell | undefined;
+  let planned: SpanningCell | undefined;
   try {
     const hosts = chosen.map(({ host }) => host);
     const change = await plan(onlyOnHosts(cell.cluster, hosts));
