@@ -5,9 +5,6 @@ import type { LogLimits } from "./spec/container-logging";
 import type { Condition, HealthcheckSpec } from "./spec/container-spec";
 import type { Range } from "./spec/port-ranges";
 
-/** The format of the plans that this release stores. `migrate` converts the earlier ones. */
-export const planFormat = 2;
-
 /**
  * Everything that is decided about a cluster before anything starts. It is plain, printable data and contains
  * only the names of secrets, never their values. The same spec, images and network give the same plan, byte

@@ -29,13 +29,7 @@ import { sshHostPlan } from "../placement/placed-nodes";
 import { hostSetups } from "../placement/host-setups";
 import { nodeKey, placesOf, type NodePlace, type Places } from "../placement/addresses-and-ports";
 import { common, type Planned, published, readinessNode, volumePlan } from "./containers/container";
-import {
-  type ClusterPlan,
-  type HostMountPlan,
-  type HostPlan,
-  type NetworkPlan,
-  planFormat,
-} from "../model/plan";
+import type { ClusterPlan, HostMountPlan, HostPlan, NetworkPlan } from "../model/plan";
 import { flagOwners, userFlags, type UserFlags } from "./containers/user-flags";
 import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from "./containers/zookeeper";
 import { membersProgram } from "./containers/zookeeper-members";
@@ -46,6 +40,7 @@ import { shortDigest } from "../base/short-digest";
 import { crowdedRoles } from "../placement/crowding";
 import { numbers } from "../base/collections";
 import { agentProgram, avoidingVarRun, keeperProgram, masterProgram, programIn } from "../model/node-paths";
+import { planFormat } from "../model/plan-format";
 import { withCgroupView } from "./containers/preload";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */

@@ -3,13 +3,8 @@ import { nonEmpty } from "../../core/base/json";
 import { ownerName } from "../../core/model/changes";
 import { flagOf, leaderProxyOf, zookeeperPathIn, zookeeperTick } from "../../core/model/node-settings";
 import { flagFilePath } from "../../core/model/node-paths";
-import {
-  type ClusterPlan,
-  planFormat,
-  type StoredSettings,
-  type ContainerPlan,
-  type SectionSettings,
-} from "../../core/model/plan";
+import type { ClusterPlan, StoredSettings, ContainerPlan, SectionSettings } from "../../core/model/plan";
+import { planFormat } from "../../core/model/plan-format";
 import { certificateFile } from "../../core/model/tls-settings";
 
 /** Returns a stored plan in the present format. */
