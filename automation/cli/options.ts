@@ -43,9 +43,10 @@ export function concurrency(text: string): number | "auto" {
 }
 
 export function shard(text: string): Shard {
-  const found = parseShard(text);
-  if (found === undefined) throw new InvalidArgumentError("it must be i/n with i from 1 to n, such as 2/3");
-  return found;
+  const [, index = 0, count = 0] = (/^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []).map(Number);
+  if (index < 1 || index > count)
+    throw new InvalidArgumentError("it must be i/n with i from 1 to n, such as 2/3");
+  return { index, count };
 }
 
 /** Parses `30s` or `5m` to seconds. */
@@ -125,9 +126,3 @@ export const on = new Option(
   "--on <machines>",
   "run the cells on ssh hosts such as lab1,lab2, on local, or on a value of runOn (default: the file's runOn)",
 );
-
-/** Parses `2/3`. Returns undefined for an invalid shard such as `4/3`. */
-export function parseShard(text: string): Shard | undefined {
-  const [, index = 0, count = 0] = (/^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []).map(Number);
-  return index >= 1 && index <= count ? { index, count } : undefined;
-}

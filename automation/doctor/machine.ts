@@ -72,7 +72,7 @@ export interface EngineSummary {
 }
 
 /** Kernel limits that several clusters on one machine may hit. */
-export const kernelLimits = [
+const kernelLimits = [
   "fs.inotify.max_user_instances",
   "fs.inotify.max_user_watches",
   "net.ipv4.neigh.default.gc_thresh3",

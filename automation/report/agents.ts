@@ -7,7 +7,7 @@ import { oneLine } from "./text";
 const longestText = 100;
 
 /** Lists the agents that ran tasks, and are not known to have a version of the cluster's own agents. */
-export function strayAgents(agents: readonly CellAgent[] = []): CellAgent[] {
+function strayAgents(agents: readonly CellAgent[] = []): CellAgent[] {
   return agents.filter(
     ({ tasks, foreign, version, otherVersion }) =>
       tasks > 0 && foreign && (otherVersion ?? version === undefined),

@@ -15,7 +15,7 @@ export async function recordOwnPlace(name: string, stack: string): Promise<void>
 }
 
 /** @param isGiven whether the backend is in the program's environment, rather than the answer of `pulumi whoami` */
-export function ownPlace(
+function ownPlace(
   folder: string,
   stack: string,
   url: string | Unknown | undefined,

@@ -72,7 +72,7 @@ export function checkClusterArguments(component: Component, args: object): void 
 }
 
 /** Validates settings that contain no Pulumi input, without reading the files that they name. @throws ConfigError */
-export function checkPlainSettings(component: Component, value: object): void {
+function checkPlainSettings(component: Component, value: object): void {
   const settings = settingsOf(component, { value, secrets: [] }, noFile);
   withoutLines(settings.shown, () => parseSettings(settings));
 }

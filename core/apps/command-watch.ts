@@ -11,7 +11,7 @@ import type { ObservedApp } from "./observe";
 import { type AppClient, tryRequest } from "./requests";
 
 /** What earlier polls showed of one app. Times are monotonic, in milliseconds. */
-export interface FailureHistory {
+interface FailureHistory {
   readonly lastFailed: string | undefined;
   /** The fault of the latest failed tasks, and when the first of them was seen. */
   readonly streak: { readonly fault: CommandFault; readonly since: number } | undefined;
@@ -28,7 +28,7 @@ const survivalMilliseconds = 5000;
  * Adds a poll to an app's history.
  * @param fault why the last failed task's command could not run, if that task is new and this is why it failed
  */
-export function withPoll(
+function withPoll(
   before: FailureHistory | undefined,
   { failure, currentTasks = [] }: Pick<AppState, "failure" | "currentTasks">,
   fault: CommandFault | undefined,

@@ -61,7 +61,7 @@ export async function removeStrays(
 }
 
 /** Lists what `removeStrays` would remove. */
-export async function straysOf(client: AppClient, app: AppPlan): Promise<Target[]> {
+async function straysOf(client: AppClient, app: AppPlan): Promise<Target[]> {
   if (app.kind !== "group") return [];
   return straysIn(client, app, [...appIds(app.definition), ...groupIds(app.definition)]);
 }

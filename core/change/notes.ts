@@ -55,7 +55,7 @@ export function runNotes(cells: readonly CellSpec[]): string[] {
 }
 
 /** Lists the distinct notes for these cells. A note that applies to only some cells says how many are affected. */
-export function cellNotes(cells: readonly CellSpec[], ofContainers = containerNotes): string[] {
+function cellNotes(cells: readonly CellSpec[], ofContainers = containerNotes): string[] {
   const counts = new Map<string, number>();
   const texts = cells.flatMap((cell) => [
     ...cell.warnings.map(warning),

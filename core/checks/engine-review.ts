@@ -92,13 +92,7 @@ const kernelNames: Readonly<Record<string, string>> = { amd64: "x86_64", arm64: 
  * Extracts the engine properties that the compatibility rules need from `docker info`. Missing values stay
  * undefined.
  */
-export function factsOf({
-  CgroupVersion,
-  ServerVersion,
-  Architecture,
-  NCPU,
-  MemTotal,
-}: DockerInfo): HostFacts {
+function factsOf({ CgroupVersion, ServerVersion, Architecture, NCPU, MemTotal }: DockerInfo): HostFacts {
   return {
     cgroup: CgroupVersion === "1" ? "v1" : CgroupVersion === "2" ? "v2" : undefined,
     engine: typeof ServerVersion === "string" && /^\d+\./.test(ServerVersion) ? ServerVersion : undefined,

@@ -59,7 +59,7 @@ export async function loadErrorIn(
 }
 
 /** Shortens an error message from the dynamic loader or the kernel. */
-export function complaint(output: string): string {
+function complaint(output: string): string {
   const version = /version `([A-Z]+_[\d.]+)' not found/.exec(output)?.[1];
   if (version !== undefined) return `its system libraries lack ${version}`;
   const library = /([\w.+-]+): cannot open shared object file/.exec(output)?.[1];

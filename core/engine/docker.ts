@@ -58,7 +58,7 @@ const otherApi =
   /client version [\d.]+ is too (?:new|old)\. M(?:ax|in)imum supported API version is (1\.\d+)|API version (1\.\d+) is not supported by this client/;
 
 /** Podman sets a container up when the client attaches. If that fails, this is all that the client says. */
-export const attachFailed = "unable to upgrade to tcp, received 500";
+const attachFailed = "unable to upgrade to tcp, received 500";
 
 /**
  * The DOCKER_API_VERSION to use for each engine that rejected the client's default API version, keyed by engine

@@ -10,7 +10,7 @@ import { engineVersion, inspectImages, listContainers, listNetworks, serverInfo 
 import { hasSecurityOption, isPodman } from "./podman";
 
 /** If this variable is `off`, the user protects the engine's networks. */
-export const guardVariable = "MESOS_MATRIX_FIREWALL";
+const guardVariable = "MESOS_MATRIX_FIREWALL";
 
 /** A guard lacks the cluster's own labels, because it is no node, and outlives the network by a moment. */
 const labels = { cluster: "mesos-matrix.guard.cluster", network: "mesos-matrix.guard.network" } as const;

@@ -59,7 +59,7 @@ async function containersWithSandbox(
 }
 
 /** Whether a host path is inside the work_dir volume of one of the cluster's agents. */
-export function isSandboxOf(cluster: string, path: string): boolean {
+function isSandboxOf(cluster: string, path: string): boolean {
   const volume = volumeOf(path);
   if (volume?.startsWith(`${cluster}-`) !== true) return false;
   return /^agent(?:-\d+){1,2}-work-[0-9a-f]{8}$/.test(volume.slice(cluster.length + 1));

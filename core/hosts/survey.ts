@@ -43,7 +43,7 @@ const maxHostsEntries = 1000;
  * Parses /etc/hosts, keeping the first address of each name. Skips `localhost` (Docker adds it), 0.0.0.0
  * entries from block lists, and IPv6 addresses (the Docker provider does not read them back correctly).
  */
-export function hostsEntries(text: string): Record<string, string> {
+function hostsEntries(text: string): Record<string, string> {
   const entries = new Map<string, string>();
   for (const line of text.split("\n")) {
     const [address = "", ...names] = line.replace(/#.*/, "").trim().split(/\s+/);
@@ -80,7 +80,7 @@ const ofResolvers = /^(?:[\dA-F]{4}FEA9|3[56]00007F):0035$/;
  * Parses the kernel's socket tables for the local ports of listening TCP sockets (state 0A) and of UDP
  * sockets.
  */
-export function listeningPorts(tables: string): ReadonlySet<number> {
+function listeningPorts(tables: string): ReadonlySet<number> {
   const ports = new Set<number>();
   let udp = false;
   for (const line of tables.split("\n")) {
@@ -96,7 +96,7 @@ export function listeningPorts(tables: string): ReadonlySet<number> {
 }
 
 /** Parses the kernel's routing table, where each local address is on the line before `/32 host LOCAL`. */
-export function localAddresses(table: string): string[] {
+function localAddresses(table: string): string[] {
   const found = [...table.matchAll(/\|-- (\d+\.\d+\.\d+\.\d+)\n\s+\/32 host LOCAL/g)].map(
     ([, address = ""]) => address,
   );

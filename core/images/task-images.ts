@@ -169,7 +169,7 @@ export async function otherImages(
 }
 
 /** Lists the images that an agent has failed to pull. Old releases omit the word "run". */
-export function unpulledImages(log: readonly string[]): string[] {
+function unpulledImages(log: readonly string[]): string[] {
   return log
     .flatMap((line) => /Failed to (?:run )?'[^']* pull ([^\s']+)'/.exec(line)?.[1] ?? [])
     .map(listedName);

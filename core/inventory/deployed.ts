@@ -313,7 +313,7 @@ async function inProgram(name: string): Promise<Stored> {
 }
 
 /** A program sees only its resources' outputs, so the containers' ids show which have changed since the plan was stored. */
-export function storedInProgram(resources: readonly OwnResource[], name: string): Stored {
+function storedInProgram(resources: readonly OwnResource[], name: string): Stored {
   const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
   const snapshot = snapshotIn(resources, name);
   const plan = stored && isReadable(stored.plan) ? migrate(withReplacements(stored, snapshot)) : undefined;

@@ -22,7 +22,7 @@ import { programPlace, recordProgramPlace } from "../records/program-record";
 import { clusterIn } from "./stored-identity";
 import { plansIn } from "./stored-plans";
 
-export interface InProgram {
+interface InProgram {
   readonly program: ProgramStack;
   readonly url: string;
   /** Only the cluster's own resources. */
@@ -85,7 +85,7 @@ async function inProject(
 }
 
 /** Combines the answers for all of a project's stacks. The cluster is absent only if every one was read. */
-export function onlyMatch(name: string, answers: readonly Search<InProgram>[]): Search<InProgram> {
+function onlyMatch(name: string, answers: readonly Search<InProgram>[]): Search<InProgram> {
   const found = answers.filter((one) => one.kind === "found");
   if (found.length <= 1)
     return found[0] ?? answers.find(({ kind }) => kind === "unknown") ?? { kind: "absent" };
@@ -97,11 +97,7 @@ export function onlyMatch(name: string, answers: readonly Search<InProgram>[]): 
 }
 
 /** Picks one cluster's resources from a stack that may have several clusters. */
-export function clusterInStack(
-  name: string,
-  project: PulumiProject,
-  read: Search<Located>,
-): Search<InProgram> {
+function clusterInStack(name: string, project: PulumiProject, read: Search<Located>): Search<InProgram> {
   if (read.kind !== "found") return read;
   const hasIt = (one: StateResource): boolean =>
     (plansIn([one])[0]?.plan.cluster ?? clusterIn([one])) === name;

@@ -18,7 +18,7 @@ export async function refuseProtectedRemoval(plan: ClusterPlan): Promise<void> {
     );
 }
 
-export function protectedRemovals(state: readonly OwnResource[], plan: ClusterPlan): string[] {
+function protectedRemovals(state: readonly OwnResource[], plan: ClusterPlan): string[] {
   if (!wasProtected(state, plan.cluster)) return [];
   const planned = plan.containers.map((container) => logicalName(plan, container));
   return state.flatMap(({ urn, outputs }) => {

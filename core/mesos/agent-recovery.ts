@@ -102,7 +102,7 @@ export function uselessIdIn(log: readonly string[]): Fact | undefined {
 }
 
 /** The messages with which an agent exits at every start, until it has forgotten its id. */
-export const uselessIds: readonly (Fact & { readonly message: RegExp })[] = [
+const uselessIds: readonly (Fact & { readonly message: RegExp })[] = [
   {
     message: /asked to shut down by .* marked gone/,
     fact: "it was marked as gone",

@@ -119,10 +119,6 @@ export function marathonFrameworkName(marathon: ContainerPlan | undefined): stri
 
 export const patchedMesosDnsProgram = "/mesos-dns-patched";
 
-export function runsPatchedMesosDns({ entrypoint }: ContainerPlan): boolean {
-  return entrypoint[0] === patchedMesosDnsProgram;
-}
-
 /** The discard port, to which images/preload/key-log.c sends. */
 export const keyLogPort = 9;
 

@@ -174,7 +174,7 @@ function reuseInPlace(container: ContainerPlan, made: MadeWith, old: ContainerPl
 const addressLists = ["MESOS_MATRIX_MASTER", "MESOS_MATRIX_MASTERS", "MESOS_MATRIX_ZK"];
 
 /** Returns a container with the addresses that it was created with, if nothing else differs and those still work. */
-export function withEarlierAddresses(now: ContainerPlan, old: ContainerPlan): ContainerPlan {
+function withEarlierAddresses(now: ContainerPlan, old: ContainerPlan): ContainerPlan {
   const changed = addressLists.filter((name) => now.env[name] !== old.env[name]);
   if (changed.length === 0) return now;
   const current = addressLists.flatMap((name) => addressesIn(now.env[name]));

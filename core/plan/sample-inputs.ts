@@ -94,7 +94,7 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
 }
 
 /** The readable name of the image that a source provides for a role and version. */
-export function wantedImage(source: ImageSource, role: MesosRole, version: string): string {
+function wantedImage(source: ImageSource, role: MesosRole, version: string): string {
   if (source.kind === "clusterd") return `clusterd of ${version}`;
   if (source.kind !== "mesosphere" && source.kind !== "redjack" && source.kind !== "mesos") {
     return otherImage(source, version);

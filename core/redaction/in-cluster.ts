@@ -44,6 +44,6 @@ export function redactArgument(argument: string, filter: SecretFilter): string {
 }
 
 /** A flag's value is shown, unless it is JSON with values to hide. */
-export function redactFlag(name: string, value: string, filter: SecretFilter): string {
+function redactFlag(name: string, value: string, filter: SecretFilter): string {
   return jsonIn(value) === undefined ? filter.field(value) : redactJson(value, filter, name);
 }

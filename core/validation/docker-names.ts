@@ -39,7 +39,7 @@ export const tagRule: Rule<string> = (tag) => {
 /**
  * Checks a full image reference such as `node:26`, `registry.example.com:5000/team/tests@sha256:...` or `sha256:...`.
  */
-export const referenceRule: Rule<string> = (reference) => {
+const referenceRule: Rule<string> = (reference) => {
   const digest = /(?:^|@)sha256:[0-9a-f]{64}$/;
   const named = reference.replace(digest, "");
   const colon = named.lastIndexOf(":");

@@ -190,7 +190,7 @@ function missingSources(clusters: readonly ClusterSpec[], test: TestSpec | undef
 }
 
 /** Warns of settings that are indented too little. They are no error, because a user's program may read them. */
-export function outdentedSettings(document: unknown, key: string): string[] {
+function outdentedSettings(document: unknown, key: string): string[] {
   const config = valueAt(document, ["config"]);
   return Object.keys(isMapping(config) && key in config ? config : {})
     .filter((name) => keysOf(clusterSchema).includes(name))

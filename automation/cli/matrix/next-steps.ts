@@ -78,7 +78,7 @@ export function confirmCommand(given = process.argv.slice(2)): string {
 }
 
 /** Suggests running `bisect` if the verdict changes between two Mesos versions that have others between them. */
-export function bisectStep(
+function bisectStep(
   file: string,
   cells: readonly Pick<CellResult, "coordinates" | "verdict" | "untested" | "unverified">[],
   out = defaultOut,
@@ -110,7 +110,7 @@ export function bisectStep(
 }
 
 /** Suggests `compare` after `--rerun`, whose report has no comparison because it lacks the cells that passed. */
-export function compareStep(
+function compareStep(
   cells: readonly CellResult[],
   earlier: readonly CellResult[],
   { out = defaultOut, previous }: { readonly out?: string; readonly previous?: string } = {},

@@ -15,7 +15,7 @@ export function saveFailure(cell: Cell, cluster: string, error: unknown): void {
 }
 
 /** Describes an error without advice about this machine, which may be out of date by the next run. */
-export function lastingReason(error: unknown): string {
+function lastingReason(error: unknown): string {
   if (error instanceof NoEngineError) return "Docker was not running";
   const message = failureMessage(error);
   return expectedFailure(error)?.kind === "precondition" ? message.replace(/\n.*/s, "") : message;

@@ -133,7 +133,7 @@ export function readExchange(file: string): Exchange | undefined {
 }
 
 /** Parses the lines of a record. */
-export function parseExchange(lines: Iterable<string>): Exchange {
+function parseExchange(lines: Iterable<string>): Exchange {
   const messages: Message[] = [];
   const gaps: Gap[] = [];
   const missing = (reason: Gap["reason"], text: string): void => {

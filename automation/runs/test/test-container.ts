@@ -98,7 +98,7 @@ async function inCopies(mounts: readonly MountSpec[], copies: readonly Copy[]): 
   return mounts.map((mount) => ({ ...mount, source: pathInCopies(mount.source, copies) ?? mount.source }));
 }
 
-export function allMounts({ folders, mounts }: Pick<TestContainer, "folders" | "mounts">): MountSpec[] {
+function allMounts({ folders, mounts }: Pick<TestContainer, "folders" | "mounts">): MountSpec[] {
   const own = [folders.source, folders.out].map((folder) => ({
     source: folder,
     target: folder,
@@ -108,7 +108,7 @@ export function allMounts({ folders, mounts }: Pick<TestContainer, "folders" | "
 }
 
 /** The arguments of `docker create`. */
-export function createArgs(name: string, container: TestContainer, mounts: readonly MountSpec[]): string[] {
+function createArgs(name: string, container: TestContainer, mounts: readonly MountSpec[]): string[] {
   const { plan, image, env, secret, folders } = container;
   const [program = "", ...args] = container.command;
   if (folders.source === "/")

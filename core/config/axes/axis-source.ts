@@ -12,7 +12,7 @@ export interface AxisSource {
 }
 
 /** The fallback for an image source whose contents are unknown. It is assumed to have every version. */
-export const anySource: AxisSource = { name: "the image source", has: () => true };
+const anySource: AxisSource = { name: "the image source", has: () => true };
 
 /**
  * Determines where the images for a version axis come from, so that ranges can skip versions that have no image.

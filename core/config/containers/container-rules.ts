@@ -18,7 +18,7 @@ import {
 import { render } from "../../validation/mistake";
 
 /** A cluster's subnet has this many addresses for the user's containers. */
-export const MAX_CONTAINERS = 40;
+const MAX_CONTAINERS = 40;
 
 type Containers = ReadonlyMap<string, ContainerInput>;
 type Found = readonly [path: Path, finding: Finding];

@@ -12,7 +12,7 @@ import { printable } from "../../base/text";
  * Checks a registry address: `host:port` with an optional repository prefix, such as
  * `registry.example.com:5000/mirror`.
  */
-export const registryRule: Rule<string> = (address) => {
+const registryRule: Rule<string> = (address) => {
   const [host = ""] = address.split("/");
   const hosted = /[.:]/.test(host) || host === "localhost";
   if (hosted && isRepository(`${address}/any`)) return undefined;

@@ -13,7 +13,7 @@ import { isMapping, valueAt } from "../../base/json";
 import { render } from "../../validation/mistake";
 
 /** Marathon flags that are reserved for mesos-matrix, each with advice on what to do instead. */
-export const MARATHON_RESERVED: Readonly<Record<string, string>> = {
+const MARATHON_RESERVED: Readonly<Record<string, string>> = {
   master: "remove it: Marathon gets the address of the masters' ZooKeeper",
   zk: "remove it: Marathon's state is stored in the cluster's ZooKeeper, at /marathon",
   zk_hosts: "remove it: Marathon's state is stored in the cluster's ZooKeeper",

@@ -29,7 +29,7 @@ import { ownImage } from "./user-image";
 const packaged = "3.8.0";
 
 /** Recommends the release line, whose image is still rebuilt. */
-export const zookeeperRemedy = `without a registry, use ${builtZookeepers().join(", ")}, or a line, as in zookeeper: {version: "${defaultZookeeper}"}`;
+const zookeeperRemedy = `without a registry, use ${builtZookeepers().join(", ")}, or a line, as in zookeeper: {version: "${defaultZookeeper}"}`;
 
 /**
  * Finds the ZooKeeper image. The order of preference is the user's own image, the official image from the engine or a

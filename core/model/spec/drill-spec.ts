@@ -15,8 +15,6 @@ export const clusterDrills = [
  */
 export const drillNames = [...clusterDrills, "scheduler-dies", "message-lost"] as const;
 
-export type ClusterDrill = (typeof clusterDrills)[number];
-
 /**
  * The fault that a drill injects (docs/drills.md).
  * @useDeclaredType

@@ -115,6 +115,3 @@ export const fastAgent: readonly Flag[] = [
   ["zk_session_timeout", "2secs"],
   ["registration_backoff_factor", "10ms"],
 ];
-
-/** The master and agent flags that `timings: fast` sets. */
-export const fastFlags: readonly Flag[] = [...fastMaster, ...fastAgent];

@@ -65,7 +65,7 @@ export async function markAgentsGone(
 }
 
 /** Picks the agents to mark from the leader's list. */
-export function goneAmong(
+function goneAmong(
   { slaves = [], recovered_slaves: recovered = [] }: ListedAgents,
   { addresses, ids = [], inUse = [] }: GoneAgents,
 ): ListedAgent[] {

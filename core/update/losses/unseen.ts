@@ -75,7 +75,7 @@ export function lossesOfRestoring({ definition }: AppPlan): Loss[] {
 }
 
 /** Adds losses that no change has yet, each under its part of the cluster, or else under the first change. */
-export function withPossibleLosses(
+function withPossibleLosses(
   changes: readonly Change[],
   unseen: readonly (readonly [subject: string, Loss])[],
 ): Change[] {

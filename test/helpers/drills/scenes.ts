@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import type { DrillResult } from "../../../automation/report/run-report";
-import type { ClusterDrill } from "../../../core/model/spec/drill-spec";
+import type { clusterDrills } from "../../../core/model/spec/drill-spec";
 import { queryLeader } from "../../../core/observation/ask";
 import { cli, clusterText, Scratch, start, succeeds } from "../harness";
 import { until } from "../until";
+
+type ClusterDrill = (typeof clusterDrills)[number];
 
 /** Master timeouts that keep the drills quick but are still long enough for a busy machine. */
 export const shortTimeouts = {

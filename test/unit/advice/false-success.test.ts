@@ -1,12 +1,15 @@
 // Mistakes after which a command would otherwise succeed without doing what the user asked for.
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
-import { outdentedSettings } from "../../../automation/cli/info/check";
+import { checkCommand } from "../../../automation/cli/info/check";
+import * as messages from "../../../automation/cli/messages";
 import { misusedVersion } from "../../../automation/cli/program";
 import { runMatrix } from "../../../automation/library/matrix";
 import { prepareTest } from "../../../automation/runs/test/test-program";
 import { Scratch } from "../../helpers/harness";
+import { replace } from "../../helpers/replace";
 import { KEY, matrix, matrixFile } from "../config/problems";
+import { useFakeMachine } from "../fake/machine";
 
 const MESOS = 'mesos: "1.11.0"';
 const notesOf = (keys: string, test: string): string[] =>
@@ -15,6 +18,8 @@ const notesOf = (keys: string, test: string): string[] =>
   );
 
 describe("a mistake that could pass for a success", () => {
+  const machine = useFakeMachine();
+
   it("is refused if --version has a version of Mesos", () => {
     assert.notEqual(misusedVersion(["up", "--version", "1.8.1"]), undefined);
     assert.equal(misusedVersion(["up", "--version"]), undefined);
@@ -36,9 +41,12 @@ describe("a mistake that could pass for a success", () => {
   });
 
   it("gets a warning if a setting is next to a stack's cluster, unless it has a project's namespace", () => {
-    const config = { [KEY]: {}, masters: { count: 3 }, "shop:agents": 2 };
+    const config = { [KEY]: { mesos: "1.11.0" }, masters: { count: 3 }, "shop:agents": 2 };
+    const warnings = replace(messages, "warn", () => undefined);
+    replace(messages, "answer", () => undefined);
+    checkCommand(machine.file("Pulumi.dev.yaml", { config }), {});
     assert.deepEqual(
-      outdentedSettings({ config }, KEY).map((text) => text.split(" ")[0]),
+      warnings.map(([text]) => text.split(" ")[0]),
       ["masters"],
     );
   });

@@ -10,15 +10,14 @@ import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
 import type { CellResult } from "../../../automation/report/run-report";
-import {
-  bisectStep,
-  compareStep,
-  confirmCommand,
-  suggestedCommand,
-} from "../../../automation/cli/matrix/next-steps";
+import { confirmCommand, suggestedCommand } from "../../../automation/cli/matrix/next-steps";
 import { currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/terminal/wrap";
 import { cellResult } from "../report/fixtures";
+
+/** The suggestion after a rerun that has kept its clusters, which leaves only `bisect` and `compare`. */
+const nextStep = (cells: readonly Partial<CellResult>[], run = {}): string[] =>
+  suggestedCommand(cells.map(cellResult), { file: "m.yaml", keep: "on-failure", rerun: "failed", ...run });
 
 describe("a message that suggests a command", () => {
   it("uses the program name that the user typed, so that the command can be pasted", () => {
@@ -79,23 +78,23 @@ describe("a message that suggests a command", () => {
   it("suggests bisecting where the verdict changes", () => {
     const verdicts = { "1.11.0": "passed", "1.4.3": "failed", "1.8.1": "error", "1.7.3": "failed" } as const;
     const cells = Object.entries(verdicts).map(([mesos, verdict]) => ({ coordinates: { mesos }, verdict }));
-    assert.deepEqual(bisectStep("my m.yaml", cells), [
+    assert.deepEqual(nextStep(cells, { file: "my m.yaml" }), [
       "to find the version that changed the result: mesos-matrix bisect 'my m.yaml' --bad 1.7.3 --good 1.11.0",
     ]);
-    assert.match(bisectStep("m.yaml", cells, "out")[0] ?? "", / --out out$/);
-    assert.deepEqual(bisectStep("m.yaml", cells.slice(1)), []);
+    assert.match(nextStep(cells, { out: "out" })[0] ?? "", / --out out$/);
+    assert.deepEqual(nextStep(cells.slice(1)), []);
     const oneCommit = [
       { coordinates: { mesos: "1.8.0-rc3" }, verdict: "passed" },
       { coordinates: { mesos: "1.8.0" }, verdict: "failed" },
     ] as const;
-    assert.deepEqual(bisectStep("m.yaml", oneCommit), []);
+    assert.deepEqual(nextStep(oneCommit), []);
     const twoAxes = cells.map((cell) => ({ ...cell, coordinates: { ...cell.coordinates, timings: "fast" } }));
-    assert.deepEqual(bisectStep("m.yaml", twoAxes), []);
+    assert.deepEqual(nextStep(twoAxes), []);
   });
 
   it("suggests bisecting up to a candidate that the table lacks, but not between neighbours", () => {
     const between = (good: string, bad: string): string[] =>
-      bisectStep("m.yaml", [
+      nextStep([
         { coordinates: { mesos: bad }, verdict: "failed" },
         { coordinates: { mesos: good }, verdict: "passed" },
       ]);
@@ -107,19 +106,19 @@ describe("a message that suggests a command", () => {
 
   it("suggests comparing a cell that failed again with one that passed in the earlier run", () => {
     const cell = (mesos: string, verdict: CellResult["verdict"], more = {}): CellResult =>
-      ({ displayName: `mesos=${mesos}`, coordinates: { mesos }, verdict, ...more }) as unknown as CellResult;
+      cellResult({ displayName: `mesos=${mesos}`, coordinates: { mesos }, verdict, ...more });
     const earlier = [cell("1.4.3", "passed"), cell("1.9.0", "passed"), cell("1.11.0", "failed")];
     const again = [cell("1.11.0", "failed")];
-    assert.deepEqual(compareStep(again, earlier), [
+    assert.deepEqual(nextStep(again, { earlier }), [
       "to compare it with a cell that passed earlier: mesos-matrix compare mesos=1.11.0 mesos=1.9.0",
     ]);
     assert.match(
-      compareStep(again, earlier, { out: "my runs", previous: "old/report.json" })[0] ?? "",
+      nextStep(again, { earlier, out: "my runs", previous: "old/report.json" })[0] ?? "",
       / mesos=1.11.0 old\/mesos=1.9.0 --out 'my runs'$/,
     );
-    assert.deepEqual(compareStep([cell("1.11.0", "passed")], earlier), []);
-    assert.deepEqual(compareStep([cell("1.11.0", "failed", { difference: {} })], earlier), []);
-    assert.deepEqual(compareStep(again, again), []);
+    assert.deepEqual(nextStep([cell("1.11.0", "passed")], { earlier }), []);
+    assert.deepEqual(nextStep([cell("1.11.0", "failed", { difference: { findings: [] } })], { earlier }), []);
+    assert.deepEqual(nextStep(again, { earlier: again }), []);
   });
 });
 

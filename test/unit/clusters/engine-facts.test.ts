@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { factsOf } from "../../../core/checks/engine-review";
+import { engineFacts, reviewForLocalEngine } from "../../../core/checks/engine-review";
 import { reviewCluster } from "../../../core/config/compatibility/review";
+import { useFakeMachine } from "../fake/machine";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 const info = {
@@ -12,36 +13,26 @@ const info = {
 };
 
 describe("Docker engine inspection", () => {
-  it("extracts the architecture, cgroup version, engine version, CPUs and memory", () => {
-    assert.deepEqual(factsOf(info), {
-      architecture: "x86_64",
-      cgroup: "v2",
-      engine: "28.2.1",
-      cpus: 2,
-      memory: 4096,
-    });
-    assert.deepEqual(factsOf({ ...info, CgroupVersion: "1", ServerVersion: "20.10.24+dfsg1" }), {
-      architecture: "x86_64",
-      cgroup: "v1",
-      engine: "20.10.24+dfsg1",
-      cpus: 2,
-      memory: 4096,
-    });
-    assert.deepEqual(factsOf({ ServerVersion: "dev", NCPU: 0 }), {
-      architecture: undefined,
-      cgroup: undefined,
-      engine: undefined,
-      cpus: undefined,
-      memory: undefined,
-    });
-  });
+  const machine = useFakeMachine();
 
-  it('accepts Go\'s architecture names, such as "amd64"', () => {
-    assert.equal(factsOf({ Architecture: "amd64" }).architecture, "x86_64");
-    assert.equal(factsOf({ Architecture: "arm64" }).architecture, "aarch64");
-  });
+  const facts = { architecture: "x86_64", cgroup: "v2", engine: "28.2.1", cpus: 2, memory: 4096 };
+  const none = Object.fromEntries(Object.keys(facts).map((key) => [key, undefined]));
+  for (const [what, reported, expected] of [
+    ["the architecture, cgroup version, engine version, CPUs and memory", info, facts],
+    ["cgroup v1", { CgroupVersion: "1" }, { ...none, cgroup: "v1" }],
+    ["Debian's engine version", { ServerVersion: "20.10.24+dfsg1" }, { ...none, engine: "20.10.24+dfsg1" }],
+    ["Go's name for x86-64", { Architecture: "amd64" }, { ...none, architecture: "x86_64" }],
+    ["Go's name for ARM", { Architecture: "arm64" }, { ...none, architecture: "aarch64" }],
+    ["nothing from values that make no sense", { ServerVersion: "dev", NCPU: 0 }, none],
+  ] as const)
+    it(`reads ${what}`, async () => {
+      machine.dockerInfo = reported;
+      const { architecture, cgroup, engine, cpus, memory } = await engineFacts();
+      assert.deepEqual({ architecture, cgroup, engine, cpus, memory }, expected);
+    });
 
-  it("treats an incompatible engine as an error, but a lack of resources only as a warning", () => {
+  it("treats an incompatible engine as an error, but a lack of resources only as a warning", async () => {
+    machine.dockerInfo = info;
     const old = { version: "0.25.0", image: { kind: "mesosphere" }, resources: "cpus:8;mem:512" } as const;
     const spec = clusterSpec({
       masters: { count: 1, version: "0.25.0", image: { kind: "mesosphere" }, flags: {}, env: {} },
@@ -50,7 +41,7 @@ describe("Docker engine inspection", () => {
       ],
     });
     const rules = (found: readonly { readonly rule: string }[]): string[] => found.map(({ rule }) => rule);
-    const { refused, warnings } = reviewCluster(spec, factsOf(info));
+    const { refused, warnings } = await reviewForLocalEngine(spec);
     assert.ok(rules(refused).includes("isolation-cgroup-v2"), rules(refused).join());
     assert.ok(rules(warnings).includes("resources-exceed-host"), rules(warnings).join());
     assert.deepEqual(rules(reviewCluster(spec).refused), []);

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { prepareLibmesos, requirePlatform, setByUser } from "../../../core/checks/libmesos";
-import { complaint } from "../../../core/checks/libmesos-loading";
+import { loadErrorHere } from "../../../core/checks/libmesos-loading";
 import { portableCopies } from "../../../core/images/libmesos/portable-copy";
+import { Scratch } from "../../helpers/harness";
 
 const local = { libmesos: "1.8.1", target: { kind: "local" } } as const;
 
@@ -41,17 +42,22 @@ describe("libmesos setup for a test", () => {
     );
   });
 
-  it("shortens the dynamic loader's errors", () => {
-    assert.equal(
-      complaint(
-        "/x/check: /lib/x86_64-linux-gnu/libc.so.6: version `GLIBC_2.34' not found (required by /x/check)",
-      ),
-      "its system libraries lack GLIBC_2.34",
-    );
-    assert.equal(
-      complaint("libstdc++.so.6: cannot open shared object file: No such file or directory"),
-      "it has no libstdc++.so.6",
-    );
-    assert.equal(complaint("exec /libmesos/check: no such file or directory"), "it has no glibc for x86-64");
+  it("shortens the dynamic loader's errors", async () => {
+    using scratch = new Scratch();
+    scratch.program("check", '#!/bin/sh\ncat "$1" >&2; exit 1');
+    for (const [error, expected] of [
+      [
+        "libc.so.6: version `GLIBC_2.34' not found (required by /x/check)",
+        "its system libraries lack GLIBC_2.34",
+      ],
+      [
+        "libstdc++.so.6: cannot open shared object file: No such file or directory",
+        "it has no libstdc++.so.6",
+      ],
+      ["exec /libmesos/check: no such file or directory", "it has no glibc for x86-64"],
+    ] as const) {
+      scratch.file("libmesos.so", error);
+      assert.equal(await loadErrorHere(scratch.path), expected);
+    }
   });
 });

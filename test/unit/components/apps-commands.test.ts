@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { CommandWatch, type FailureHistory, withPoll } from "../../../core/apps/command-watch";
+import { CommandWatch } from "../../../core/apps/command-watch";
 import { appState, type ShownApp } from "../../../core/apps/health";
 import { explanations, lastLineOf, type ObservedApp } from "../../../core/apps/observe";
 import type { AppClient } from "../../../core/apps/requests";
@@ -43,24 +43,27 @@ describe("a command that cannot run", () => {
   });
 
   /** Each poll is its second, the last failed task, and a live task. A failed task named `x` had another cause. */
-  const certainAt = (...polls: readonly (readonly [number, string, string?])[]): number | undefined => {
-    let history: FailureHistory | undefined;
-    return polls.find(([second, taskId, live]) => {
-      const state = failed(taskId, 127, { tasks: live === undefined ? [] : [{ id: live }] });
-      history = withPoll(history, state, taskId === "x" ? undefined : "missing", second * 1000);
-      return history.certain !== undefined;
-    })?.[0];
+  const certainAt = async (...polls: readonly (readonly [number, string, string?])[]): Promise<unknown> => {
+    const watch = new CommandWatch(marathon(200), false);
+    await watch.judge([{ ...failed(""), failure: undefined }], 0);
+    for (const [second, taskId, live] of polls) {
+      const state = failed(taskId, taskId === "x" ? 1 : 127, {
+        tasks: live === undefined ? [] : [{ id: live }],
+      });
+      if ((await watch.judge([state], second * 1000))[0]?.cannotRun !== undefined) return second;
+    }
+    return undefined;
   };
 
-  it("is certain for an app after ten seconds of such failures, however long Marathon pauses", () => {
-    assert.equal(certainAt([0, "a"], [5, "b"], [9, "c"], [11, "d", "e"]), 11);
-    assert.equal(certainAt([0, "a"], [9, "a"], [10, "a"]), 10);
+  it("is certain for an app after ten seconds of such failures, however long Marathon pauses", async () => {
+    assert.equal(await certainAt([0, "a"], [5, "b"], [9, "c"], [11, "d", "e"]), 11);
+    assert.equal(await certainAt([0, "a"], [9, "a"], [10, "a"]), 10);
   });
 
-  it("is not certain for an app that also fails otherwise, or has a task that stays up", () => {
-    assert.equal(certainAt([0, "a"], [5, "x"], [11, "b"], [20, "c"]), undefined);
-    assert.equal(certainAt([0, "a"], [11, "a", "b"], [60, "a", "b"]), undefined);
-    assert.equal(certainAt([0, "a", "good"], [11, "b", "good"]), undefined);
+  it("is not certain for an app that also fails otherwise, or has a task that stays up", async () => {
+    assert.equal(await certainAt([0, "a"], [5, "x"], [11, "b"], [20, "c"]), undefined);
+    assert.equal(await certainAt([0, "a"], [11, "a", "b"], [60, "a", "b"]), undefined);
+    assert.equal(await certainAt([0, "a", "good"], [11, "b", "good"]), undefined);
   });
 
   it("does not count an app's failure from before the wait, but lets Marathon try again at once", async () => {

@@ -5,19 +5,21 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mountProblems } from "../../../core/hosts/mounts";
-import { allMounts, createArgs } from "../../../automation/runs/test/test-container";
+import { createTestContainer } from "../../../automation/runs/test/test-container";
 import { buildContainers } from "../../../core/config/containers/containers";
 import { loadClusterFile, loadMatrixFile } from "../../../core/config/files/load";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import type { SshLink } from "../../../core/ssh/link";
 import { planCluster } from "../../../core/plan/cluster";
 import { changesBetween } from "../../../core/update/changes/changes";
+import { useFakeMachine } from "../fake/machine";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
 import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 
 const mesos = 'mesos: { version: "1.11.0", image: simulator }';
 
 describe("host mount config", () => {
+  const machine = useFakeMachine();
   let folder = "";
   let server: Server | undefined;
   before(() => {
@@ -139,7 +141,7 @@ describe("host mount config", () => {
     );
   });
 
-  it("allows mounts for the test only if it runs in a container (test.image)", () => {
+  it("allows mounts for the test only if it runs in a container (test.image)", async () => {
     const test = (image: string): string =>
       matrixFile(mesos, `axes: { masters.env.AXIS: [a] }\ntest: { command: [x], ${image}`);
     assertRefused(matrix, test("«mounts: [{ source: shared, target: /s }] }"), {
@@ -155,15 +157,12 @@ describe("host mount config", () => {
       ...{ plan: planCluster(clusterSpec(), planInputs()), image: "sha256:1", command: ["x"], env: {} },
       ...{ secret: [], folders: { source: "/a", out: "/b" }, mounts },
     };
-    const args = createArgs("test", container, allMounts(container));
-    assert.deepEqual(
-      args.filter((word) => word.startsWith("type=bind")),
-      [
-        "type=bind,source=/a,target=/a",
-        "type=bind,source=/b,target=/b",
-        `type=bind,source=${folder}/shared,target=/s,readonly`,
-      ],
-    );
+    await createTestContainer(container, new AbortController().signal);
+    assert.deepEqual(machine.changes.join(" ").match(/type=bind\S+/g), [
+      "type=bind,source=/a,target=/a",
+      "type=bind,source=/b,target=/b",
+      `type=bind,source=${folder}/shared,target=/s,readonly`,
+    ]);
   });
 
   it("gives a changed mount as the reason for replacing a container", () => {

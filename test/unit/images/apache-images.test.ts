@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { DownloadEnvironment } from "../../../core/images/proxy/machine";
 import { plannedRun, plannedRunText } from "../../../automation/runs/selection/dry-run";
-import { pipSettings } from "../../../core/images/sources/apache/pip-settings";
+import { pipSettingsWithProxy } from "../../../core/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../core/mesos/images/apache";
 import {
   nearestVersionsOf,
@@ -13,6 +13,7 @@ import { vendorVersions } from "../../../core/mesos/images/images";
 import { allVersions, findVersion } from "../../../core/mesos/versions";
 import { cluster, clusterFile, refusals } from "../config/problems";
 import { parseMatrix } from "../../../core/config/matrix/matrix";
+import { proxySettings } from "../../../core/images/proxy/settings";
 
 const matrix = (mesos: string, source: string): string =>
   `apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { ${source} }\naxes: { mesos: ${mesos} }\ntest: { command: [x] }\n`;
@@ -126,7 +127,7 @@ describe("version range filtering by image source", () => {
   });
 });
 
-describe("pipSettings", () => {
+describe("the user's settings for pip", () => {
   const machine = (
     files: Readonly<Record<string, string>>,
     env: DownloadEnvironment["env"] = {},
@@ -135,6 +136,8 @@ describe("pipSettings", () => {
     home: "/home/jane",
     read: (file) => (files[file] === undefined ? undefined : Buffer.from(files[file])),
   });
+  const settingsOf = (files: Record<string, string>, env: Record<string, string>) =>
+    pipSettingsWithProxy(machine(files, env), proxySettings(env));
 
   it("merges pip's config files in order before applying the environment variables", () => {
     const files = {
@@ -142,30 +145,28 @@ describe("pipSettings", () => {
       "/home/jane/.config/pip/pip.conf":
         "\uFEFF[global]\r\nindex_url: http://b.example/simple\r\n# no\r\nextra-index-url =\r\n  http://c.example\r\n  http://d.example\r\n[install]\r\nproxy = x\r\n",
     };
-    const { env } = pipSettings(
-      machine(files, { PIP_TIMEOUT: "7", PIP_TARGET: "/x", HTTPS_PROXY: "http://p:1" }),
-    );
+    const { env } = settingsOf(files, { PIP_TIMEOUT: "7", PIP_TARGET: "/x", HTTPS_PROXY: "http://p:1" });
     assert.deepEqual(env, {
       PIP_INDEX_URL: "http://b.example/simple",
       PIP_EXTRA_INDEX_URL: "http://c.example http://d.example",
       PIP_TIMEOUT: "7",
-      HTTPS_PROXY: "http://p:1",
+      ...proxySettings({ HTTPS_PROXY: "http://p:1" }).env,
     });
   });
 
   it("includes the trusted certificates and a client certificate", () => {
     const files = { "/etc/ssl/cert.pem": "SYSTEM", "/own.pem": "OWN", "/me.pem": "ME" };
-    const settings = pipSettings(machine(files, { PIP_CERT: "/own.pem", PIP_CLIENT_CERT: "/me.pem" }));
+    const settings = settingsOf(files, { PIP_CERT: "/own.pem", PIP_CLIENT_CERT: "/me.pem" });
     assert.equal(settings.env.PIP_CERT, "{files}/cert");
     assert.match(settings.files.cert?.toString() ?? "", /SYSTEM\nOWN/);
     assert.equal(settings.files["client-cert"]?.toString(), "ME");
   });
 
   it("detects a package index or proxy on a loopback address", () => {
-    const at = (url: string): boolean => pipSettings(machine({}, { PIP_INDEX_URL: url })).loopback;
+    const at = (url: string): boolean => settingsOf({}, { PIP_INDEX_URL: url }).loopback;
     assert.ok(at("http://127.0.0.1:3141/root/pypi"));
     assert.ok(at("https://user:word@localhost/simple"));
     assert.equal(at("https://localhost.example.com/simple"), false);
-    assert.equal(pipSettings(machine({}, { NO_PROXY: "127.0.0.1,localhost" })).loopback, false);
+    assert.equal(settingsOf({}, { NO_PROXY: "127.0.0.1,localhost" }).loopback, false);
   });
 });

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import type * as library from "../../../components/index";
 import { physicalName } from "../../../components/program/constructor-checks";
-import { checkPlainSettings, specOf } from "../../../components/program/settings-spec";
+import { checkClusterArguments, specOf } from "../../../components/program/settings-spec";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { clusterSchema } from "../../../core/config/cluster/cluster-schema";
 import type { ContainerInput } from "../../../core/config/containers/container-schema";
@@ -86,7 +86,7 @@ describe("Cluster settings parsing", () => {
       const settings = { mesos: "1.11.0", ...(wrong as object) };
       const isMistake = ({ problems }: ConfigError): boolean =>
         problems.map(({ path, kind }) => `${path}: ${kind}`).join() === mistake;
-      assert.throws(() => checkPlainSettings({ kind: "Cluster", name: "ci" }, settings), isMistake);
+      assert.throws(() => checkClusterArguments({ kind: "Cluster", name: "ci" }, settings), isMistake);
       await assert.rejects(spec(settings), isMistake);
     });
 

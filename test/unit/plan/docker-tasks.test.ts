@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { isSandboxOf } from "../../../core/engine/task-containers";
+import { taskContainers } from "../../../core/engine/task-containers";
 import type { AgentGroupSpec } from "../../../core/model/spec/spec";
 import { hostsWithSurplus, isSurplus } from "../../../core/change/relocation";
 import { changesBetween } from "../../../core/update/changes/changes";
@@ -8,6 +8,7 @@ import { planCluster } from "../../../core/plan/cluster";
 import type { PlanInputs } from "../../../core/model/inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
+import { useFakeMachine } from "../fake/machine";
 import { agentGroup, clusterSpec, containerIn, image, planInputs } from "../fixtures";
 
 /** The plan inputs of a cluster created by a mesos-matrix release that had no Docker API proxy. */
@@ -192,16 +193,23 @@ describe("planning agents that run Docker tasks", () => {
   });
 });
 
-describe("isSandboxOf", () => {
-  it("returns true only if the sandbox is on a volume of the given cluster", () => {
-    const sandbox = "/var/lib/docker/volumes/x-agent-2-1-work-0a1b2c3d/_data/slaves/S0/runs/1";
-    assert.equal(isSandboxOf("x", sandbox), true);
-    assert.equal(isSandboxOf("x-agent-2", sandbox), false);
-    assert.equal(isSandboxOf("y", sandbox), false);
-    const other = "/var/lib/docker/volumes/x-agent-1-agent-1-work-0a1b2c3d/_data/slaves/S0/runs/1";
-    assert.equal(isSandboxOf("x", other), false);
-    assert.equal(isSandboxOf("x-agent-1", other), true);
-    assert.equal(isSandboxOf("x", "/home/x-agent-1-work-0a1b2c3d"), false);
-    assert.equal(isSandboxOf("x", "/var/lib/docker/volumes/x-master-1-work/_data"), false);
+describe("the task containers of a cluster", () => {
+  const machine = useFakeMachine();
+
+  it("are those whose sandbox is on a volume of one of its agents", async () => {
+    machine.engines.local = Object.entries({
+      "mesos-1": "/var/lib/docker/volumes/x-agent-2-1-work-0a1b2c3d/_data/slaves/S0/runs/1",
+      "mesos-2": "/var/lib/docker/volumes/x-agent-1-agent-1-work-0a1b2c3d/_data/slaves/S0/runs/1",
+      "mesos-3": "/home/x-agent-1-work-0a1b2c3d",
+      "mesos-4": "/var/lib/docker/volumes/x-master-1-work/_data",
+    }).map(([name, Source]) => ({
+      kind: "container",
+      id: name,
+      name,
+      labels: {},
+      mounts: [{ Source, Destination: "/s" }],
+    }));
+    const found = await Promise.all(["x", "x-agent-1", "x-agent-2", "y"].map((name) => taskContainers(name)));
+    assert.deepEqual(found, [["mesos-1"], ["mesos-2"], [], []]);
   });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { keyedFilter, newRedactionKey } from "../../../core/redaction/redact";
 import { SecretFilter } from "../../../core/redaction/filter";
-import { redactFlag } from "../../../core/redaction/in-cluster";
+import { redactArgument } from "../../../core/redaction/in-cluster";
 import { redactJson, mayHideInJson } from "../../../core/redaction/in-json";
 import { Matcher } from "../../../core/redaction/matcher";
 
@@ -306,7 +306,7 @@ describe("a log with a new value in every line", () => {
       filter.text("GET /jobs?request=zq7x-last-81fe&sig=9c1f77ab03de with 9c1f77ab03de"),
       `GET /jobs?request=${id}&sig=${signature} with ${signature}`,
     );
-    redactFlag("hook", "http://example.com/a?request=5e77-in-a-flag", filter);
+    redactArgument("--hook=http://example.com/a?request=5e77-in-a-flag", filter);
     assert.ok(filter.finds("5e77-in-a-flag"));
   });
 });

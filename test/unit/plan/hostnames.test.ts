@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { hostsEntries } from "../../../core/hosts/survey";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { changesBetween } from "../../../core/update/changes/changes";
@@ -67,20 +66,6 @@ describe("/etc/hosts planning for containers on the host network", () => {
     assert.deepEqual(master?.extraHosts, { artifacts: "192.0.2.7", "master-1": master?.address });
     const next = plan(cluster(ssh), deployed, { artifacts: "192.0.2.9" });
     assert.deepEqual(changesBetween(deployed, next).operations, []);
-  });
-});
-
-describe("hostsEntries", () => {
-  it("returns the first IPv4 address of each name in /etc/hosts", () => {
-    const lines = [
-      ...["127.0.0.1 localhost", "127.0.1.1\th1.example h1 # itself", "::1 ip6-localhost"],
-      ...["#192.0.2.1 off", "0.0.0.0 ads.example", "  192.0.2.7 artifacts h1", ""],
-    ];
-    assert.deepEqual(hostsEntries(lines.join("\r\n")), {
-      "h1.example": "127.0.1.1",
-      h1: "127.0.1.1",
-      artifacts: "192.0.2.7",
-    });
   });
 });
 

@@ -1,18 +1,20 @@
 import assert from "node:assert/strict";
 import { planned } from "../../../automation/cli/info/plan";
+import type { ImageSource } from "../../../core/model/spec/spec";
 import { hasFixedPorts, withFixedPorts } from "../../../core/placement/fixed-ports";
-import { unresolvedInputs, wantedImage } from "../../../core/plan/sample-inputs";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
+import { agentGroup, clusterSpec } from "../fixtures";
 
 describe("planning without a Docker engine", () => {
   it("uses the expected image name for every image source", () => {
-    assert.equal(wantedImage({ kind: "mesosphere" }, "agent", "1.7.1"), "mesosphere/mesos-slave:1.7.1");
-    assert.equal(wantedImage({ kind: "mesosphere" }, "agent", "1.8.0"), "mesosphere (no tag is known)");
-    assert.equal(
-      wantedImage({ kind: "custom", repository: "my/mesos", tag: "x" }, "master", "1.8.0"),
-      "my/mesos:x",
-    );
-    assert.equal(wantedImage({ kind: "simulator" }, "master", "1.8.0"), "simulator of 1.8.0");
+    const nameOf = (image: ImageSource, version: string): string | undefined =>
+      unresolvedInputs(clusterSpec({ agents: [agentGroup({ image, version })] })).images["agents[0]"]
+        ?.reference;
+    assert.equal(nameOf({ kind: "mesosphere" }, "1.7.1"), "mesosphere/mesos-slave:1.7.1");
+    assert.equal(nameOf({ kind: "mesosphere" }, "1.8.0"), "mesosphere (no tag is known)");
+    assert.equal(nameOf({ kind: "custom", repository: "my/mesos", tag: "x" }, "1.8.0"), "my/mesos:x");
+    assert.equal(nameOf({ kind: "simulator" }, "1.8.0"), "simulator of 1.8.0");
   });
 
   it("uses placeholders for the images and the network", () => {

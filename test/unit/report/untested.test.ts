@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { bisectStep } from "../../../automation/cli/matrix/next-steps";
+import { suggestedCommand } from "../../../automation/cli/matrix/next-steps";
 import { jsonView } from "../../../automation/terminal/json";
 import { finishedLine } from "../../../automation/terminal/lines";
 import { earlierVerdict, isConclusive, testedCell } from "../../../automation/runs/bisect/earlier-results";
@@ -32,6 +32,9 @@ function cell(index: number, contact: Contact | undefined, verdict: Verdict = "p
 }
 
 const marked = ({ cells }: RunReport): boolean[] => cells.map(({ untested }) => untested === true);
+
+const nextStep = (cells: readonly CellResult[]): string =>
+  suggestedCommand(cells, { file: "m.yaml", keep: "never" }, []).join();
 
 describe("a cell that passes without a framework", () => {
   const out = useScratch();
@@ -144,7 +147,7 @@ describe("a cell that passes without a framework", () => {
       /^✗ .* failed [^]*^ {2}may not have been tested$[^]*^ {2}to accept that, write untested: warn under test$[^]*^1 of 2 cells passed in /m,
     );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
-    assert.deepEqual(bisectStep("m.yaml", report.cells), []);
+    assert.doesNotMatch(nextStep(report.cells), /bisect/);
     assert.equal(jsonReport(readRunReport(out.path)), readFileSync(out.at("report.json"), "utf8"));
   });
 
@@ -219,7 +222,8 @@ describe("a cell whose own facts cast doubt on its pass", () => {
     const blind: CellResult = { ...cell(0, "unknown", "failed"), unverified: true };
     const cells = [blind, cell(1, "framework")];
     assert.equal(isConclusive(testedCell("1.4.3", blind, report, false).verdict), false);
-    assert.deepEqual([bisectStep("m.yaml", cells), nearestPassing(blind, cells)], [[], undefined]);
+    assert.doesNotMatch(nextStep(cells), /bisect/);
+    assert.equal(nearestPassing(blind, cells), undefined);
   });
 
   it("is marked in the JSON progress", () => {

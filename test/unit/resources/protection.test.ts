@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
-import { protectedRemovals } from "../../../core/inventory/resource-history";
+import { refuseProtectedRemoval } from "../../../core/inventory/resource-history";
+import * as programState from "../../../core/pulumi/program-state";
 import { plannedCluster } from "../../../components/cluster";
 import { clusterSpec, samplePlan, sshTarget } from "../fixtures";
 import { groundType, logicalName, typeAndName } from "../../../core/model/logical-names";
 import type { StateResource } from "../../../core/pulumi/state";
+import { replace } from "../../helpers/replace";
 import { resource } from "../state/fixtures";
 import { graphOf, type Registered } from "../../helpers/resource-graph";
+import { useFakeMachine } from "../fake/machine";
 
 /** The commands of a cluster on ssh hosts that prepares them, in a component with the given options. */
 async function commands(
@@ -52,6 +55,7 @@ describe("the commands of a cluster with protect and retainOnDelete", () => {
 });
 
 describe("an update that drops a container", () => {
+  useFakeMachine();
   const plan = samplePlan(clusterSpec({ name: "c", target: sshTarget() }));
   const smaller = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-1") };
   const containers = plan.containers.map((one) =>
@@ -71,11 +75,11 @@ describe("an update that drops a container", () => {
     ["is allowed once an update has lifted that", [ground(false), retired("refuse")], false],
     ["is allowed if only another cluster is protected", [ground(true, "d")], false],
   ] as const)
-    it(title, () => {
+    it(title, async () => {
       const state = [...containers, ...stored].map((one) => ({ ...one, type: typeAndName(one.urn)[0] }));
-      assert.deepEqual(
-        [protectedRemovals(state, smaller), protectedRemovals(state, plan)],
-        [isRefused ? ["c-agent-1"] : [], []],
-      );
+      replace(programState, "ownState", () => state);
+      await refuseProtectedRemoval(plan);
+      if (isRefused) await assert.rejects(refuseProtectedRemoval(smaller), /would stop c-agent-1\n/);
+      else await refuseProtectedRemoval(smaller);
     });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { parseShard } from "../../../automation/cli/options";
+import { shard as shardOption } from "../../../automation/cli/options";
 import type { CellSpec } from "../../../core/model/spec/spec";
 import { chooseCells, type Selection } from "../../../automation/runs/selection/selection";
 import type { Verdict } from "../../../automation/report/run-report";
@@ -71,9 +71,9 @@ describe("the --only option", () => {
 
 describe("the --shard option", () => {
   it('accepts only a value such as "2/3" whose index is in range', () => {
-    assert.deepEqual(parseShard("2/3"), { index: 2, count: 3 });
+    assert.deepEqual(shardOption("2/3"), { index: 2, count: 3 });
     for (const text of ["4/3", "0/3", "1/0", "1", "a/b", "-1/3", "1/3/5", "1.5/3", ""]) {
-      assert.equal(parseShard(text), undefined, text);
+      assert.throws(() => shardOption(text), /it must be i\/n/, text);
     }
   });
 

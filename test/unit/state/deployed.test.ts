@@ -379,8 +379,8 @@ describe("what a program reads of its own stack", () => {
       [rest.doubts, rest.unknown, rest.interrupted, recordedHosts("c").length],
       [[], [], false, 2],
     );
-    const newer = c.stateOf({ ...ours, schema: 2 } as unknown as ClusterPlan).resources;
-    assert.equal(deployed.storedInProgram(newer, "c").plan, undefined);
+    inStack(...c.stateOf({ ...ours, schema: 2 } as unknown as ClusterPlan).resources);
+    assert.equal((await deployed.readDeployed("c", "program"))?.plan, undefined);
   });
 
   it("is how far its updates got", async () => {

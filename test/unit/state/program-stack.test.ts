@@ -1,16 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
-import { ownPlace, recordOwnPlace } from "../../../components/program/own-place";
+import { recordOwnPlace } from "../../../components/program/own-place";
 import { useStackOf } from "../../../core/inventory/find-stack";
 import * as record from "../../../core/records/program-record";
-import {
-  clusterInStack,
-  findInPrograms,
-  type InProgram,
-  onlyMatch,
-} from "../../../core/inventory/program-stack";
+import { findInPrograms } from "../../../core/inventory/program-stack";
 import { localBackend } from "../../../core/pulumi/backend-choice";
-import type { Search } from "../../../core/pulumi/locate-stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
@@ -20,87 +14,6 @@ import * as c from "./fixtures";
 const plan = c.planOf();
 const state = c.stateOf(plan);
 const another = c.stateOf(c.planOf({ id: c.theirId }, { name: "other" }));
-const absent = { kind: "absent" } as const;
-const unknown = { kind: "unknown", why: "access denied" } as const;
-
-describe("a cluster in a program's stack", () => {
-  const project = { folder: "/infra", name: "infra", backend: undefined };
-  const read = (stackState: StackState): Search<InProgram> =>
-    clusterInStack("c", project, { kind: "found", stack: { name: "dev", url: c.team, state: stackState } });
-
-  it("has its own resources and those of its machines, but no other cluster's", () => {
-    const own = [
-      ...state.resources,
-      c.resource("command:local:Command", "c/ready"),
-      c.resource("gcp:compute/instance:Instance", "c-hosts/h1"),
-      { ...state.resources[0]!, urn: "urn:pulumi:dev::p::docker:index/volume:Volume::unprefixed" },
-    ];
-    assert.deepEqual(read({ resources: [...another.resources, ...c.emptyStack.resources!, ...own] }), {
-      kind: "found",
-      stack: {
-        program: { folder: "/infra", project: "infra", stack: "dev" },
-        url: c.team,
-        state: { resources: own },
-      },
-    });
-  });
-
-  it("is shown by its plan or by its labels", () => {
-    assert.equal(read({ resources: state.resources.slice(-1) }).kind, "found");
-    assert.equal(read(c.stateOf(plan, { withPlan: false })).kind, "found");
-    assert.deepEqual([read(another), read({})], [absent, absent]);
-  });
-
-  it("is not absent if the stack is unreadable", () => {
-    assert.deepEqual(clusterInStack("c", project, unknown), unknown);
-  });
-
-  const inStack = (stack: string): Search<InProgram> => ({
-    kind: "found",
-    stack: { program: { folder: "/infra", project: "infra", stack }, url: c.team, state },
-  });
-  const ambiguous = {
-    kind: "unknown",
-    why: "the stacks a, b each have a cluster c\nchoose one with PULUMI_STACK",
-  };
-  const cases: [what: string, answers: Search<InProgram>[], expected: object][] = [
-    ["absent if there are no stacks", [], absent],
-    ["absent if every stack lacks it", [absent, absent], absent],
-    ["unknown if one stack is unreadable", [absent, unknown], unknown],
-    ["found in the only stack that shows it", [unknown, inStack("a"), absent], inStack("a")],
-    ["unknown if two stacks have it", [inStack("a"), absent, inStack("b")], ambiguous],
-  ];
-  for (const [what, answers, expected] of cases)
-    it(`is ${what}`, () => assert.deepEqual(onlyMatch("c", answers), expected));
-});
-
-describe("the place that a program records for its stack", () => {
-  const cases: [
-    what: string,
-    stack: string,
-    Parameters<typeof ownPlace>[2],
-    isGiven: boolean,
-    backend?: string,
-  ][] = [
-    ["a bucket", "organization/infra/dev", c.team, false, c.team],
-    ["Pulumi Cloud", "acme/infra/dev", c.cloud, false, c.cloud],
-    [
-      "a database, without its password",
-      "organization/infra/dev",
-      "postgres://u:p@db/s",
-      true,
-      "postgres://u@db/s",
-    ],
-    ["a login that cannot have the stack", "acme/infra/dev", c.team, false],
-    ["a given backend, whatever the stack's name", "acme/infra/dev", c.team, true, c.team],
-    ["an unreadable login", "organization/infra/dev", unknown, false],
-  ];
-  for (const [what, stack, url, isGiven, backend] of cases)
-    it(`has ${backend === undefined ? "no backend" : "the backend"} for ${what}`, () => {
-      const name = stack.startsWith("acme") ? stack : "dev";
-      assert.deepEqual(ownPlace("/infra", stack, url, isGiven), { folder: "/infra", stack: name, backend });
-    });
-});
 
 describe("the search among a project's stacks", () => {
   const machines = useFakeMachine();
@@ -115,6 +28,47 @@ describe("the search among a project's stacks", () => {
     if (answer.kind === "found") return `${answer.stack.program.stack} in ${answer.stack.url}`;
     return answer.kind === "unknown" ? answer.why : answer.kind;
   }
+
+  it("returns the cluster's resources and those of its machines, but no other cluster's", async () => {
+    const own = [
+      ...state.resources,
+      c.resource("command:local:Command", "c/ready"),
+      c.resource("gcp:compute/instance:Instance", "c-hosts/h1"),
+      { ...state.resources[0]!, urn: "urn:pulumi:dev::p::docker:index/volume:Volume::unprefixed" },
+    ];
+    machines.addStack(
+      "dev",
+      { resources: [...another.resources, ...c.emptyStack.resources!, ...own] },
+      c.team,
+      "infra",
+    );
+    const answer = await findInPrograms("c");
+    assert.ok(answer.kind === "found");
+    assert.deepEqual(
+      answer.stack.state.resources?.map(({ urn }) => urn),
+      own.map(({ urn }) => urn),
+    );
+  });
+
+  const found = `a in ${c.team}`;
+  for (const [what, stacks, expected] of [
+    ["finds nothing without stacks", {}, "absent"],
+    ["finds nothing in empty stacks or another cluster's", { a: {}, b: another }, "absent"],
+    ["finds a cluster by its plan", { a: { resources: state.resources.slice(-1) } }, found],
+    ["finds a cluster by its labels", { a: c.stateOf(plan, { withPlan: false }) }, found],
+    ["takes the only stack that shows the cluster", { secret: state, a: state, b: {} }, found],
+    [
+      "does not choose between two stacks",
+      { a: state, d: {}, b: state },
+      "the stacks a, b each have a cluster c\nchoose one with PULUMI_STACK",
+    ],
+  ] as const)
+    it(what, async () => {
+      machines.unreadable = ["secret"];
+      for (const [name, one] of Object.entries<StackState>(stacks))
+        machines.addStack(name, one, c.team, "infra");
+      assert.equal(await search(), expected);
+    });
 
   it("records where it found the cluster, and finds it there from any folder", async () => {
     machines.addStack("dev", another, c.team, "infra");
@@ -177,13 +131,33 @@ describe("the search among a project's stacks", () => {
     }
   });
 
-  it("lets a running program record the backend of its environment, or else of the login", async () => {
-    await recordOwnPlace("c", "organization/infra/dev");
-    assert.deepEqual(record.programPlace("c"), { folder, stack: "dev", backend: c.team });
-    await recordOwnPlace("c", "acme/infra/dev");
-    assert.equal(record.programPlace("c")?.backend, undefined);
+  const bucketStack = "organization/infra/dev";
+  const places: [
+    what: string,
+    stack: string,
+    backend: { login?: string; given?: string },
+    recorded?: string,
+  ][] = [
+    ["a bucket", bucketStack, { login: c.team }, c.team],
+    ["Pulumi Cloud", "acme/infra/dev", { login: c.cloud }, c.cloud],
+    ["a database, without its password", bucketStack, { given: "postgres://u:p@db/s" }, "postgres://u@db/s"],
+    ["a login that cannot have the stack", "acme/infra/dev", { login: c.team }],
+    ["a given backend, whatever the stack's name", "acme/infra/dev", { given: c.team }, c.team],
+    ["an unreadable login", bucketStack, {}],
+  ];
+  for (const [what, stack, { login, given }, backend] of places)
+    it(`lets a program record ${backend === undefined ? "no backend" : "the backend"} for ${what}`, async () => {
+      if (login === undefined) machines.unreadable = [c.team];
+      else machines.logIn(login);
+      using _ = withEnv({ PULUMI_BACKEND_URL: given });
+      await recordOwnPlace("c", stack);
+      const name = stack === bucketStack ? "dev" : stack;
+      assert.deepEqual({ backend: undefined, ...record.programPlace("c") }, { folder, stack: name, backend });
+    });
+
+  it("lets a program record the private backend without its path", async () => {
     using _ = withEnv({ PULUMI_BACKEND_URL: localBackend() });
-    await recordOwnPlace("c", "acme/infra/dev");
+    await recordOwnPlace("c", bucketStack);
     assert.equal(record.programPlace("c")?.backend, "local");
   });
 });

@@ -36,7 +36,7 @@ const proxies = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((
  * Reads pip's config files and environment variables in the same way as pip. Also collects the certificates
  * that this machine trusts.
  */
-export function pipSettings(machine: DownloadEnvironment): PipSettings {
+function pipSettings(machine: DownloadEnvironment): PipSettings {
   const { env, read } = machine;
   const values = new Map<string, string>();
   for (const file of configFiles(machine)) {
