@@ -1,4 +1,4 @@
-// Where each container listens: its host, its address and its preferred ports.
+// Gives each container its host, its address and its preferred ports.
 import { numbers } from "../base/collections";
 import { hasLeaderProxy, leaderName } from "../model/spec/leader-address";
 import type { ClusterSpec, ContainerSpec, LoadBalancerSpec } from "../model/spec/spec";

@@ -1,4 +1,4 @@
-// What clusters need of their hosts: which cgroup and Docker versions, and how many cloud machines.
+// Works out the cgroup and Docker versions that clusters need on their hosts, and the number of cloud machines.
 import { reviewCluster } from "../config/compatibility/review";
 import type { HostFacts } from "../model/spec/rule";
 import type { CellSpec, ClusterSpec, GcpTargetSpec } from "../model/spec/spec";

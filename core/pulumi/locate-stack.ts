@@ -51,7 +51,7 @@ export interface Located extends Omit<FoundState, "kind"> {
   readonly isAlsoLocal?: true;
 }
 
-export interface StackQuery extends ReadOptions {
+interface StackQuery extends ReadOptions {
   /** The only backend to read. By default, the search goes where Pulumi would, and then to our local backend. */
   readonly url?: string;
   /** Whether a stack that the search comes across is worth finding. By default every one is. */

@@ -1,4 +1,4 @@
-// What a stack's state contains, and what we read from it. Pure.
+// The format of a stack's state, and the functions that read it. Pure.
 import { hostOfResource, kindOf, ownerOf, typeAndName } from "../model/logical-names";
 import type { Deployed } from "../model/cluster-change";
 import { listFirst } from "../base/text";
@@ -30,7 +30,7 @@ export interface StateResource {
 }
 
 /** A resource that Pulumi must not delete. */
-export interface Guard {
+interface Guard {
   readonly name: string;
   readonly option: "protect" | "retainOnDelete";
 }

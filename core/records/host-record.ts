@@ -1,4 +1,4 @@
-// Where a cluster's hosts answer: the record on this machine, and what this process has learnt since.
+// Keeps the logins of a cluster's hosts: those recorded on this machine, and those that this process has found since.
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { hasLoginFiles, hostsInState, isSameLogin, readHostRecord } from "../ssh/stored-login";

@@ -6,7 +6,7 @@ import { LocalWorkspace, PulumiCommand } from "@pulumi/pulumi/automation";
 import { projectStack } from "../../../automation/preview/project-stack";
 import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
-import { locateStack, searchedBackends, type StackQuery } from "../../../core/pulumi/locate-stack";
+import { locateStack, searchedBackends } from "../../../core/pulumi/locate-stack";
 import { findStack, openStack } from "../../../core/pulumi/stack";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import * as stacks from "../../../core/pulumi/stack-state";
@@ -17,6 +17,8 @@ import * as c from "./fixtures";
 import * as fullDisk from "../../../core/system/full-disk";
 import * as stackLock from "../../../core/pulumi/stack-lock";
 import { json } from "../fake/docker";
+
+type StackQuery = Parameters<typeof locateStack>[1];
 
 const state = c.stateOf(c.planOf());
 const known = { name: "c", state };
