@@ -3,7 +3,7 @@ import { rethrowForThisShell } from "../../core/system/invocation";
 import { registryOf } from "../../core/images/registry/look-up";
 import { located } from "../../core/records/host-record";
 import { setPulumiEnvironment } from "../../core/pulumi/environment";
-import { defaultIdleTimeout } from "../clusters/warm/policy";
+import { defaultIdleTimeout } from "../../core/records/warm-record";
 import {
   callback,
   checkArgument,

@@ -1,5 +1,6 @@
 // Turns what a script passes for a cluster or a matrix into a spec.
 import { resolve } from "node:path";
+import { loadClusterOrStack } from "../../components/program/cluster-spec";
 import { composeOnDisk } from "../../core/config/compose/run";
 import { loadMatrixFile, loadSettings, readNamedCluster, withDiskFiles } from "../../core/config/files/load";
 import { parseMatrix } from "../../core/config/matrix/matrix";
@@ -15,7 +16,6 @@ import {
   withoutLines,
 } from "../../core/system/argument-checks";
 import { isMapping } from "../../core/base/json";
-import { loadClusterOrStack } from "../../components/program/cluster-in-file";
 import type { ValidatedCluster } from "../../components/settings/args";
 import type { Widened } from "../../components/settings/inputs";
 import type { RunMatrixSettings } from "./matrix-settings";

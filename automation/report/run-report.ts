@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { claimIds } from "../../core/model/spec/drill-spec";
-import { caseName, quote, sentence, verbatim } from "../../core/redaction/free-text";
+import { caseName, quote, sentence, verbatim } from "../../core/validation/free-text";
 
 /** The report format's version. Increment it when an older reader would misread a report. */
 export const reportSchema = 1;

@@ -5,8 +5,8 @@ import type { RunEvent } from "./events";
 import type { CloudPools } from "./machines/cloud-pools";
 import type { Timings } from "./scheduling/order";
 import type { Selection } from "./selection/selection";
-import { defaultIdleTimeout } from "../clusters/warm/policy";
 import type { TargetSpec } from "../../core/model/spec/spec";
+import { defaultIdleTimeout } from "../../core/records/warm-record";
 
 /** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */
 export type LookAhead = "auto" | "always" | "never";

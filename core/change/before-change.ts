@@ -7,7 +7,6 @@ import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../model/plan";
 import { changingPrograms } from "../plan/living-containers";
 import { findLeader } from "../observation/ask";
 import { registryRefusal } from "../readiness/rollout/registry-refusal";
-import { handOver } from "../readiness/rollout/hand-over";
 import { observe } from "../observation/observe";
 import { remainingPlan } from "../inventory/deployed";
 import { vacateHosts } from "./vacate";
@@ -21,6 +20,7 @@ import type { RetryOptions } from "./step";
 import { requireNoUnseenApps } from "./unseen-apps";
 import { plural } from "../base/text";
 import { runInWorkDir } from "../engine/work-dir";
+import { handOver } from "./hand-over";
 
 /**
  * Starts the stopped nodes that stay, and takes those that leave out of Mesos and ZooKeeper.

@@ -6,7 +6,7 @@ import { deployedLibrary, needsCgroupView, otherPreloads } from "../plan/contain
 import { imageOf, type PlanInputs, type PreloadInputs, type ResolvedImage } from "../model/inputs";
 import type { ClusterPlan } from "../model/plan";
 import { type ImageOptions, registryOf } from "../images/registry/look-up";
-import { preloadLibrary } from "../images/sources/preload";
+import { preloadLibrary } from "../images/sources/helper-images";
 import { sectionsWithTls } from "../model/spec/nodes";
 import type { Preloaded } from "../model/node-paths";
 

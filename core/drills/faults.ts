@@ -1,7 +1,7 @@
 import { type DrillName, type DrillSpec, isAtMessage, schedulerContainer } from "../model/spec/drill-spec";
-import { appsIn, onlyScheduler } from "./scheduler-apps";
 import { majorityOf } from "../mesos/majority";
 import type { ClusterPlan, ReadinessNode } from "../model/plan";
+import { appsIn, onlyScheduler } from "../model/spec/scheduler-apps";
 
 /** A fault to inject into one node. It is plain data, so that another process can undo it. */
 export type NodeFault = { readonly node: ReadinessNode } & (

@@ -2,13 +2,13 @@
 import { asRoot, firewallVariables, script, sshPort } from "./script";
 import { ifReachable, withLink } from "../connection/host-links";
 import { HostError, type SshLink } from "../ssh/link";
-import type { CommandResult } from "../ssh/session";
 import { bridgeOf } from "../model/host-networks";
 import { guardNetwork, removeGuards } from "../engine/network-guard";
 import { withStdin } from "../base/shell";
 import type { ClusterPlan, FirewallPlan, SshHostPlan } from "../model/plan";
 import { isSameHost } from "../model/logical-names";
 import { sshHostsOf } from "../model/host-moves";
+import type { CommandResult } from "../system/program";
 
 interface Guarded {
   readonly host: SshHostPlan;

@@ -11,6 +11,9 @@ import { lastingAddress, type RemoteMachine, selectedMachine } from "../system/m
 import { clientAddress } from "../engine/docker-address";
 import { type Holder, isBusy, type WarmState } from "./record-kinds";
 
+/** How many seconds an unused cluster is kept, unless `--idle-timeout` overrides that. */
+export const defaultIdleTimeout = 30 * 60;
+
 /** The local record of a warm cluster, which `run --reuse` keeps running between runs. */
 export interface WarmRecord {
   readonly schema: 1;

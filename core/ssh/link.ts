@@ -17,7 +17,7 @@ import {
   sshSettings,
   where,
 } from "./login";
-import { type CommandResult, type CommandOptions, ShellSession } from "./session";
+import { type CommandOptions, ShellSession } from "./session";
 import { SharedLogins } from "./shared-logins";
 import {
   identityHere,
@@ -28,6 +28,7 @@ import {
   withRecordedFiles,
 } from "./stored-login";
 import { defaultSocket } from "../engine/docker-address";
+import type { CommandResult } from "../system/program";
 
 export { HostError };
 

@@ -1,13 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { collectOutput, startProgram } from "../system/program";
-
-export interface CommandResult {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+import { collectOutput, type CommandResult, startProgram } from "../system/program";
 
 export interface CommandOptions {
   /** The session is ended if the command takes longer than this many seconds. */

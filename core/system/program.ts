@@ -29,6 +29,13 @@ export interface ProgramResult extends ProgramEnd {
   readonly stdout: string;
 }
 
+/** The result of a command that has run to its end in a shell. */
+export interface CommandResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
 export interface StartedProgram {
   readonly child: ChildProcess;
   /** Resolves once the program has exited and its outputs are closed. Never rejects. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { localBase } from "../../core/images/debian-base";
-import { preloadLibrary } from "../../core/images/sources/preload";
+import { preloadLibrary } from "../../core/images/sources/helper-images";
 import { cli, clusterText, quietOptions, root, succeeds, uniqueName } from "../helpers/harness";
 import { useScratch } from "../helpers/scratch";
 import { clusterImages } from "../lab/images";

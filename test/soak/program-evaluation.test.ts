@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { textPreview } from "../../automation/preview/formats/text";
 import { previewExitCode } from "../../automation/preview/report";
-import { loadClusterOrStack } from "../../components/program/cluster-in-file";
+import { loadClusterOrStack } from "../../components/program/cluster-spec";
 import { loadMatrixFile } from "../../core/config/files/load";
 import { evaluateProgram } from "../../core/config/stack/evaluation";
 import type { ClusterSpec } from "../../core/model/spec/spec";

@@ -2,12 +2,7 @@ import { once } from "node:events";
 import * as http from "node:http";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
-import {
-  readSocksRequest,
-  sendSocksRequest,
-  socksReply,
-  speaksSocks,
-} from "../../../core/connection/relay/socks";
+import { readSocksRequest, sendSocksRequest, socksReply, speaksSocks } from "../../../core/system/socks";
 import { proxyScript, type Routes } from "./routes";
 
 /** A browser's way into a cluster. */

@@ -2,9 +2,6 @@
 import type { WarmRecord } from "../../../core/records/warm-record";
 import { isBusy } from "../../../core/records/record-kinds";
 
-/** How many seconds an unused cluster is kept, unless `--idle-timeout` overrides that. */
-export const defaultIdleTimeout = 30 * 60;
-
 /**
  * Decides whether an unlocked warm cluster is due to be reset or removed.
  * @param extended the ISO expiry time that was set with `extend`, if any

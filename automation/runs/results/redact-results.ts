@@ -7,7 +7,6 @@ import { inBinaryFile, inTextFile, isText } from "../../../core/redaction/in-fil
 import { redactJson } from "../../../core/redaction/in-json";
 import { isDistinctive, jsonIn } from "../../../core/redaction/values";
 import { exchangeFile } from "../../observation/exchange/message";
-import { mapTexts } from "../../../core/redaction/free-text";
 import { type CellResult, type DrillResult, runReportSchema } from "../../report/run-report";
 import { warningFields, warningsOf, warningsWith } from "../../report/warnings";
 import { largestBlock, rewriteFile } from "../../../core/system/rewrite-file";
@@ -17,6 +16,7 @@ import { matchingPaths } from "../junit/glob";
 import { judgeAttempt } from "../cell/judge";
 import { redactedJunit } from "../junit/redact-junit";
 import { tryReadFolder, tryReadStart } from "../../../core/system/try-read";
+import { mapTexts } from "../../../core/validation/free-text";
 import { filterOrWithhold } from "./withhold";
 
 const textFile = /\.log$|^(?:zookeeper\.txt|engine-events\.jsonl)$/;

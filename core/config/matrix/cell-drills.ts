@@ -6,8 +6,8 @@ import type { CellSpec, ClusterSpec } from "../../model/spec/spec";
 import { buildDrill, drillInput, drillNameRule, noDrill } from "../../drills/drill-schema";
 import { drillAxis, type DrillSpec, isAtMessage, schedulerContainer } from "../../model/spec/drill-spec";
 import { drillObstacle, factsOfSpec, timeObstacle } from "../../drills/obstacles";
-import { appsIn, type DefinedApp, likelySchedulers, onlyScheduler } from "../../drills/scheduler-apps";
 import { oneOf } from "../../base/text";
+import { appsIn, type DefinedApp, likelySchedulers, onlyScheduler } from "../../model/spec/scheduler-apps";
 
 /**
  * Builds a cell's drill (an injected fault). Its name comes from the `drill` axis if there is one,

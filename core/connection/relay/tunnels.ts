@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TunnelOpener } from "../../ssh/tunnels";
-import { readSocksRequest, socksReply } from "./socks";
+import { readSocksRequest, socksReply } from "../../system/socks";
 
 /** Returns the address to connect to, or undefined if the proxy must refuse. */
 export type Destinations = (host: string, port: number) => string | undefined;

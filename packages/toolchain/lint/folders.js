@@ -15,8 +15,8 @@ const folders = {
   "core/mesos": open,
   "core/validation": open,
   "core/model": open,
-  "core/redaction": "filter free-text in-cluster in-file in-json redact values",
-  "core/drills": "baseline drill-schema earlier faults message-moment obstacles scheduler-apps",
+  "core/redaction": "filter in-cluster in-file in-json redact values",
+  "core/drills": "baseline drill-schema earlier faults message-moment obstacles",
   "core/config": `cluster/cluster-file cluster/cluster-schema cluster/settings compatibility/apache
     compatibility/clusterd compatibility/observed compatibility/review compatibility/rules compose/file-text
     compose/into-config compose/overrides compose/request compose/run containers/container-settings
@@ -39,12 +39,12 @@ const folders = {
   "core/launch": open,
   "core/system": open,
   "core/engine": open,
-  "core/ssh": "control forwarding link login own-address session stored-login tunnels",
-  "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/socks
-    relay/tunnels zookeeper-session`,
+  "core/ssh": "control forwarding link login own-address stored-login tunnels",
+  "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/tunnels
+    zookeeper-session`,
   "core/observation": "ask command-fault dns judge-user observation observe operator-state stack-traces",
-  "core/readiness": `judge prove ready-task/prove reported-version rollout/gone-agents rollout/hand-over
-    rollout/keeper rollout/master-turns rollout/registry-refusal rollout/rollout rollout/rollout-steps
+  "core/readiness": `judge prove ready-task/prove reported-version rollout/gone-agents rollout/keeper
+    rollout/master-turns rollout/registry-refusal rollout/rollout rollout/rollout-steps
     rollout/zookeeper-members stop-user-containers`,
   "core/apps": "apply check client guard remove requests",
   "core/pulumi": `backend-choice environment failure locate-stack plugins program-state stack stack-folder
@@ -57,7 +57,7 @@ const folders = {
   "core/images": `build/build-once copies/cluster-copy copies/differences copies/mounts copies/send
     copies/snapshot copies/volumes copies/watch debian-base deliver from-this-machine libmesos/portable-copy
     on-hosts platform proxy/download registry/look-up registry/pull resolve sources/container-image
-    sources/helper-images sources/install-tree/pack sources/preload task-images unused-images`,
+    sources/helper-images sources/install-tree/pack task-images unused-images`,
   "core/gcp": "google-apis refusals ssh-rule stamp stamped-resources",
   "core/lifetime": "confirm-garbage garbage lease left-copies ownership planned-expiry",
   "core/hosts": `check forgotten-hosts hosts-of-stack log-in logins machines/connect machines/of-cluster
@@ -68,15 +68,15 @@ const folders = {
   "core/change": `abandoned-apps app-images app-ports app-readiness apply apps change danger-text drift
     forgotten-processes leaving-hosts notes prepare-relay resume retire`,
   components: `cluster cluster-args hosts/declare-machines hosts/project/credentials nodes/master-turns
-    program/cluster-in-file program/cluster-spec program/preview-notes program/resolve-inputs
-    program/stack-config settings/args settings/inputs settings/open-keys`,
+    program/cluster-spec program/preview-notes program/resolve-inputs program/stack-config settings/args
+    settings/inputs settings/open-keys`,
   "automation/clusters/access": "access connect endpoints",
   "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal
     remove-cluster without-state`,
   "automation/clusters/machines": "machines-stack project",
   "automation/clusters/update": "in-stages program prove-again up",
-  "automation/clusters/warm": `blueprint caretaker empty-zookeeper policy remove-warm shared-clusters
-    signature standby-recorders warm-clusters`,
+  "automation/clusters/warm": `blueprint caretaker empty-zookeeper remove-warm shared-clusters signature
+    standby-recorders warm-clusters`,
   "automation/observation/exchange": "delivery fields mask message recording",
   "automation/observation/difference": "actions cases compare result rows",
   "automation/report": `agents claims explanation fault-moment formats/html formats/json formats/junit

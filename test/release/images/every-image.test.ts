@@ -7,7 +7,6 @@ import type { ImageOptions } from "../../../core/images/registry/look-up";
 import { skopeoImage } from "../../../core/images/registry/schema-1/convert";
 import { withSoftware } from "../../../core/images/sources/agent-software";
 import { apacheImage } from "../../../core/images/sources/apache/apache";
-import { preloadLibrary } from "../../../core/images/sources/preload";
 import { carrierImage } from "../../../core/images/sources/carrier";
 import { clusterdImage } from "../../../core/images/sources/clusterd";
 import { debImage } from "../../../core/images/sources/deb";
@@ -15,6 +14,7 @@ import {
   dockerProxyImage,
   drillToolsImage,
   leaderProxyImage,
+  preloadLibrary,
   relayImage,
   taskImage,
 } from "../../../core/images/sources/helper-images";

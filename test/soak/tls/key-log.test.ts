@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { Duplex } from "node:stream";
 import { connect } from "node:tls";
-import { preloadLibrary } from "../../../core/images/sources/preload";
+import { preloadLibrary } from "../../../core/images/sources/helper-images";
 import { runProgram } from "../../../core/system/program";
 import { quietOptions, Scratch } from "../../helpers/harness";
 import { needsRoot } from "../../helpers/needs";

@@ -1,9 +1,9 @@
-import type { ReadinessNode, ReadinessPlan } from "../../model/plan";
-import { docker } from "../../engine/docker";
-import { linkOf, withHosts } from "../../connection/host-links";
-import { judge } from "../judge";
-import { observe } from "../../observation/observe";
-import { waitFor } from "../../base/wait";
+import type { ReadinessNode, ReadinessPlan } from "../model/plan";
+import { docker } from "../engine/docker";
+import { linkOf, withHosts } from "../connection/host-links";
+import { judge } from "../readiness/judge";
+import { observe } from "../observation/observe";
+import { waitFor } from "../base/wait";
 
 /** How long to wait for a restarted master to come back and for a new leader to be elected. */
 const waitOptions = { timeoutSeconds: 60, pauseMilliseconds: 200 };

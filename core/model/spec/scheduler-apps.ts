@@ -1,6 +1,6 @@
 // Guesses from their definitions which of Marathon's apps are schedulers.
-import type { JsonObject } from "../model/spec/spec";
-import { absoluteId } from "../model/spec/app-definition";
+import type { JsonObject } from "./spec";
+import { absoluteId } from "./app-definition";
 
 export interface DefinedApp {
   /** The absolute id. */
