@@ -106,7 +106,7 @@ function resultOf({ attributes, children }: XmlElement): Result {
   if (flake !== undefined) {
     // If the rerun was skipped, the test never passed.
     const passed = outcome === "passed" && skipped === undefined;
-    return passed ? { outcome, flaky: true, ...wordsOf(flake) } : { outcome: "failed", ...wordsOf(flake) };
+    return passed ? { outcome, ...wordsOf(flake), flaky: true } : { outcome: "failed", ...wordsOf(flake) };
   }
   if (skipped === undefined) return { outcome, message: "", detail: "" };
   return { outcome: outcome === "passed" ? "skipped" : outcome, ...wordsOf(skipped) };
