@@ -194,7 +194,7 @@ function tasksLost(agent: string, { lines: lost, byOwnExecutors }: LostTasks): N
 async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   for (let tries = maxStarts; ; tries--) {
     try {
-      return await pendingChange(node, links);
+      return await comparedWithPlan(node, links);
     } catch (error) {
       if (!(error instanceof DockerError) || tries === 1) throw error;
     }
@@ -202,7 +202,7 @@ async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | unde
   }
 }
 
-async function pendingChange(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
+async function comparedWithPlan(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   const { engine } = linkOf(links, node.host);
   const [made] = await inspectContainers([node.container], { engine });
   // Skip a container that is not running, because the readiness check will report it.
