@@ -12,7 +12,7 @@ export function withoutHiddenValues({ problems }: ConfigError): ConfigError {
 
 function withoutValue(problem: Problem): Problem {
   if (problem.kind === "compose")
-    return { ...problem, message: composeSays, remedy: `${advise("check", problem.place.file)} says why` };
+    return { ...problem, message: composeSays, cure: `${advise("check", problem.place.file)} says why` };
   if (!hiddenPath.test(problem.path)) return problem;
   const keys = problem.path.split(/[.[\]"]+/);
   const quotes = [...problem.message.matchAll(/"((?:[^"\\]|\\.)+)"/g)].filter(
@@ -20,5 +20,5 @@ function withoutValue(problem: Problem): Problem {
   );
   const hide = (text: string): string =>
     quotes.reduce((rest, [quote]) => rest.replaceAll(quote, "[secret]"), text);
-  return { ...problem, message: hide(problem.message), remedy: hide(problem.remedy) };
+  return { ...problem, message: hide(problem.message), cure: hide(problem.cure) };
 }

@@ -27,11 +27,6 @@ export interface Problem {
   /** A user-facing description of the invalid value and the rule that it breaks. */
   readonly message: string;
   /** What to write instead. */
-  readonly remedy: string;
-  /**
-   * The same text as `remedy`.
-   * @deprecated Use `remedy`.
-   */
   readonly cure: string;
   /** The id of the compatibility rule that was broken, if any. */
   readonly rule?: string;
@@ -40,12 +35,11 @@ export interface Problem {
 /** An error that lists all the problems in a config file, in the order in which they appear. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
-  readonly problems: readonly Problem[];
-
-  constructor(given: readonly (Problem | Omit<Problem, "remedy">)[], options?: ErrorOptions) {
-    let problems: readonly Problem[] = given.map(withBothNames);
+  constructor(
+    readonly problems: readonly Problem[],
+    options?: ErrorOptions,
+  ) {
     super(problems.map(formatProblem).join("\n"), options);
-    this.problems = problems;
     Object.defineProperties(this, {
       // Node prints the fields of an uncaught error, which would repeat the message. It does not call a getter.
       problems: {
@@ -60,15 +54,6 @@ export class ConfigError extends Error {
   }
 }
 
-/** Makes `cure` follow a `remedy` that was reworded or redacted. A program written for 0.10 gives only `cure`. */
-function withBothNames(
-  problem: { readonly remedy?: string; readonly cure: string } & Omit<Problem, "remedy" | "cure">,
-): Problem {
-  const { cure, remedy = cure } = problem;
-  // oxlint-disable-next-line typescript/no-deprecated -- scripts still read it
-  return { ...problem, remedy, cure: remedy };
-}
-
 /** Gives a finding its position and key path. */
 export function problemAt(place: Place, path: string, finding: Finding & Pick<Fault, "rule">): Problem {
   const { kind = "invalid", expected, example, message, remedy, rule } = finding;
@@ -79,8 +64,6 @@ export function problemAt(place: Place, path: string, finding: Finding & Pick<Fa
     ...(expected !== undefined && { expected }),
     ...(example !== undefined && { example }),
     message,
-    remedy,
-    // oxlint-disable-next-line typescript/no-deprecated -- scripts still read it
     cure: remedy,
     ...(rule !== undefined && { rule }),
   };
@@ -119,9 +102,9 @@ export function formatProblem(problem: Problem): string {
 }
 
 /** Formats a problem's key path, message and remedy, without the file name and position. */
-export function problemText({ path, message, remedy, rule }: Problem): string {
+export function problemText({ path, message, cure, rule }: Problem): string {
   const hints = rule === undefined ? [] : [explainHint(rule)];
-  return withRemedy(path === "" ? message : `${path}: ${message}`, remedy, ...hints);
+  return withRemedy(path === "" ? message : `${path}: ${message}`, cure, ...hints);
 }
 
 /** Returns the hint that tells the user where to read more about a rule. */

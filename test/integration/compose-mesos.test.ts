@@ -201,7 +201,7 @@ describe("the Mesos in a Compose file", function () {
       ["compose.yaml", "compose.yaml", "compose.yaml"],
     );
     const [app] =
-      load(compose, parse(found[0]?.remedy.split("containers: ")[1] ?? "") as object).containers ?? [];
+      load(compose, parse(found[0]?.cure.split("containers: ")[1] ?? "") as object).containers ?? [];
     assert.deepEqual([app?.mounts, app?.volumes.length], [undefined, 1]);
   });
 

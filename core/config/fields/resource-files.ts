@@ -32,7 +32,7 @@ function readResources(file: string, group: number, read: (file: string) => stri
     const problems = error.problems.map((problem) => ({
       ...problem,
       path: `agents[${group}].resources`,
-      remedy: `${problem.remedy} (we read the file on this machine, not in the agent)`,
+      cure: `${problem.cure} (we read the file on this machine, not in the agent)`,
     }));
     throw new ConfigError(problems, { cause: error });
   }

@@ -23,6 +23,6 @@ export function withoutFile(problem: Problem, isUpgrade = false): Problem {
     ...problem,
     place: commandLine,
     path,
-    remedy: problem.remedy + forFile,
+    cure: problem.cure + forFile,
   };
 }

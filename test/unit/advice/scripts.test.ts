@@ -5,7 +5,7 @@ import { RunError } from "@pulumi/pulumi";
 import { unsetVariableAdvice } from "../../../automation/cli/info/master-variable";
 import { readClusterFile } from "../../../automation/library/automation";
 import { longWaits } from "../../../automation/library/progress";
-import { ConfigError, fileError } from "../../../core/validation/problem";
+import { fileError } from "../../../core/validation/problem";
 import { Scratch } from "../../helpers/harness";
 
 describe("a ConfigError", () => {
@@ -16,11 +16,8 @@ describe("a ConfigError", () => {
     assert.equal(stderr.match(/myremedy/g)?.length, 1);
   });
 
-  it("keeps its problems in JSON, with each remedy also under its earlier name", () => {
-    const { remedy: _, ...earlier } = fileError("a", "b", "c").problems[0]!;
-    for (const problem of [earlier, { ...earlier, cure: "outdated", remedy: "c" }])
-      assert.match(JSON.stringify(new ConfigError([problem])), /"problems":\[.*"cure":"c","remedy":"c"/);
-  });
+  it("keeps its problems in JSON", () =>
+    assert.match(JSON.stringify(fileError("a", "b", "c")), /"problems":\[.*"cure":"c"/));
 
   it("is reported by Pulumi without a stack trace", () =>
     assert.throws(

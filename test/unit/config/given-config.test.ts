@@ -61,7 +61,7 @@ describe("the config that Pulumi passes to the program", () => {
       () => parseGivenConfig(given({ mesos, masters: { count: "hunter2" } }, true), "dev"),
       "mesos-matrix:cluster: invalid",
     );
-    assert.match(problems[0]?.remedy ?? "", /set MESOS_MATRIX_CONFIG_FILE/);
+    assert.match(problems[0]?.cure ?? "", /set MESOS_MATRIX_CONFIG_FILE/);
     assert.doesNotMatch(JSON.stringify(problems), /hunter2/);
   });
 });

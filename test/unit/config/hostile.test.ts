@@ -34,8 +34,8 @@ function survives(text: string): void {
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       assert.ok(error.problems.length > 0, "a ConfigError lists at least one problem");
-      for (const { place, path, message, remedy } of error.problems) {
-        assert.doesNotMatch(`${path}${message}${remedy}`, /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/u);
+      for (const { place, path, message, cure } of error.problems) {
+        assert.doesNotMatch(`${path}${message}${cure}`, /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/u);
         assert.ok(place.line >= 1 && place.line <= text.split(/\r\n?|\n/).length && place.column >= 1);
       }
     }

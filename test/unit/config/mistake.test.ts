@@ -139,7 +139,7 @@ describe("a mistake in a file", () => {
     it(`names the place of a key that belongs ${place}, and does not report it as missing there`, () => {
       const problems = refusals(() => matrix(matrixFile(keys, rest)), `${path}: unknown-key`);
       assert.deepEqual(
-        problems.map(({ kind, remedy }) => [kind, remedy]),
+        problems.map(({ kind, cure }) => [kind, cure]),
         [["unknown-key", `it belongs ${place}`]],
       );
     });

@@ -77,10 +77,10 @@ export function assertRefused(read: (text: string) => unknown, marked: string, e
   assert.ok(problem !== undefined);
   assert.equal(mistakeOf(problem), `${expected.path}: ${expected.kind}`, problem.message);
   if (expected.message !== undefined) assert.match(problem.message, expected.message);
-  if (expected.remedy !== undefined) assert.match(problem.remedy, expected.remedy);
+  if (expected.remedy !== undefined) assert.match(problem.cure, expected.remedy);
   // The remedy for an unknown name may be a list.
   assert.deepEqual(
-    longSentences(`${problem.message}\n${problem.kind.startsWith("unknown") ? "" : problem.remedy}`),
+    longSentences(`${problem.message}\n${problem.kind.startsWith("unknown") ? "" : problem.cure}`),
     [],
   );
   assert.equal(

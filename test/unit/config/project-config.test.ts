@@ -76,7 +76,7 @@ describe("a cluster in the config of Pulumi.yaml", () => {
       "mesos-matrix:cluster.value: invalid",
     );
     assert.equal(problem?.place.file, scratch.at("Pulumi.yaml"));
-    assert.match(problem.remedy, /value:/);
+    assert.match(problem.cure, /value:/);
   });
 
   it("does not hide a misspelt key in the stack's file", () => {

@@ -141,7 +141,7 @@ describe("Pulumi stack config", () => {
       problems.map(({ place, path }) => `${place.line}:${place.column} ${path}`),
       ["2:3 cluster", "3:12 cluster.mesos"],
     );
-    assert.match(problems[0]?.remedy ?? "", /mesos-matrix:cluster\?/);
+    assert.match(problems[0]?.cure ?? "", /mesos-matrix:cluster\?/);
   });
 
   it("suggests the right key for a typo", () => {

@@ -21,7 +21,7 @@ describe("test.service", () => {
   ] as const)
     it(`gives one message for ${test}`, () => {
       const [first, ...others] = refusals(() => withTest(test), mistake);
-      assert.match(`${first?.message} ${first?.remedy}`, expected);
+      assert.match(`${first?.message} ${first?.cure}`, expected);
       assert.deepEqual(others, []);
     });
 

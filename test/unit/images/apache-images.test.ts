@@ -123,7 +123,7 @@ describe("version range filtering by image source", () => {
       "axes.mesos: invalid",
     );
     assert.match(problem?.message ?? "", /image: apache.*range/);
-    assert.match(problem?.remedy ?? "", /1\.4\.3/);
+    assert.match(problem?.cure ?? "", /1\.4\.3/);
   });
 });
 

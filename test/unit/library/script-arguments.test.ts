@@ -119,10 +119,7 @@ describe("the arguments of a script in JavaScript", () => {
   it("get the nearest option, else the place where it exists, else the list", async () => {
     const options = { retrys: 1, only: ["mesos=1.11.0"], giveUp: true } as library.RunMatrixOptions;
     await assert.rejects(library.runMatrix(matrix, options), ({ problems }: library.ConfigError) => {
-      assert.match(
-        problems.map(({ remedy }) => remedy).join("\n"),
-        /retry\?\n.*in select\n.*reporter, select/,
-      );
+      assert.match(problems.map(({ cure }) => cure).join("\n"), /retry\?\n.*in select\n.*reporter, select/);
       return true;
     });
   });

@@ -84,7 +84,7 @@ describe("ZooKeeper's path", () => {
     it(`cannot be ${path}`, () => {
       const problems = refusals(() => specAt(path), "cluster.zookeeper.path: invalid");
       assert.equal(problems.length, 1);
-      assert.match(problems[0]?.remedy ?? "", remedy);
+      assert.match(problems[0]?.cure ?? "", remedy);
       assert.doesNotMatch(JSON.stringify(problems.map(({ message }) => message)), /hunter2/);
     });
 });

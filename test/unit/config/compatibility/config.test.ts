@@ -233,9 +233,9 @@ describe("validation of random clusters", () => {
             return 0;
           } catch (error) {
             if (!(error instanceof ConfigError)) throw error;
-            for (const { place, message, remedy } of error.problems) {
-              assert.ok(place.line >= 1 && message !== "" && remedy !== "");
-              assert.doesNotMatch(`${message}${remedy}`, /[\p{Cc}\p{Cf}]/u);
+            for (const { place, message, cure } of error.problems) {
+              assert.ok(place.line >= 1 && message !== "" && cure !== "");
+              assert.doesNotMatch(`${message}${cure}`, /[\p{Cc}\p{Cf}]/u);
             }
             return error.problems.length;
           }
