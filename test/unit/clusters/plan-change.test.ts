@@ -175,6 +175,30 @@ describe("planChange", () => {
       );
     });
 
+  for (const [title, from, to, isKept] of [
+    ["keeps a cluster's images of Mesos without TLS", {}, {}, true],
+    [
+      "finds them again when TLS is turned on, because an earlier release's lack it",
+      {},
+      { tls: true },
+      false,
+    ],
+    ["keeps them while TLS stays on", { tls: true }, { tls: true }, true],
+  ] as const)
+    it(title, async () => {
+      const first = await planned(from, { resolving: true });
+      const pin = (owner: string) => ({ [owner]: { ...first.images[owner]!, id: "sha256:pinned" } });
+      const earlier = deployedWith({
+        ...first,
+        images: { ...first.images, ...pin("masters"), ...pin("agents[0]") },
+      });
+      const { images } = await planned(to, { deployed: earlier, resolving: true });
+      assert.deepEqual(
+        [images.masters, images["agents[0]"]].map((one) => one?.id === "sha256:pinned"),
+        [isKept, isKept],
+      );
+    });
+
   it("uses the images that the caller has resolved", async () => {
     assert.equal((await planned({}, { images: before.images })).images, before.images);
   });

@@ -42,6 +42,17 @@ describe("the losses after a failed update", () => {
         assert.deepEqual(lossesOf(change), ["files db", "volume db rows"]);
       });
 
+      it("include only the persistent volumes of a disk that it added", () => {
+        const disk = { source: { type: "PATH", path: { root: "/mnt/a" } } };
+        const resources = JSON.stringify([{ name: "disk", type: "SCALAR", scalar: { value: 9 }, disk }]);
+        const { diff } = after({}, { agents: [{ resources }] }, {}, hasRecord);
+        const onDisk = diff.changes.flatMap(({ losses }) => losses).filter((one) => one.disk === "/mnt/a");
+        assert.deepEqual(
+          new Set(onDisk.map(({ what, node }) => `${what} ${node}`)),
+          new Set(["persistent-volumes agent-1"]),
+        );
+      });
+
       it("are none if it is tried again", () => {
         assert.deepEqual(lossesOf(after({}, withDb(), withDb(), hasRecord)), []);
       });
@@ -98,6 +109,19 @@ describe("the losses after a failed update", () => {
       ),
     );
   });
+
+  for (const [sign, deployed, snapshot, isSeen] of [
+    ["nothing", {}, {}, false],
+    ["a doubt about the state", { doubts: ["interrupted"] }, {}, true],
+    ["an update that has not finished", {}, { isUnfinished: true }, true],
+    ["a missing readiness check", {}, { readiness: undefined }, true],
+    ["an attempted plan", { attempted: planOf({}) }, {}, true],
+  ] as const)
+    it(`${isSeen ? "include" : "leave out"} an agent that differs in the state, if ${sign} points to a failure`, () => {
+      const inState = { ...snapshotOf(planOf({ agents: [{ env: { GLOG_v: "1" } }] })), ...snapshot };
+      const change = assessedIn({ snapshot: inState, contents: {} }, deployedWith(planOf({}), deployed), {});
+      assert.equal(lossesOf(change).includes("tasks agent-1"), isSeen);
+    });
 
   it("name no container for a volume that it has left unmounted", () => {
     const renamed = withDb({ volumes: ["other:/data"] });

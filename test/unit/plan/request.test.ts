@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { requestRefusal } from "../../../core/update/request";
-import { planOf } from "./edits";
+import { planOf, withAll } from "./edits";
 import { deployedWith, onHosts, ownership, requestOf } from "./requests";
 
 describe("the request for a cluster", () => {
@@ -10,6 +10,20 @@ describe("the request for a cluster", () => {
   const known = { identity: { id: "0000bbbb", creator: "jane" }, ownIds: { identities: ["0000bbbb"] } };
   const inStack = { identity: { id: "0000cccc" }, ownIds: { identities: ["0000cccc"] } };
   const earlier = { identity: {}, ownIds: { identities: ["stack-dev"], dockerIds: ["c1"] } };
+
+  const withDb = planOf({ containers: { db: { image: "postgres:16" } } });
+  for (const [title, deployed, isImplied, hasNames] of [
+    ["a new cluster gets the names of the Compose services that its nodes replace", undefined, true, true],
+    ["a running one with the user's containers stays without them", withDb, true, false],
+    ["it gets them once the user writes the roles", withDb, false, true],
+    ["it keeps them if it has them", withAll(withDb, "master", { aliases: ["mesos"] }), true, true],
+    ["it gets them with its first container", plan, true, true],
+  ] as const)
+    it(title, () => {
+      const nodeNames = [{ role: "masters", names: ["mesos"], replicas: 1, isImplied }] as const;
+      const { spec } = requestOf({}, { deployed: deployed && deployedWith(deployed) }, { nodeNames });
+      assert.equal("nodeNames" in spec, hasNames);
+    });
 
   const identities = [
     ["a new cluster gets the caller's identity", {}, "0000aaaa", ["0000aaaa"]],

@@ -209,6 +209,28 @@ describe("the keys in a row", () => {
     ]);
   });
 
+  const secured = { tls: true, authentication: true, timings: "fast" };
+  const onHost = { target: { kind: "ssh", hosts: ["192.0.2.1"] }, agents: [group("db")] };
+  for (const [before, set, expected] of [
+    [{ ...shop, apps: [], leaderAddress: true }, {}, ""],
+    [secured, {}, ""],
+    [onHost, { "agents.0.attributes.kind": "web" }, "agents[0].attributes"],
+    [onHost, { "agents.0.resources": "cpus:2;mem:512" }, "agents[0].resources"],
+    [{}, { agents: [group("db")] }, "agents[0].attributes agents[0].resources"],
+    [{}, secured, "authentication timings tls"],
+    [{}, { readyTask: true }, "readyTask"],
+    [secured, { tls: false }, "tls"],
+    [{}, { "zookeeper.count": 3, "masters.count": 3 }, "masters.count zookeeper.count"],
+    [{}, { mesos: { version: "1.10.0", image: "apache" } }, "mesos.version"],
+  ] as const)
+    it(`are "${expected}" for that edit of a stack without settings`, () => {
+      const { format: _, settings: __, ...released } = planOf(before);
+      const stored = migrate(released);
+      const rows = rowsOf(changesBetween(stored, planAfter(stored, edited(before, set))).changes);
+      const keys = rows.flatMap(({ settings }) => settings.map(({ key }) => key));
+      assert.equal(keys.sort().join(" "), expected);
+    });
+
   it("are none for a container that the stack has lost", () => {
     const plan = planOf({ agents: [{ count: 2 }] });
     const left = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-2") };
