@@ -18,12 +18,13 @@ import * as processes from "../../../core/system/leftover-processes";
 import { replace } from "../../helpers/replace";
 import { samplePlan } from "../fixtures";
 import { onHosts } from "../hosts/shared-hosts";
-import { factsOf, plain } from "./attempt-facts";
+import { factsOf, lenient, plain } from "./attempt-facts";
 import { bare } from "./cell-scene";
 import { useSpanningRun } from "./spanning-run";
 
 const passed = outcomeOf(factsOf(), plain);
 const failed = outcomeOf(factsOf({ code: 1 }), plain);
+const unverified = outcomeOf(factsOf({ reach: { seen: false, gap: "no capture" } }), lenient);
 const notReady = outcomeOf({ up: { kind: "not-ready", message: "no leader" }, interrupted: false }, plain);
 
 interface Worker extends CellLink {
@@ -101,9 +102,9 @@ describe("an attempt", () => {
       end: () => told.push("next"),
     });
     assert.equal(scripts.length, 0);
-    return "lostMachine" in ended
-      ? `again, because of ${ended.lostMachine}`
-      : `${ended.verdict} ${ended.exitCode}: ${ended.reason}`;
+    if ("lostMachine" in ended) return `again, because of ${ended.lostMachine}`;
+    assert.equal(ended.machine, whole.hosts && "h1");
+    return `${ended.verdict} ${ended.exitCode}: ${ended.reason}`;
   }
 
   /** Runs the test, announces its verdict, and ends its turn, as far as there are steps. */
@@ -132,7 +133,12 @@ describe("an attempt", () => {
     const again = /^again, because of h1$/;
     const rows: Record<string, readonly [Script, RegExp, string]> = {
       "shows a pass at once": [finishes(passed), /^passed 0/, "passed,next"],
-      "shows a failure only once the host is known to work": [finishes(failed), /^failed 5/, ""],
+      "shows an unverified one once the host has answered": [
+        finishes(unverified),
+        /^passed 0/,
+        "passed,next",
+      ],
+      "holds a failure back until its cluster is removed": [finishes(failed), /^failed 5/, ""],
       "runs again if the host is lost during the test": [after(failed, 1, lose), again, ""],
       "keeps a pass if it is lost after the test": [after(passed, 2, lose), /^passed 0: $/, "passed"],
       "keeps a failure too": [after(failed, 2, lose), /^failed 5: .*code 1\nits logs were lost/, ""],

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { setImmediate as tick } from "node:timers/promises";
+import { mock } from "node:test";
+import timers, { setImmediate as tick } from "node:timers/promises";
 import * as removal from "../../../automation/runs/attempt/removal";
 import { settleLease } from "../../../automation/runs/attempt/setback";
 import type { PoolMachine } from "../../../automation/runs/machines/machine";
@@ -58,8 +59,9 @@ describe("an attempt on other machines", () => {
   const twoAgents = "agents: [{ count: 2 }]";
 
   it("keeps its failure if its machines work", async () => {
-    assert.equal(await settle(onHosts("a", 2), failed), failed);
-    assert.deepEqual([available(), run.notes], [["h1", "h2"], []]);
+    for (const ended of [failed, { ...failed, kept: true }, { ...failed, left: ["all"] }])
+      assert.equal(await settle(onHosts("a", 2), ended), ended);
+    assert.deepEqual([available(), run.notes, removals], [["h1", "h2"], [], []]);
   });
 
   describe("that loses a machine", () => {
@@ -78,6 +80,21 @@ describe("an attempt on other machines", () => {
     it("is removed from its other hosts", async () => {
       assert.deepEqual(await settle(onHosts("a", 2, twoAgents), failed, lose("h2")), { lostMachine: "h2" });
       assert.deepEqual([removals, available()], [[["a", { forget: ["h2"] }]], ["h1"]]);
+      assert.deepEqual([...host("h2").abandoned.keys()], ["a"]);
+    });
+
+    it("gives those up too if it cannot be removed from them", async () => {
+      unremoved = ["all"];
+      await settle(onHosts("a", 3, twoAgents), failed, lose("h2"));
+      assert.deepEqual(available(), ["h3"]);
+    });
+
+    it("runs again if its worker was killed for that loss after the machine's last answer", async () => {
+      const after = await settle(onHosts("a", 2), outcome("interrupted"), async ({ attempt }) => {
+        await attempt.lease.disturbed();
+        lose("h1")();
+      });
+      assert.deepEqual(after, { lostMachine: "h1" });
     });
 
     it("keeps a verdict that it had before", async () => {
@@ -121,6 +138,26 @@ describe("an attempt on other machines", () => {
         [machines.namesOn("h1"), run.notes],
         [[], ["h1 is lost: it is gone", "h1 joins the run"]],
       );
+      assert.deepEqual(run.hosts!.lasting, [host("h1")]);
+    });
+
+    it("waits a minute for that host to come back", async () => {
+      const began = performance.now();
+      let seconds = 0;
+      mock.method(performance, "now", () => began + seconds * 1000);
+      const afterSilenceOf = async (silence: number): Promise<string> => {
+        const end = seconds + silence;
+        replace(timers, "setTimeout", async (milliseconds = 0) => {
+          seconds += milliseconds / 1000;
+          if (seconds >= end) machines.silent = [];
+          await tick();
+        });
+        await settle(onHosts("a", 1), failed, lose("h1"));
+        machines.silent = ["h1"];
+        return start(onHosts("a", 1)).then(({ hosts }) => hosts, String);
+      };
+      assert.equal(await afterSilenceOf(55), "h1");
+      assert.match(await afterSilenceOf(70), /cannot run without h1\nh1 does not answer$/);
     });
   });
 
@@ -145,6 +182,16 @@ describe("an attempt on other machines", () => {
         test(cell);
       });
       assert.equal(after, failed);
+    });
+
+    it("runs again if the test went on after the outage", async () => {
+      const after = await settle(onHosts("a", 1), failed, (cell) => {
+        test(cell);
+        outage("h1");
+        test(cell);
+        cell.attempt.lease.enter("destroy");
+      });
+      assert.deepEqual(after, again);
     });
 
     it("keeps a pass, and repeats a removal that the outage has spoilt", async () => {
@@ -215,6 +262,21 @@ describe("an attempt on other machines", () => {
       ]);
     });
 
+    for (const [count, left] of [
+      [3, 2],
+      [4, 4],
+    ] as const)
+      it(`leaves ${left} of ${count} machines in the run once another pair has created it`, async () => {
+        await settle(onHosts("a", count, twoAgents), uncreated);
+        test(await start(onHosts("a", count, twoAgents)));
+        assert.equal(available().length, left);
+      });
+
+    it("keeps its error if it started ahead, because it starts again in its turn", async () => {
+      const ahead = ({ attempt }: StartedCell) => Object.assign(attempt.turn, { isAhead: true });
+      assert.equal(await settle(onHosts("a", 2), uncreated, ahead), uncreated);
+    });
+
     it("gives a second chance to a machine that has created another cluster", async () => {
       await settle(onHosts("first", 2), outcome("passed"), test);
       const left = [];
@@ -250,8 +312,12 @@ describe("an attempt on other machines", () => {
       replaced = [];
       failure = undefined;
       const { hosts } = onPool(2).target as SshTarget;
+      const successors = hosts.map((one, i) => ({
+        ...one,
+        login: { ...one.login, address: `192.0.2.${101 + i}` },
+      }));
       replace(hostsOfStack, "listedHosts", (target) =>
-        Promise.resolve(target.hosts.length > 0 ? target.hosts : hosts),
+        Promise.resolve(target.hosts.length > 0 ? target.hosts : successors),
       );
       run.pools = [{ name: "pool" }];
       run.cloud = {
@@ -278,6 +344,18 @@ describe("an attempt on other machines", () => {
         assert.deepEqual(await settle(onPool(1), failed, lose("h1")), { lostMachine: "h1" });
       await assert.rejects(start(onPool(1)), /cannot run without h1\nh1: it is gone$/);
       assert.equal(replaced.length, 3);
+    });
+
+    it("gets a machine with a new address if its own was gone before the run", async () => {
+      machines.silent = ["192.0.2.1"];
+      await start(onPool(1));
+      assert.deepEqual([replaced, host("h1").listed.host.login.address], [["h1"], "192.0.2.101"]);
+      assert.deepEqual(run.hosts!.lasting, []);
+    });
+
+    it("reports no remains after Ctrl-C, because they go with the pool", async () => {
+      const ended = { ...outcome("interrupted"), left: ["all"] };
+      assert.deepEqual(await settle(onPool(1), ended, () => run.stop.abort()), { ...ended, left: [] });
     });
 
     it("fails with the reason if there is no new machine", async () => {

@@ -10,7 +10,7 @@ describe("cells that span hosts", () => {
   const { machines, run, start } = useSpanningRun();
   const { notes } = run;
   const hostsOf = async (...cells: ClusterSpec[]): Promise<string[]> =>
-    (await Promise.all(cells.map(start))).map(({ hosts }) => hosts);
+    (await Promise.all(cells.map((cell) => start(cell)))).map(({ hosts }) => hosts);
   /** Replaces the pause between two checks. */
   const betweenChecks = (work: (n: number) => void): void => {
     let n = 0;
@@ -32,6 +32,14 @@ describe("cells that span hosts", () => {
       await stay[Symbol.asyncDispose]();
     }
     assert.deepEqual(await hostsOf(onHosts("a", 2), onHosts("d", 2)), ["h2", "h1"]);
+  });
+
+  it("stay on their host in a retry if their last cluster could not be removed from it", async () => {
+    await start(onHosts("first", 3));
+    const { attempt, change, stay, hosts } = await start(onHosts("a", 3));
+    await settleLease(attempt, { judged: { verdict: "passed" }, left: [] } as never, change.after);
+    await stay[Symbol.asyncDispose]();
+    assert.deepEqual([hosts, (await start(onHosts("a", 3), change.after.plan)).hosts], ["h2", "h2"]);
   });
 
   it("wait for a port until the cell that has it ends", async () => {

@@ -7,6 +7,7 @@ import { openHosts, type TargetHost } from "../../../automation/runs/machines/ta
 import { CellTimeline } from "../../../automation/runs/results/timeline";
 import { prepareRemote } from "../../../core/hosts/prepare";
 import type { ClusterChange } from "../../../core/model/cluster-change";
+import type { ClusterPlan } from "../../../core/model/plan";
 import type { ClusterSpec, SshTarget } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
@@ -80,7 +81,7 @@ export function useSpanningRun() {
     run.afterPlanning();
     return { after: { spec, plan: planned } } as ClusterChange;
   };
-  const start = async (cluster: ClusterSpec): Promise<StartedCell> => {
+  const start = async (cluster: ClusterSpec, earlier?: ClusterPlan): Promise<StartedCell> => {
     const target = cluster.target as SshTarget;
     const pool = await hostsFor(cluster);
     pool.listed = pool.listed.slice(0, target.hosts.length);
@@ -94,7 +95,7 @@ export function useSpanningRun() {
       signal: run.stop.signal,
       onProgress: () => undefined,
     } as unknown as Attempt;
-    const cell = await planSpanningCell(attempt, target, plan, undefined);
+    const cell = await planSpanningCell(attempt, target, plan, earlier);
     stays.push(cell.stay);
     const { hosts } = cell.change.after.spec.target as SshTarget;
     return { ...cell, attempt, hosts: hosts.map(({ name }) => name).join() };
