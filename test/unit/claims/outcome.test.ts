@@ -7,6 +7,7 @@ import {
   type FailedWhen,
 } from "../../../automation/drills/claims/outcome/claim";
 import { activityOf } from "../../../automation/drills/claims/outcome/rest";
+import { failureOf, StepOutcome } from "../../../automation/drills/claims/outcome/step-outcome";
 import type { Message } from "../../../automation/observation/exchange/message";
 import { outcomeWord } from "../../../automation/report/claims";
 import { observed, type Run } from "./footprints";
@@ -187,6 +188,13 @@ describe("the claim about the outcome", () => {
       { waivedDifferences: ["omissions"] },
     ],
     [
+      "a job that should have failed, but still runs",
+      [...job.slice(0, 3), ...told(1, "load.1", "FAILED")],
+      job.slice(0, 3),
+      /"load" never failed, but failed once/,
+      { waivedDifferences: ["omissions"] },
+    ],
+    [
       "a cancelled job that finishes",
       [...service, ...kills(1, "web.1")],
       [...service, kill(1, "web.1"), ...told(15, "web.1", "FINISHED")],
@@ -334,6 +342,10 @@ describe("the claim about the outcome", () => {
     assert.equal(word(twoJobs, { wire: job, drilled: 30 }, "during the drill"), "failed");
     assert.equal(word(job, { wire: [launch(1, "load.1")], drilled: 4 }, "during the drill"), "failed");
     assert.equal(word(job, [...job, ...finishes(5, "load.2")], "during the drill"), "failed");
+    assert.equal(word(job, { wire: runs(1, "load.1"), drilled: 30 }, "during the drill"), "passed");
+    assert.equal(word(service, [...service, ...runs(5, "web.2")], "during the drill"), "passed");
+    const cancelled = [...service, ...kills(1, "web.1")];
+    assert.equal(word(cancelled, [...service, kill(5, "web.1")], "during the drill"), "failed");
   });
 
   it("names every call that was lost behind the chosen one", () => {
@@ -431,6 +443,20 @@ describe("the claim about the outcome", () => {
     );
   });
 
+  it("only doubts a difference in a batch whose end just one baseline saw", () => {
+    const batch = (...jobs: number[]) => ({
+      wire: jobs.flatMap((number, i) => finishes(1 + 5 * i, `job-${number}.${i}`)),
+      drilled: 60,
+    });
+    const cutShort = { ...batch(1, 2, 3, 4), drilled: 17, ended: 18 };
+    const whole = batch(1, 2, 3, 4, 5, 6);
+    holds(cutShort, whole, { other: whole });
+    holds(whole, whole, { other: cutShort });
+    const after = (...jobs: number[]) => judged(cutShort, batch(...jobs), { other: whole });
+    assert.match(after(1, 2, 3, 4, 5), /^unverified: .*did not both see that work end/);
+    assert.match(after(1, 1, 2, 3, 4, 5, 6), /^failed: "job-1" finished twice/);
+  });
+
   it("compares work after the test, if the baselines agree on it only then", () => {
     const early = finishes(19, "load.1");
     const late = finishes(21, "load.1");
@@ -493,14 +519,25 @@ describe("the claim about the outcome", () => {
     holds([...replicas, ...kills(1, "web-2")], [...replicas, ...kills(5, "web-1")]);
   });
 
-  it("tells work apart by its data, and offers no guarantee for both a repeat and an omission", () => {
-    const jobs = (...all: string[]) =>
-      all.flatMap((data, i) => [
-        launch(1, `job.${i}`, "work", { data: btoa(data) }),
-        ...told(1, `job.${i}`, "FINISHED"),
-      ]);
-    assert.match(judged(jobs("a", "b"), jobs("a", "a")), /^failed: .*twice.*\n.*never ran(?![^]*guarantee)/);
-  });
+  const ports = [{ name: "ports", ranges: { range: [{ begin: 31000, end: 31000 }] } }];
+  const marks: Record<string, (value: string) => object> = {
+    data: (value) => ({ data: btoa(value) }),
+    arguments: (value) => ({ command: { arguments: [value] }, resources: ports }),
+    variables: (value) => ({ command: { environment: { variables: [{ value }] } } }),
+    labels: (value) => ({ labels: { labels: [{ value }] } }),
+    image: (image) => ({ container: { docker: { image } } }),
+    executor: (value) => ({ executor: { command: { value } } }),
+  };
+  for (const [mark, fields] of Object.entries(marks))
+    it(`tells work apart by its ${mark}, and offers no guarantee for both a repeat and an omission`, () => {
+      const jobs = (...all: string[]) =>
+        all.flatMap((value, i) => [
+          launch(1, `job.${i}`, "work", fields(value)),
+          ...told(1, `job.${i}`, "FINISHED"),
+        ]);
+      const [a, b] = mark === "arguments" ? (["1", "2"] as const) : (["a", "b"] as const);
+      assert.match(judged(jobs(a, b), jobs(a, a)), /^failed: .*twice.*\n.*never ran(?![^]*guarantee)/);
+    });
 
   it("takes a task that finishes on request for killed", () => {
     const asked = [...service, kill(1, "web.1")];
@@ -658,10 +695,65 @@ describe("a step's wait for its outcome", () => {
   it("lasts until an update whose acknowledgement was lost has come again", () => {
     const options = { name: "message-lost" } as const;
     assert.deepEqual(
-      [waits(job, job, 10, options), waits(job, [...job, ...told(11, "load.1", "FINISHED")], 20, options)],
-      [true, false],
+      [[], [call(5, "REQUEST")], told(11, "load.1", "FINISHED")].map((later) =>
+        waits(job, [...job, ...later], 20, options),
+      ),
+      [true, true, false],
     );
+    assert.ok(!waits(job, job, 20, { ...options, delivery: "after" }));
   });
+
+  it("lasts while the framework is busy, but not for ever", () => {
+    const busyAt = (second: number) =>
+      waits(service, [...service, update(second, "web.1", "RUNNING", { uuid: "again" })], second + 1);
+    assert.deepEqual([25, 40].map(busyAt), [true, false]);
+  });
+});
+
+describe("a step whose job never ran", () => {
+  const { facts, drilled, ended } = factsOf(job, [], {});
+  const usual = {
+    drill: {},
+    expected: facts.expected,
+    answers: [drilled, drilled, ended],
+    gap: "",
+    exit: {},
+  };
+
+  for (const [what, given, expected] of [
+    ["all is known", {}, /^waits, failed/],
+    ["the drill waives the claim", { drill: { waive: ["outcome"] } }, /^ends/],
+    [
+      "its test timed out",
+      { exit: { timedOut: true }, expected: factsOf([], [], {}).facts.expected },
+      /failed after the drill$/,
+    ],
+    [
+      "the baselines are unknown",
+      { expected: { unknown: "they failed" } },
+      /^ends, unverified: .*they failed/,
+    ],
+    ["the record has a gap", { gap: "lost packets" }, /^ends, unverified: .*lost packets/],
+    ["no master answers", { answers: [] }, /^waits, unverified: .*GET_STATE$/],
+    [
+      "none does after the test",
+      { answers: [drilled, drilled], drill: { guarantee: "at-most-once" } },
+      /unverified: .*after the test$/,
+    ],
+  ] as const)
+    it(`is awaited and judged as far as its facts allow: ${what}`, async () => {
+      const { drill, answers, gap, exit, ...rest } = { ...usual, ...given };
+      const remaining = [...answers];
+      const footprint = () => Promise.resolve(remaining.shift());
+      const observer = { seen: facts.messages, footprint, gap: () => gap || undefined };
+      const step = new StepOutcome(observer as never, { recovery: 60, ...drill } as never, rest.expected);
+      step.fault = facts.fault;
+      const wait = (await step.isPending()) ? "waits" : "ends";
+      const finding = await step.judge(() =>
+        Promise.resolve(failureOf({ code: 0, timedOut: false, ...exit }, false)),
+      );
+      assert.match(`${wait}, ${outcomeWord(finding)}: ${finding.message}`, expected);
+    });
 });
 
 describe("a framework", () => {
@@ -672,6 +764,21 @@ describe("a framework", () => {
     assert.deepEqual(
       [rests(launch(1, "web.1")), rests(...service), rests(decline(1, "o1", 10))],
       [Infinity, 9, 14],
+    );
+    assert.equal(rests(launch(1, "web.1"), update(1, "web.1", "STARTING")), Infinity);
+    assert.equal(rests(...service, call(2, "SUPPRESS"), call(5, "REVIVE")), 8);
+  });
+
+  it("is roused by a KILL or by news of a task, but not by a reconciliation without any", () => {
+    const later = [
+      kill(10, "web.1"),
+      update(10, "web.1", "RUNNING"),
+      update(10, "web.1", "LOST", { uuid: "" }),
+      update(10, "web.1", "RUNNING", { uuid: "" }),
+    ];
+    assert.deepEqual(
+      later.map((one) => rests(...service, one)),
+      [13, 13, 13, 9],
     );
   });
 
