@@ -454,7 +454,7 @@ describe("the claim about the outcome", () => {
     holds(whole, whole, { other: cutShort });
     const after = (...jobs: number[]) => judged(cutShort, batch(...jobs), { other: whole });
     assert.match(after(1, 2, 3, 4, 5), /^unverified: .*did not both see that work end/);
-    assert.match(after(1, 1, 2, 3, 4, 5, 6), /^failed: "job-1" finished twice/);
+    assert.match(after(1, 1, 2, 3, 4, 5, 6), /^unverified: .*"job-1" ran more than once/);
   });
 
   it("compares work after the test, if the baselines agree on it only then", () => {

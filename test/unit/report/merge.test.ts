@@ -38,6 +38,7 @@ describe("mergeReports", () => {
     const merged = mergeReports(
       [
         shard("s0", (index) => index < 12, { run: "bbbb", ended: "2026-01-31T12:09:00.000Z" }),
+        shard("s2", () => false, { run: "aaaa", strict: true, untested: "fail" }),
         shard("s1", (index) => index >= 12, { run: "aaaa", started: "2026-01-31T11:59:00.000Z" }),
       ],
       "/merged",
@@ -46,6 +47,7 @@ describe("mergeReports", () => {
     assert.equal(merged.started, "2026-01-31T11:59:00.000Z");
     assert.equal(merged.ended, "2026-01-31T12:09:00.000Z");
     assert.equal(merged.out, "/merged");
+    assert.deepEqual([merged.strict, merged.untested], [true, "fail"]);
   });
 
   describe("with a sweep whose baseline failed", () => {

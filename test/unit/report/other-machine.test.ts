@@ -30,6 +30,15 @@ describe("a cell's machine", () => {
       );
     });
 
+  it("is not the only doubt: the other cell may have run the simulator on it", () => {
+    const failed = { ...passed, coordinates: { mesos: "1.11.0", tls: "on" }, simulated: false };
+    const simulated = { ...passed, coordinates: { mesos: "1.4.3", tls: "on" }, simulated: true };
+    assert.match(
+      confoundersOf(failed, simulated).join(),
+      /^the cell that passed also differs in having the simulator\n/,
+    );
+  });
+
   it("is in every format of the report", () => {
     const report = sampleReport();
     const cells = report.cells.map((cell) => ({ ...cell, machine: "lab7.example.org" }));

@@ -518,7 +518,12 @@ describe("bisect", () => {
     keep("1", { a: "failed", b: "failed" });
     keep("2", { a: "passed" });
     for (let n = 3; n < 60; n++) keep(String(n), { a: "failed" }, "another");
-    const { run, cells } = previousReport({ out: scratch.path, matrix: "nightly", folder: undefined });
+    utimesSync(scratch.file("0/report.json", "{"), 1.5, 1.5);
+    const previous = (matrix: string, folder?: string) =>
+      previousReport({ out: scratch.path, matrix, folder });
+    assert.equal(previous("nightly", scratch.at("1")).run, "1");
+    assert.throws(() => previous("weekly"), /report\.json/, "the damaged run may be its newest");
+    const { run, cells } = previous("nightly");
     assert.equal(run, "2");
     assert.deepEqual(Object.fromEntries(cells.map((cell) => [cell.displayName, cell.verdict])), {
       a: "passed",

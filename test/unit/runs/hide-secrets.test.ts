@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { linkSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import fs, { linkSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { mock } from "node:test";
 import { createZipArchiveSync, deflateRawSync, gzipSync, ZipEntry, zstdCompressSync } from "node:zlib";
 import { setTimeout as pause } from "node:timers/promises";
 import { taskFile } from "../../../automation/observation/evidence/evidence";
@@ -209,6 +210,20 @@ describe("a declared secret in the test's own files", () => {
       assert.deepEqual(readdirSync(scratch.at("cell")), ["other"]);
       assert.deepEqual(readFileSync(`${folder}/${name}`), content);
       assert.equal(statSync(folder).mode & 0o777, 0o700);
+    });
+
+  for (const [what, refused, left, remedy] of [
+    ["is on another file system", ["renameSync"], [], /\nit was moved to /],
+    ["cannot be written", ["renameSync", "copyFileSync"], ["a.gz"], /\nremove it before you share/],
+  ] as const)
+    it(`says what became of such a file if the private folder ${what}`, () => {
+      try {
+        for (const name of refused) mock.method(fs, name, () => assert.fail("refused"));
+        assert.match(filtered({ "a.gz": gzipSync(line) }).join(), remedy);
+      } finally {
+        mock.reset();
+      }
+      assert.deepEqual(readdirSync(scratch.at("cell")), left);
     });
 
   it("cannot be ruled out in compressed data that goes on past the first block", () => {

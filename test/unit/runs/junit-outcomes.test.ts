@@ -86,7 +86,24 @@ describe("the outcomes in a JUnit file", () => {
     ]);
   });
 
+  it("are those of the last attempt if pytest has rerun a case", () => {
+    const rerun = (last: string) =>
+      read(`<testsuite name="pytest" tests="1">${passed}${passed}${last}</testsuite>`);
+    assert.deepEqual(rerun(failed), ["a failed no"]);
+    assert.match(rerun(passed).join("\n"), /^a flaky failed before it was rerun.*$/);
+  });
+
+  it("include the failures that Node counts in a comment", () => {
+    assert.match(read(`<testsuites>${passed}<!-- fail 12 --></testsuites>`)[1] ?? "", /counts 12 failures/);
+  });
+
+  it("can be read if an attribute holds a long stack trace", () => {
+    const long = failed.replace("no", "at x ".repeat(60_000));
+    assert.match(read(suite(long)).join(), /^a failed at x/);
+  });
+
   it("count a case that took time as run, even if its suite counts no tests", () => {
-    assert.deepEqual(read(suite(`<testcase name="a" time="0.2"/>`, `tests="0"`)), ["a passed"]);
+    const cases = `${passed}<testcase name="b" time="0.2"/>`;
+    assert.deepEqual(read(suite(cases, `tests="0"`)), ["a passed", "b passed"]);
   });
 });
