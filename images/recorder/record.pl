@@ -3,7 +3,7 @@
 #        perl record.pl --filter EXPRESSION    streams whatever tcpdump's expression matches instead
 #        perl record.pl --wait    does nothing, and keeps its container running for captures that `docker exec` starts
 #
-# Each frame is a 32-bit length, a letter and its fields. automation/observation/exchange/capture/capture.ts reads them.
+# Each frame is a 32-bit length, a letter and its fields. automation/observation/recorder/capture/capture.ts reads them.
 #   P  seconds, microseconds, an IP packet
 #   S  seconds, microseconds, the request's number, packets dropped so far, connections accepted before the capture
 # An S frame follows every packet that was sent before it was requested. Request 1 is implied, and each line on
