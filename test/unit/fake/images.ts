@@ -20,12 +20,8 @@ export class ImageStores {
   transfers: string[] = [];
 
   constructor(machine: FakeMachine) {
-    for (const [prefix, store] of [
-      ["", undefined],
-      ["\\S+: ", "far"],
-      ["h1: ", "h1"],
-      ["h2: ", "h2"],
-    ] as const)
+    const hosts = ["h1", "h2", "h3"].map((key) => [`${key}: `, key] as const);
+    for (const [prefix, store] of [["", undefined], ["\\S+: ", "far"], ...hosts] as const)
       machine.on(new RegExp(`^${prefix}docker (?:image|tag) `), ({ args: [command, verb, ...rest], env }) => {
         const name = store ?? (env.DOCKER_HOST?.startsWith("unix:") ? "far" : "local");
         const all = (this.images[name] ??= []);

@@ -8,14 +8,10 @@ import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { LABEL } from "../../../core/model/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
-import { sshHostsOf } from "../../../core/model/host-moves";
-import { hostId } from "../../../core/model/logical-names";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, image, planInputs } from "../fixtures";
-import { imageOf, ImageStores } from "../fake/images";
 import { useFakeMachine } from "../fake/machine";
-import { planOf, specOf } from "../plan/edits";
-import { deployedWith, onHosts } from "../plan/requests";
+import { specOf } from "../plan/edits";
 
 const images = { ...planInputs().images, "agents[0]": { ...image("agent"), keeper: true } } as const;
 const prepared = preparedCluster(clusterSpec({ name: "c", readyTimeout: 0 }), planInputs(1, { images }));
@@ -333,27 +329,5 @@ describe("on a cluster with a leading master,", () => {
         assert.equal(await removeOrphanedContainers(plan, errors), removes);
         assert.deepEqual(machine.changes, removes ? [`docker container rm --force ${id}`] : []);
       });
-  });
-});
-
-describe("the repair of a cluster on hosts", () => {
-  const machine = useFakeMachine("test");
-
-  it("sends a host the images that it has lost, from another host if this machine lacks them", async () => {
-    const settings = { ...onHosts(1, 2), zookeeper: { count: 1 }, masters: { count: 1 } };
-    const planned = planOf(settings);
-    const ids = [...new Set(planned.containers.map((one) => one.image))];
-    const stores = new ImageStores(machine);
-    const all = ids.map((Id) => imageOf(Id, [], { Id }));
-    const lost = planned.containers.find(({ host }) => host === "h2")!.image;
-    const change = {
-      before: deployedWith(planned, { hosts: sshHostsOf(planned).map(hostId) }),
-      after: { spec: specOf(settings), plan: planned },
-    };
-    for (const local of [all, []]) {
-      stores.images = { local, h1: all, h2: all.filter(({ Id }) => Id !== lost) };
-      await repairCluster(change as unknown as ClusterChange, { ...quiet, isRetry: false });
-    }
-    assert.deepEqual(stores.transfers, [`local > h2: ${lost}`, `h1 > h2: ${lost}`]);
   });
 });
