@@ -96,7 +96,11 @@ describe("a framework that is connected after a fault", () => {
       declines,
       [update(6, "a", "LOST", { uuid: "" }), offer(7, "new")],
     ],
-    "goes on making calls": [declines, [offer(7, "new"), call(12, "REVIVE"), offer(13, "newer")]],
+    "goes on making calls": [declines, [offer(7, "new"), call(12, "REVIVE")]],
+    "has made a call between two offers": [
+      declines,
+      [offer(7, "new"), call(12, "REVIVE"), offer(13, "newer")],
+    ],
     "has only a former leader's offer": [declines, [{ ...offer(7, "new"), master: "master-2" }]],
     "gets no offer": [declines, []],
     "has only just got its offer": [declines, [offer(19, "new")]],

@@ -66,16 +66,17 @@ describe("the time after a drill", () => {
   const drilled = [...cutOff, running(9, old)];
 
   /**
-   * The drill's claims hold at second 10, and the test ends at second 60 unless `until` says otherwise. Another
-   * framework is subscribed all along.
+   * The drill's claims hold at second 10, and the test ends at second 60 unless `until` says otherwise.
+   * @param others the frameworks that are subscribed all along
    */
   function failures(
+    others: readonly (typeof web)[],
     later: readonly Step[],
     { wire = [] as readonly Sent[], until = 60, waive = [] as "strays"[], ...record },
   ): string {
     const steps = [...drilled, ...later].map((step) => ({
       ...step,
-      frameworks: [...(step.frameworks ?? []), framework({ id: "f2", name: "other" })],
+      frameworks: [...(step.frameworks ?? []), ...others],
     }));
     const judged = scene("agent-partitioned", steps.slice(0, drilled.length), {
       wire: wire.filter(({ second }) => second < 10),
@@ -197,6 +198,7 @@ describe("the time after a drill", () => {
     ["the test takes an agent away", lost(30, "REASON_SLAVE_REMOVED", false), {}, /^$/],
   ] as const)
     it(`${expected.test("") ? "changes nothing" : "fails a claim"} if ${what}`, () => {
-      assert.match(failures(steps, options as Parameters<typeof failures>[1]), expected);
+      for (const others of [[], [framework({ id: "f2", name: "other" })]])
+        assert.match(failures(others, steps, options as Parameters<typeof failures>[2]), expected);
     });
 });

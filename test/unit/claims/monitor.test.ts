@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { setImmediate as tick } from "node:timers/promises";
 import * as probes from "../../../automation/drills/claims/driver-probe";
-import { monitorCluster } from "../../../automation/drills/claims/monitor";
+import { type Monitor, monitorCluster } from "../../../automation/drills/claims/monitor";
 import * as queries from "../../../automation/drills/claims/queries";
 import { witnessOf } from "../../../automation/drills/claims/witness";
 import { nothingEarlier } from "../../../core/drills/earlier";
@@ -17,6 +17,10 @@ type Period = readonly [from: number, to?: number];
 
 interface Story {
   readonly disconnected?: Period;
+  /** While a framework with another name is subscribed. */
+  readonly newcomer?: Period;
+  readonly drivers?: readonly string[];
+  readonly afterFault?: (monitor: Monitor) => void;
   /** While no master shows its state. The second master leads from its beginning. */
   readonly silentMaster?: Period;
   readonly silentAgent?: Period;
@@ -38,11 +42,13 @@ async function drilled(story: Story): Promise<string> {
   replace(queries, "reachMaster", ({ key }) => ({ node: { container: key } }));
   const leader = (): string => (isNow([story.silentMaster?.[0] ?? Infinity]) ? "master-2" : "master-1");
   replace(queries, "termOf", ({ node }) => (node.container === leader() ? node.container : undefined));
-  replace(queries, "driverFrameworks", () => new Set<string>());
+  replace(queries, "driverFrameworks", () => new Set(story.drivers));
   replace(queries, "stateOf", ({ node }) => {
     if (isNow(story.silentMaster) || node.container !== leader())
       return Promise.reject(new Error("no answer"));
-    return { get_frameworks: { frameworks: [framework({}, { connected: !isNow(story.disconnected) })] } };
+    const others = isNow(story.newcomer) ? [framework({ id: "f2", name: "other" })] : [];
+    const frameworks = [framework({}, { connected: !isNow(story.disconnected) }), ...others];
+    return { get_frameworks: { frameworks } };
   });
   replace(queries, "observeAftermath", () => ({
     ...after,
@@ -71,6 +77,7 @@ async function drilled(story: Story): Promise<string> {
   const never = new AbortController().signal;
   await using monitor = await during(monitorCluster({ nodes } as never, new Map(), options, never));
   await until(5);
+  story.afterFault?.(monitor);
   const outcome = { isPending: () => Promise.resolve(isNow(story.working)), workSeconds: 30 };
   let result = await during(monitor.judge(drill, { within: 20, testEnded: test.signal, outcome }));
   if (story.nextFault !== undefined) {
@@ -106,6 +113,10 @@ describe("a drill", () => {
       "9, subscription failed",
     ],
     "ignores one that had not saved its id": [{ disconnected: [1], unsaved: ["f1"] }, "8"],
+    "does not ignore it once it is back": [
+      { disconnected: [1, 3], unsaved: ["f1"], wire: [running(7)] },
+      "25, updates failed",
+    ],
     "waits for a new leader's state, even after the test": [
       { silentMaster: [1, 11.6], testEnded: [5.8] },
       "15",
@@ -137,6 +148,26 @@ describe("a drill", () => {
   };
   for (const [title, [story, expected]] of Object.entries(rows))
     it(title, async () => assert.equal(await drilled(story), expected));
+
+  for (const [what, story, expected] of [
+    ["has stayed subscribed", {}, [true, false, [], false]],
+    ["is still away", { disconnected: [1] }, [true, false, ["f1"], false]],
+    ["is back", { disconnected: [1, 3] }, [true, true, ["f1"], false]],
+    [
+      "has a driver, which comes back by itself",
+      { disconnected: [1], drivers: ["f1"] },
+      [true, true, ["f1"], false],
+    ],
+    ["is new", { disconnected: [-1], newcomer: [2] }, [false, true, [], true]],
+  ] as const)
+    it(`knows at the end of its fault if the framework ${what}`, async () => {
+      let seen: unknown;
+      const afterFault = ({ hasFramework, resubscribed, disturbed, hasNewcomer }: Monitor): void => {
+        seen = [hasFramework, resubscribed(), disturbed(), hasNewcomer()];
+      };
+      await drilled({ ...story, afterFault });
+      assert.deepEqual(seen, expected);
+    });
 
   it("does not begin if no master shows its state", () =>
     assert.rejects(drilled({ silentMaster: [-1] }), /no master answered GET_STATE within 30 s/));

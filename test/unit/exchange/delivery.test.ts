@@ -98,6 +98,14 @@ describe("the delivery of recorded messages", () => {
     ]);
   });
 
+  it("counts an event on the dead process's stream as lost, although its successor has subscribed", () => {
+    const { messages } = exchangeOf(0, [...subscribe(1), ...subscribe(7), event(8, "ERROR")]);
+    const toOld = messages.with(-1, { ...messages.at(-1)!, inReplyTo: 1 });
+    const delivered = deliveriesIn({ messages: toOld, gaps: [] }, drill("scheduler-dies"));
+    assert.deepEqual(lines(delivered.filter(({ arrived }) => arrived !== true)), ["ERROR 1 lost"]);
+    assert.ok(delivered.slice(0, -1).every(({ arrived }) => arrived));
+  });
+
   it("does not call a process dead that goes on making calls", () => {
     const afterCallAt = (second: number): string | undefined => {
       const wire = [...joins(1, 1), call(second, "REVIVE", {}, driver(1)), event(8, "OFFERS", {}, driver(1))];
