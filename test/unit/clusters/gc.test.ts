@@ -8,6 +8,7 @@ import { ownProcess } from "../../../core/system/process-name";
 import { replace } from "../../helpers/replace";
 import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
+import { host } from "../removal/fixtures";
 import * as c from "../state/fixtures";
 import { dead, type GcRequest, useGc } from "./run-gc";
 
@@ -48,6 +49,28 @@ describe("mesos-matrix gc", () => {
     assert.deepEqual(outcome, { kind: "cluster", name: "a", outcome: "stays" });
     assert.match(stderr, /there is no cluster typo/);
     assert.match((await machine.run("gc", "a", "--run", "1")).stderr, /either names or --run/);
+  });
+
+  it("removes only the expired one of two clusters with one name", async () => {
+    deploy("a", c.future);
+    const theirs = c.planOf({ id: c.theirId, owner: "1.1@x", expires: c.past }, { name: "a" });
+    machine.engines.local!.push(...c.objectsOf(theirs).slice(0, 1));
+    const { stdout, identities } = await gc();
+    assert.deepEqual([verdicts(stdout), identities], ["a: stays, a: removed", [c.theirId]]);
+  });
+
+  it("removes a pool before the clusters, which go with its machines", async () => {
+    deploy("a", c.past);
+    machine.record(c.poolRecord(c.past, { name: "p" }));
+    assert.deepEqual((await gc()).removed, ["p", "a"]);
+  });
+
+  it("leaves an expired cluster on a machine that does not answer", async () => {
+    const plan = c.planOf({ expires: c.past });
+    machine.record(c.recordOf(plan, { machine: { name: "h1", login: host(1).login } }));
+    machine.silent = ["h1"];
+    const { stdout, removed } = await gc();
+    assert.deepEqual([verdicts(stdout), removed], ["c: could not be removed", []]);
   });
 
   it("leaves an expired cluster whose stack protects it, or cannot be read", async () => {
@@ -105,7 +128,8 @@ describe("mesos-matrix gc", () => {
 
     beforeEach(() => {
       // The first machine has the fake machine's own engine.
-      replace(connect, "connectMachine", ({ name }) => {
+      replace(connect, "connectMachine", ({ name }, _cluster, { prepare }) => {
+        assert.equal(prepare, false, "gc installs nothing");
         if (name !== "192.0.2.1") throw new HostError(`${name} does not answer`);
         return { [Symbol.asyncDispose]: () => Promise.resolve() };
       });
@@ -139,6 +163,8 @@ describe("mesos-matrix gc", () => {
         ["old-used-1", "old"].map((name) => `docker volume rm --force ${name}`),
       );
     });
+
+    it("takes no other target", () => assert.rejects(gc({ on: "local" }), /gc takes only ssh hosts/));
 
     it("removes only the expired clusters that are on those machines", async () => {
       deploy("a", c.past);

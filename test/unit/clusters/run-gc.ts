@@ -24,6 +24,8 @@ interface GcResult {
   readonly stderr: string;
   /** The clusters that it has passed to the worker of `down`. */
   readonly removed: string[];
+  /** The identity by which each removal tells its cluster from a namesake. */
+  readonly identities: (string | undefined)[];
 }
 
 /** Returns a function that runs `mesos-matrix gc` in this process, on a fake machine. */
@@ -41,6 +43,7 @@ export function useGc(machine: FakeMachine): (request?: GcRequest) => Promise<Gc
     const interruption = new CommandInterruption();
     if (isInterrupted) interruption.interrupt();
     const code = await gcCommand(names, options, interruption).finally(() => interruption.close());
-    return { code, ...output, removed: removals.map(([name]) => name) };
+    const identities = removals.map(([, { identity }]) => identity);
+    return { code, ...output, removed: removals.map(([name]) => name), identities };
   };
 }

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import * as projects from "../../../automation/clusters/machines/project";
+import { keepInProject } from "../../../automation/clusters/machines/project";
+import { deleteLocalRecords } from "../../../automation/clusters/removal/remove-cluster";
 import { tidyProject } from "../../../automation/runs/machines/cloud-garbage";
-import { GoogleError } from "../../../core/gcp/google-apis";
+import * as google from "../../../core/gcp/google-apis";
 import {
   type CloudKind,
   type CloudResource,
@@ -13,6 +14,7 @@ import {
 import { newIdentity } from "../../../core/lifetime/ownership";
 import { accountId } from "../../../core/placement/gcp";
 import * as plugins from "../../../core/pulumi/plugins";
+import * as stacks from "../../../core/pulumi/stack";
 import { holdCluster } from "../../../core/records/holds/hold";
 import type { ClusterRecord } from "../../../core/records/record-kinds";
 import { ownProcess } from "../../../core/system/process-name";
@@ -56,18 +58,23 @@ const collections: Readonly<Record<CloudKind, string>> = {
 };
 
 /** Answers a request to Google's APIs for a project that has these resources. A list has one on each page. */
-function answer(all: Resource[], url: string, method?: string): object {
+function answer(all: Resource[], url: string, body?: object, method?: string): object {
   const [path, page = 0] = url.split("?pageToken=");
   const operation = { selfLink: "/operation", status: "DONE" };
   const pathOf = ({ kind, name }: Resource): string =>
     `${collections[kind]}/${name}${kind === "service account" ? "@p.example" : ""}`;
+  if (method === "PATCH")
+    Object.assign(
+      all.find((one) => pathOf(one) === path)!,
+      body,
+    );
   if (method === "DELETE") {
     const [one] = all.filter((each) => pathOf(each) === path);
-    if (one === undefined) throw new GoogleError("not found", 404);
+    if (one === undefined) throw new google.GoogleError("not found", 404);
     const users = { network: ["machine", "subnetwork", "firewall rule"], subnetwork: ["machine"] }[
       one.kind as string
     ];
-    if (all.some(({ kind }) => users?.includes(kind))) throw new GoogleError("in use", 400);
+    if (all.some(({ kind }) => users?.includes(kind))) throw new google.GoogleError("in use", 400);
     all.splice(all.indexOf(one), 1);
   }
   if (method !== undefined || path === operation.selfLink) return operation;
@@ -110,12 +117,13 @@ describe("gc in a Google Cloud project", () => {
     [inProject, visited, refusal] = [resources(), [], undefined];
     replace(plugins, "installPlugins", () => undefined);
     replace(plugins, "isInstalled", () => true);
-    replace(projects, "openProject", (project) => {
+    replace(stacks, "inScratchProgram", () => ({ accessToken: "dummy" }));
+    replace(google, "googleApis", (project) => {
       visited.push(project);
-      const call = <Answer>(url: string, _?: object, method?: string): Promise<Answer> =>
+      const call = <Answer>(url: string, body?: object, method?: string): Promise<Answer> =>
         Promise.try(() => {
-          if (refusal?.test(`${method ?? "GET"} ${url}`)) throw new GoogleError("denied", 403);
-          return answer(inProject, url, method) as Answer;
+          if (refusal?.test(`${method ?? "GET"} ${url}`)) throw new google.GoogleError("denied", 403);
+          return answer(inProject, url, body, method) as Answer;
         });
       return { project, compute: call, iam: call };
     });
@@ -225,6 +233,14 @@ describe("gc in a Google Cloud project", () => {
     using _hold = holdCluster(pool, "update");
     assert.match((await gc({ project: "p" })).stdout, /stays: process \d+ is using it/);
     assert.equal(inProject.length, 5);
+  });
+
+  it("leaves a pool that a run has kept, even without this machine's record", async () => {
+    inProject.push({ ...inProject[1]!, kind: "firewall rule", name: `${network}-inside` });
+    record({});
+    assert.equal(await keepInProject(pool), undefined);
+    deleteLocalRecords(pool);
+    assert.match((await gc({ project: "p" })).stdout, /stays: it is kept/);
   });
 
   it("keeps the stack, and fails, if Google refuses a deletion", async () => {

@@ -16,6 +16,7 @@ import { replace } from "../../helpers/replace";
 import type { Call, Reply } from "../fake/programs";
 import { useFakeMachine } from "../fake/machine";
 import { agentGroup, clusterSpec } from "../fixtures";
+import { specOf } from "../plan/edits";
 
 /** Lists a folder's entries with their modes, and their contents or targets. */
 function listing(top: string): string {
@@ -123,6 +124,17 @@ needsLinux.describe("the files that are sent to another machine", () => {
     assert.equal(listing(copy), listing(project));
   });
 
+  it("do not cost a warm cluster its volume if an update of that was killed", async () => {
+    write("a");
+    const copy = await provide();
+    const [warm] = machine.engines.local!;
+    fs.rmSync(`${path.dirname(copy)}/manifest`);
+    assert.deepEqual(
+      [listing(await provide()), machine.engines.local![0] === warm],
+      [listing(project), true],
+    );
+  });
+
   it("are named if the machine cannot store them", async () => {
     write("a");
     machine.fail(/gunzip/, "no space left");
@@ -135,12 +147,14 @@ needsLinux.describe("the files that are sent to another machine", () => {
     const { masters } = clusterSpec();
     const spec = clusterSpec({
       masters: { ...masters, mounts: [conf, kernel] },
+      containers: [{ ...specOf({ containers: { db: { image: "db" } } }).containers![0]!, mounts: [conf] }],
       agents: [agentGroup({ mounts: [mount(`${project}/etc`)] })],
     });
     const ownership = { run: "r", cell: "c", expires: undefined };
     const moved = await withCopiedMounts(spec, ownership, quietOptions);
     const folder = moved.agents[0]!.mounts![0]!.source;
     assert.deepEqual(moved.masters.mounts, [mount(`${folder}/conf`), kernel]);
+    assert.deepEqual(moved.containers![0]!.mounts, [mount(`${folder}/conf`)]);
     write("etc/conf", "edited");
     assert.deepEqual(await withCopiedMounts(spec, ownership, quietOptions), moved);
     assert.equal(fs.readFileSync(`${folder}/conf`, "utf8"), "ours");
