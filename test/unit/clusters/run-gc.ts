@@ -13,7 +13,7 @@ export const dead = ownProcess().replace(/\.\d+@/, ".1@");
 
 export interface GcRequest extends GcCommandOptions {
   readonly names?: readonly string[];
-  /** What the removal of each cluster leaves behind. */
+  /** The objects that each removal fails to remove. */
   readonly left?: readonly string[];
   readonly isInterrupted?: boolean;
 }

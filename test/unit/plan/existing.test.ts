@@ -307,6 +307,13 @@ describe("what an update repairs after a refresh", () => {
     ]);
   });
 
+  it("leaves out what the update replaces anyway", () => {
+    const planned = [{ kind: "container", key: "master-1", operation: "replace" }] as const;
+    const gone = new Map([["local", { containers: new Map(), volumes: new Map() }]]);
+    const keys = repairs(plan, planned, gone).map(({ subject }) => subject);
+    assert.deepEqual([keys.includes("master-1"), keys.includes("agent-1")], [false, true]);
+  });
+
   it("is not guessed for a host that does not answer", () => {
     assert.deepEqual(repairs(plan, [], new Map()), []);
   });

@@ -2,9 +2,15 @@ import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { GcpHosts } from "../../../components/hosts/gcp-hosts";
+import * as project from "../../../components/hosts/project/check";
+import * as mockedCluster from "../../../components/program/mocked-cluster";
 import { hostSchema } from "../../../core/config/targets/target-schema";
 import { planGcp } from "../../../core/placement/gcp";
 import { parseStamp } from "../../../core/gcp/stamp";
+import * as sshRule from "../../../core/gcp/ssh-rule";
+import { consentIn } from "../../helpers/consent";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { gcpTarget } from "../gcp-fixtures";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "../../helpers/resource-graph";
 
@@ -306,5 +312,49 @@ describe("the check of a GcpHosts' project", () => {
       onCreate,
     );
     assert.deepEqual([isChecked, early], [true, []]);
+  });
+});
+
+describe("a preview of a program's GcpHosts", () => {
+  useFakeMachine();
+  const settings = { project: "my-project", region: "europe-west1", count: 2 };
+  let resources: Registered[];
+  before(
+    async () =>
+      (resources = await graphOf(() => {
+        new GcpHosts("pool", settings);
+      })),
+  );
+
+  async function warnings(name: string, edit: object, code = ""): Promise<string> {
+    replace(mockedCluster, "isMocked", () => false);
+    replace(project, "checkProject", () => Promise.resolve());
+    replace(sshRule, "sshRanges", () => ["192.0.2.1/32"]);
+    replace(pulumi.log, "info", () => undefined);
+    const logged = replace(pulumi.log, "warn", () => undefined);
+    const program = (): void => {
+      pulumi.runtime.setAllConfig({ "mesos-matrix:confirm": code });
+      new GcpHosts(name, { ...settings, ...edit });
+    };
+    await graphOf(program, {}, undefined, { resources, isPreview: true });
+    return logged.map(([line]) => line).join("\n");
+  }
+
+  for (const [edit, lost] of [
+    [{ count: 3 }, undefined],
+    [{ count: 1 }, "h2"],
+    [{ machineType: "e2-standard-8" }, "h1 and h2"],
+    [{ region: "us-central1" }, "h1 and h2"],
+    [{ project: "another-project" }, "h1 and h2"],
+    [{ spot: true }, "h1 and h2"],
+    [{ ttl: "1h" }, "h1 and h2"],
+  ] as const)
+    it(`with ${JSON.stringify(edit)} warns of the loss of ${lost ?? "no machine"}`, async () =>
+      assert.equal(/deletes or replaces (.*) of pool/.exec(await warnings("pool", edit))?.[1], lost));
+
+  it("warns of the machines that the program no longer declares, until the config has the code", async () => {
+    const warning = await warnings("renamed", {});
+    assert.match(warning, /no longer declares \S+-h1, \S+-h2 of pool/);
+    assert.equal(await warnings("renamed", {}, consentIn(warning)), "");
   });
 });
