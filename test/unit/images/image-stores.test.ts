@@ -6,6 +6,7 @@ import { isFailed, lookUp } from "../../../core/images/registry/look-up";
 import { archiveImage } from "../../../core/images/sources/user-image";
 import { useFakeMachine } from "../fake/machine";
 import { json } from "../fake/docker";
+import { imageOf, ImageStores } from "../fake/images";
 
 /**
  * The `docker inspect` image fields that are identical in the classic and containerd image stores. Source:
@@ -102,4 +103,35 @@ describe("containerd image store support", () => {
       assert.deepEqual(received, ["tar;", "tar;"]);
     });
   });
+});
+
+describe("an image that is sent to a host", () => {
+  const machine = useFakeMachine();
+  const own = "mesos-matrix/task:e152f82f206c";
+
+  async function send(reference: string, here: ReturnType<typeof imageOf>[]): Promise<unknown> {
+    const stores = new ImageStores(machine);
+    stores.images.local = here;
+    const options = { onProgress: () => undefined, signal: undefined, registry: undefined };
+    await deliver({ id: "sha256:a", reference }, { key: "h1", engine: "tcp://h1.invalid" }, options);
+    return stores.find("h1", "sha256:a")?.RepoTags;
+  }
+
+  for (const [what, reference, here, tag] of [
+    ["keeps a name of ours", own, [imageOf("a", [own])], own],
+    ["does not take the user's name there", "web:1", [imageOf("a", ["web:1"])], "mesos-matrix/sent:a"],
+    [
+      "does not take a name of ours that has moved",
+      own,
+      [imageOf("a"), imageOf("b", [own])],
+      "mesos-matrix/sent:a",
+    ],
+  ] as const)
+    it(what, async () => assert.deepEqual(await send(reference, [...here]), [tag]));
+
+  it("must be for the host's processor", () =>
+    assert.rejects(
+      send("web:1", [imageOf("a", [], { Architecture: "arm64" })]),
+      /h1 runs linux\/amd64 containers/,
+    ));
 });

@@ -78,6 +78,17 @@ describe("the rows of an update", () => {
       );
     });
 
+  it("give a removed agent's losses to its removal, and the others' to the edit that replaces them", () => {
+    const rows = rowsAfter({ "agents.0.count": 2, "agents.0.attributes.kind": "web", timings: "fast" });
+    const endedBy = ({ action, losses }: Row) =>
+      `${action}: ${losses.flatMap(({ what, node }) => (what === "tasks" ? node : [])).join()}`;
+    assert.deepEqual(rows.map(endedBy).sort(), [
+      "Remove agent-3: agent-3",
+      "Switch to fast timings: ",
+      "Update the agents: agent-1,agent-2",
+    ]);
+  });
+
   it("do not leave an edit without effects if another one changes the same containers", () => {
     const [, second] = rowsAfter({ tls: true, authentication: true }, {});
     assert.deepEqual(second?.effects, ['Its effects are listed under "Turn on TLS".']);
@@ -315,6 +326,26 @@ describe("the rows about groups of agents that shift", () => {
 });
 
 describe("the summary of rows", () => {
+  const db = { containers: { db: { image: "postgres:16", volumes: ["rows:/data"] } } };
+  const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }];
+  const flags = { mesos_role: "shop", mesos_authentication_principal: "shop" };
+  const stateful = {
+    marathon: { version: "1.7.216", flags },
+    apps: [{ ...web, container: { type: "MESOS", volumes } }],
+  };
+  const inMemory = { masters: { flags: { registry: "in_memory" } } };
+  const servers = { zookeeper: { count: 3, image: "apache", version: "3.4" } };
+  for (const [before, set, expected] of [
+    [db, { containers: {}, agents: [group("db")] }, "2 changes; 1 deletes data, 1 ends tasks"],
+    [stateful, { apps: [] }, "1 change; it deletes data and ends tasks"],
+    [{ marathon: shop.marathon }, { marathon: undefined }, "1 change; it deletes data"],
+    [inMemory, { "masters.flags.offer_timeout": "1mins" }, "1 change; it deletes data"],
+    [servers, { "zookeeper.count": 1 }, "1 change; it interrupts the masters and may delete data"],
+    [{ masters: { count: 3 } }, { "masters.env": { A: "1" } }, "1 change; it interrupts the masters"],
+    [db, { "containers.db.command": ["a"] }, "1 change; it discards a container's files"],
+  ] as const)
+    it(`is "${expected}" for ${JSON.stringify(set)}`, () => assert.equal(shown(set, before)[0], expected));
+
   it("has at most 60 characters, and says that nothing is lost only without any harm", () => {
     const all = Object.keys(harms) as Harm[];
     for (const first of all)

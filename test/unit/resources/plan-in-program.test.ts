@@ -226,6 +226,13 @@ describe("planning in a Pulumi program", () => {
       );
       const { failure, names } = await finish(false, stack, consentIn(preview.log));
       assert.deepEqual([preview.failure, failure, names], [undefined, undefined, ["clusters", "volumes"]]);
+      machine.engines = {};
+      const later = await finish(
+        false,
+        { ...(await create({}, old)), isPreview: true },
+        consentIn(preview.log),
+      );
+      assert.match(later.log, /no longer declares/, "the code fits no later cluster of that name");
     });
 
     it("cannot delete the guards, which come before every volume, without consent or a destroy", async () => {
