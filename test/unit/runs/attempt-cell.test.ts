@@ -32,7 +32,7 @@ interface Worker extends CellLink {
   readonly enter: (phase: Phase) => void;
 }
 
-/** Without an outcome, the worker hangs until it is killed. */
+/** Without an outcome, the worker hangs, and must be killed at once. */
 type Script = (worker: Worker) => unknown;
 
 describe("an attempt", () => {
@@ -61,16 +61,22 @@ describe("an attempt", () => {
     machines.file(`${job.out}/master-1.log`, "");
     tick()
       .then(() => script({ ...link, job, enter }))
-      .then((answer) => answer && resolve({ answer }), reject);
+      .then((answer) => (answer ? resolve({ answer }) : tick().then(() => assert.fail("it was not killed"))))
+      .catch(reject);
     return { ended, abort: () => undefined, kill: () => resolve({ died: "SIGKILL", killed: true }) };
   }
 
   /** Returns the verdict, the exit code and the reason, or the machine because of which the cell runs again. */
-  async function attempt(cluster: ClusterSpec, scripts: Script[], isAhead = false): Promise<string> {
+  async function attempt(
+    cluster: ClusterSpec,
+    scripts: Script[],
+    { isAhead = false, isRunOn = false } = {},
+  ): Promise<string> {
     const none = new Map();
+    const pool = cluster.target.kind === "ssh" || isRunOn ? await hostsFor(onHosts("a", 2)) : undefined;
     const whole = {
       ...run,
-      hosts: cluster.target.kind === "ssh" ? await hostsFor(cluster) : undefined,
+      ...(isRunOn ? { remote: pool, machine: pool?.all[0], cells: [] } : { hosts: pool }),
       test: { command: ["true"], env: {}, timeout: 60 },
       options: { ...run.options, superseded: new AbortController().signal, keep: "never", retries: 0 },
       filter: keyedFilter("k"),
@@ -103,7 +109,7 @@ describe("an attempt", () => {
     });
     assert.equal(scripts.length, 0);
     if ("lostMachine" in ended) return `again, because of ${ended.lostMachine}`;
-    assert.equal(ended.machine, whole.hosts && "h1");
+    assert.equal(ended.machine, pool && "h1");
     return `${ended.verdict} ${ended.exitCode}: ${ended.reason}`;
   }
 
@@ -120,13 +126,17 @@ describe("an attempt", () => {
       return then(worker);
     };
   const finishes = (outcome: CellOutcome): Script => after(outcome, 3, () => outcome);
-  const hangs: Script = ({ enter }) => {
-    fault = { hangs: true, why: "it hangs" };
-    mock.timers.enable({ apis: ["setTimeout"] });
-    enter("destroy");
-    mock.timers.tick(30_000);
-    mock.timers.reset();
-  };
+  const quiet =
+    (phase: Phase, seconds: number, outcome?: CellOutcome): Script =>
+    async ({ enter }) => {
+      fault = { hangs: true, why: "it hangs" };
+      mock.timers.enable({ apis: ["setTimeout"] });
+      enter(phase);
+      mock.timers.tick(seconds * 1000);
+      mock.timers.reset();
+      return tick(outcome);
+    };
+  const hangs = quiet("destroy", 30);
 
   describe("on a host", () => {
     const lose: Script = () => run.hosts!.all[0]!.lose("it is gone");
@@ -153,12 +163,23 @@ describe("an attempt", () => {
       });
   });
 
+  it("runs again if its machine of runOn is lost", async () => {
+    const script = after(failed, 1, () => run.hosts!.all[0]!.lose("it is gone"));
+    assert.equal(await attempt(bare.spec, [script], { isRunOn: true }), "again, because of h1");
+  });
+
   describe("on this machine", () => {
     const left = "could not be removed: ";
     const rows: Record<string, readonly [Script, RegExp]> = {
       "lacks a prerequisite if the engine hangs": [
         hangs,
         RegExp(`^error 3: the Docker engine stopped.*\n${left}`),
+      ],
+      "probes the engine only after half a minute": [quiet("destroy", 29, passed), /^passed 0/],
+      "does not probe it because of a quiet test": [quiet("test", 300, passed), /^passed 0/],
+      "does not pass if its removal has failed": [
+        after(passed, 3, () => ({ ...passed, left: ["v"] })),
+        /^error 1: could not be removed: v$/,
       ],
       "keeps a failure that came before": [after(failed, 3, hangs), RegExp(`^failed 5: .*code 1\n${left}`)],
       "does not pass with its cluster left": [after(passed, 3, hangs), RegExp(`^error 3: .*\n${left}`)],
@@ -182,7 +203,7 @@ describe("an attempt", () => {
 
     it("keeps the verdict of its test", async () => {
       given.abort();
-      assert.match(await attempt(bare.spec, [finishes(failed)], true), /^failed 5/);
+      assert.match(await attempt(bare.spec, [finishes(failed)], { isAhead: true }), /^failed 5/);
     });
 
     it("gets a new cluster in its turn if the first was not ready", async () => {
@@ -194,12 +215,12 @@ describe("an attempt", () => {
         assert.deepEqual([worker.job.isAhead, given.signal.aborted], [false, true]);
         return finishes(passed)(worker);
       };
-      assert.match(await attempt(bare.spec, [first, second], true), /^passed 0/);
+      assert.match(await attempt(bare.spec, [first, second], { isAhead: true }), /^passed 0/);
     });
 
     it("is skipped, and not judged, if its turn never comes", async () => {
       skipped.abort(skip);
-      assert.equal(await attempt(bare.spec, [() => notReady], true), "skipped 0: --fail-fast");
+      assert.equal(await attempt(bare.spec, [() => notReady], { isAhead: true }), "skipped 0: --fail-fast");
     });
   });
 });
