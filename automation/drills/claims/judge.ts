@@ -87,8 +87,8 @@ function leaderClaim(facts: Facts): ClaimResult {
     );
   const last = facts.history.leaders.at(-1);
   const elected = facts.history.leaders.find(({ term }) => term === last?.term);
-  // Without the current leader's state, the other claims would be judged on that of a former leader.
-  if (elected?.master !== leader)
+  // Without the current leader's state, the other claims would be judged on an outdated one.
+  if (elected === undefined || last?.master !== leader)
     return reportsRecovery(facts.nodes)
       ? clusterFailed(`${leader} leads, but has not answered GET_STATE; see its log`)
       : passed(`${leader} leads`);

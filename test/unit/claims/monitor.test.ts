@@ -23,6 +23,8 @@ interface Story {
   readonly afterFault?: (monitor: Monitor) => void;
   /** While no master shows its state. The second master leads from its beginning. */
   readonly silentMaster?: Period;
+  /** While the first master still leads, but does not show its state. */
+  readonly silentLeader?: Period;
   readonly silentAgent?: Period;
   readonly testEnded?: Period;
   /** While the framework has done less than in its baselines, which took 30 seconds. */
@@ -44,7 +46,7 @@ async function drilled(story: Story): Promise<string> {
   replace(queries, "termOf", ({ node }) => (node.container === leader() ? node.container : undefined));
   replace(queries, "driverFrameworks", () => new Set(story.drivers));
   replace(queries, "stateOf", ({ node }) => {
-    if (isNow(story.silentMaster) || node.container !== leader())
+    if (isNow(story.silentMaster) || isNow(story.silentLeader) || node.container !== leader())
       return Promise.reject(new Error("no answer"));
     const others = isNow(story.newcomer) ? [framework({ id: "f2", name: "other" })] : [];
     const frameworks = [framework({}, { connected: !isNow(story.disconnected) }), ...others];
@@ -121,6 +123,8 @@ describe("a drill", () => {
       { silentMaster: [1, 11.6], testEnded: [5.8] },
       "15",
     ],
+    "does not pass on a leader's old state": [{ silentLeader: [1], disconnected: [2] }, "25, leader failed"],
+    "waits until that leader answers again": [{ silentLeader: [1, 11.6] }, "15"],
     "gives a late update its time": [{ wire: [running(7), acknowledge(15.2, "a", "RUNNING")] }, "15.5"],
     "fails if that update stays open": [{ wire: [running(7)] }, "25, updates failed"],
     "gives it that time beyond the recovery time": [
