@@ -33,6 +33,12 @@ describe("Maven's settings in a container", () => {
       assert.doesNotMatch(redact("sent long-password"), /long-password/);
     }
   });
+
+  for (const tag of ["password", "passphrase", "value"])
+    it(`hide the text of <${tag}> in Maven's output`, () => {
+      const files = { "/home/.m2/settings.xml": Buffer.from(`<${tag}>long-secret</${tag}>`) };
+      assert.doesNotMatch(mavenSettings(machine(files), direct).redact("sent long-secret"), /long-secret/);
+    });
 });
 
 describe("Go in a container", () => {

@@ -187,6 +187,7 @@ export const smallScenes: readonly ChangeScene[] = [
     [
       /Mesos 1\.7\.1 -> 1\.8\.0-rc3 \(mesos\.version\)/,
       /\/state\.json, .* are gone from masters/,
+      /\/state\.json, .* are gone from agents/,
       /^keeps the masters' registry/,
     ],
     ["quorum-loss", "tasks-lost"],

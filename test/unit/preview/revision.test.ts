@@ -102,6 +102,16 @@ describe("preview against a revision", () => {
       assert.match(await shown(repository, "matrix.yaml"), /Dockerfile: changed\n +shared: run\.sh changed/);
     });
 
+    it("shows a stack's new name as a replacement, and says how to keep the cluster", async () => {
+      const named = (name: string): string => configText("stack", { name });
+      using repository = new Repository({ "Pulumi.dev.yaml": named("old") }).commit();
+      repository.write("Pulumi.dev.yaml", named("new"));
+      assert.match(
+        await shown(repository, "Pulumi.dev.yaml"),
+        /Rename the cluster \(name old -> new\)[^]*to keep it, set name: old/,
+      );
+    });
+
     it("notices a stack's new secret, and prints neither ciphertext", async () => {
       const stack = (secure: string): string =>
         configText("stack", { masters: { flags: { credentials: { secure } } } });
