@@ -153,7 +153,7 @@ function declareWhenPlanned(source: AlreadyPlanned | PlannedLater, cluster: pulu
 }
 
 /** Declares every resource in a cluster's plan. The containers are created in parallel. */
-export function declareCluster(args: ResourceArgs, parent: pulumi.Resource): DeclaredCluster {
+function declareCluster(args: ResourceArgs, parent: pulumi.Resource): DeclaredCluster {
   const { plan, hosts, update, shortDiff = false } = args;
   const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
   const child = (key: string): pulumi.ComponentResourceOptions => names.options(key, { parent });

@@ -67,7 +67,7 @@ export async function unboundServicePorts(
 }
 
 /** Lists the wanted ports that the load balancer has found in use. */
-export function takenPorts(wanted: readonly ServicePort[], { refused }: BalancerStatus): ServicePort[] {
+function takenPorts(wanted: readonly ServicePort[], { refused }: BalancerStatus): ServicePort[] {
   return refused.flatMap(({ app, why }) => {
     const port = Number(/^port (\d+) is in use/.exec(why)?.[1]);
     return port > 0 && wanted.some((one) => isPortOf(one, { app, port })) ? { app, port } : [];

@@ -96,7 +96,7 @@ export async function readWithStack(
 }
 
 /** A cluster keeps the ownership that its objects have. It has none once they are all gone. */
-export function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
+function deployedOf({ stored, own, unreachable, record }: FoundCluster): Deployed {
   const planned = record?.ownership ?? (stored.plan && ownershipIn(stored.plan));
   const inPlan = stored.plan && unlabelled(stored.plan);
   // If a host does not answer, assume that the cluster is still there.

@@ -107,7 +107,7 @@ function withPlan(stack: StackOfCluster, plan: ClusterPlan): StackOfCluster {
  * @param copiedPlan this machine's copy of a program's plan, if that replaces the stack's own
  * @param mayRunElsewhere whether it may be on an engine that was not queried
  */
-export function judgeCluster(
+function judgeCluster(
   facts: ClusterFacts,
   copiedPlan: ClusterPlan | undefined,
   mayRunElsewhere: boolean,
@@ -130,7 +130,7 @@ export function judgeCluster(
 }
 
 /** Chooses the engines to query. Leaves out the recorded hosts that have left the plan, which may be gone for good. */
-export function enginesOf(
+function enginesOf(
   { record, stored: { plan, applied } }: StackOfCluster,
   recorded: readonly SshHostPlan[],
 ): { readonly hosts: readonly SshHostPlan[]; readonly here: boolean } {

@@ -218,7 +218,7 @@ function withRecord(name: string, url: string, read: Read | undefined): StackOfC
 }
 
 /** Combines what a backend has under a name with this machine's record of that name. */
-export function describeStack(
+function describeStack(
   name: string,
   url: string,
   read: Read | undefined,

@@ -177,7 +177,7 @@ function known(
  * An idle warm cluster ends with its idle time instead of its planned expiry. An extension counts for any cluster that expires.
  * @param lifetime from the cluster's newest plan
  */
-export function expiryOf(
+function expiryOf(
   seen: Pick<LabelledCluster, "expires" | "extendedUntil"> | undefined,
   record: ClusterRecord | undefined,
   warm: WarmStatus | undefined,

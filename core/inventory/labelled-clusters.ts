@@ -61,7 +61,7 @@ function clustersAmong(objects: readonly ClusterObject[]): LabelledCluster[] {
 }
 
 /** Describes the cluster that these objects belong to. */
-export function describeCluster(objects: readonly ClusterObject[]): LabelledCluster {
+function describeCluster(objects: readonly ClusterObject[]): LabelledCluster {
   // Do not count recorder containers, because they are not part of the plan.
   const made = objects.filter(
     ({ kind, labels }) => kind === "container" && labels[LABEL.role] !== "recorder",

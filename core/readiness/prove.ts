@@ -165,7 +165,7 @@ async function inspectCulprit(
 }
 
 /** Describes the container that keeps a cluster from being ready. */
-export function describeCulprit(blame: Culprit): string[] {
+function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
   const status = blame.restarts > 0 ? `${state}, ${count(blame.restarts, "restart")}` : state;
   const distinct = withCounts(blame.lastLines).slice(-culpritLogLines);

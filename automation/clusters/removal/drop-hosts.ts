@@ -23,7 +23,7 @@ export async function dropHosts(
 }
 
 /** @param cluster limits this to one of the stack's clusters */
-export function withoutHosts(state: StackState, hosts: readonly SshHostPlan[], cluster?: string): StackState {
+function withoutHosts(state: StackState, hosts: readonly SshHostPlan[], cluster?: string): StackState {
   const waits = hosts.flatMap(({ key }) => [COMMAND.reachable(key), COMMAND.machine(key)]);
   const isDropped = (resource: StateResource): boolean => {
     const { urn } = resource;

@@ -68,7 +68,7 @@ export async function applyInStages(
 }
 
 /** @param applyWith applies the upgrade to all nodes but those that are held back */
-export async function takeStages(
+async function takeStages(
   stages: readonly Stage[],
   { to, onStep, signal }: Omit<StageOptions, "apply">,
   applyWith: (held: Omit<HeldBack, "from">) => Promise<UpOutcome>,

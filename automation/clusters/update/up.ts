@@ -201,7 +201,7 @@ async function replanned(change: ClusterChange, { signal, onProgress }: UpProgre
 // create a network in a cluster's subnet between our planning and Pulumi's creation of the network.
 
 /** Whether the engine refused a network because its subnet is in use. @param errors Pulumi's error messages */
-export function lostSubnet(errors: readonly string[]): boolean {
+function lostSubnet(errors: readonly string[]): boolean {
   return errors.some((text) =>
     /Pool overlaps with other one|networks have overlapping IPv4|subnet \S+ is already used/.test(text),
   );

@@ -17,7 +17,7 @@ const timeoutSeconds = 5;
 /** A server is replaced after this many requests, because each adds up to 8 KB to its memory. */
 const maxRequests = 1500;
 
-export interface Znode {
+interface Znode {
   readonly children: readonly string[];
   readonly stat: Pick<Stat, "version" | "aversion" | "czxid" | "pzxid">;
 }
@@ -66,12 +66,12 @@ function statusOf(host: string, port: number): Promise<string> {
 }
 
 /** A client that is still connected would keep its session and its watches. */
-export function isIdle(status: string): boolean {
+function isIdle(status: string): boolean {
   // The one connection is this query.
   return /^Connections: 1$/m.test(status) && Number(/^Received: (\d+)$/m.exec(status)?.[1]) < maxRequests;
 }
 
-export function hasOnlyMesos([root, system, quota, mesos]: readonly (Znode | undefined)[]): boolean {
+function hasOnlyMesos([root, system, quota, mesos]: readonly (Znode | undefined)[]): boolean {
   if (!root || !system || !quota || !mesos) return false;
   return (
     [root, system, quota].every(({ stat }) => stat.version === 0 && stat.aversion === 0) &&

@@ -13,7 +13,7 @@ import {
 import { type PollResult, waitFor } from "../../base/wait";
 
 /** The tasks that must survive a restart of their agent, as a map from task key to framework name. */
-export type KeptTasks = ReadonlyMap<string, string>;
+type KeptTasks = ReadonlyMap<string, string>;
 
 /** The tasks that did not survive. */
 export interface LostTasks {
@@ -93,7 +93,7 @@ export async function untilTasksStart(
 }
 
 /** Whether an agent is staging a task that could survive its restart. */
-export function hasStagingTask(state: OperatorState, agent: Place): boolean {
+function hasStagingTask(state: OperatorState, agent: Place): boolean {
   return keptTasks(onAgents(state, [agent]), "TASK_STAGING").size > 0;
 }
 
@@ -109,7 +109,7 @@ function onAgents(state: OperatorState, agents: readonly Place[]): OperatorState
 }
 
 /** Returns the tasks in one state of all frameworks that have checkpointing enabled. */
-export function keptTasks({ get_tasks, get_frameworks }: OperatorState, state = "TASK_RUNNING"): KeptTasks {
+function keptTasks({ get_tasks, get_frameworks }: OperatorState, state = "TASK_RUNNING"): KeptTasks {
   const frameworks = (get_frameworks?.frameworks ?? []).map(({ framework_info }) => framework_info);
   return new Map(
     (get_tasks?.tasks ?? []).flatMap((task): [string, string][] => {
@@ -123,7 +123,7 @@ export function keptTasks({ get_tasks, get_frameworks }: OperatorState, state = 
  * Describes each task in `kept` that Mesos has lost. Tasks that finished, or were killed by their framework, do not
  * count.
  */
-export function lostTasks(kept: KeptTasks, state: OperatorState): string[] {
+function lostTasks(kept: KeptTasks, state: OperatorState): string[] {
   return lostAmong(kept, state).map((task) => {
     const { reason, message } = task.statuses?.at(-1) ?? {};
     const why = message ?? reason;
@@ -134,7 +134,7 @@ export function lostTasks(kept: KeptTasks, state: OperatorState): string[] {
 }
 
 /** Whether every lost task ended because its framework's own executor did. Only the earlier state lists those. */
-export function areLostByOwnExecutors(kept: KeptTasks, before: OperatorState, after: OperatorState): boolean {
+function areLostByOwnExecutors(kept: KeptTasks, before: OperatorState, after: OperatorState): boolean {
   return lostAmong(kept, after).every(
     (task) =>
       customExecutorOf(task, before) !== undefined && isExecutorFailure(task.statuses?.at(-1)?.reason),

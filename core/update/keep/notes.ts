@@ -33,7 +33,7 @@ const agentLacks: Readonly<Record<string, (agent: ContainerPlan) => unknown>> = 
   "Docker tasks may fail with Engine 26 or later": (agent) => agent.networkOf ?? wrapperOf(agent)?.path,
 };
 
-export function agentNotes({ cluster, containers }: ClusterPlan, fresh: ClusterPlan): string[] {
+function agentNotes({ cluster, containers }: ClusterPlan, fresh: ClusterPlan): string[] {
   const lacking = containers.flatMap((kept) => {
     const now = fresh.containers.find(({ key }) => key === kept.key) ?? kept;
     const lacks = Object.entries(agentLacks).filter(([, partOf]) => !same(partOf(kept), partOf(now)));

@@ -10,6 +10,7 @@ import type { Reply } from "./programs";
 export interface FakeObject extends Pick<ClusterObject, "kind" | "id" | "name" | "labels"> {
   state?: string;
   exitCode?: number;
+  restarts?: number;
   argv?: readonly string[];
   mounts?: DockerContainer["Mounts"];
   /** The ports on 127.0.0.1, by the container's own. */
@@ -130,7 +131,7 @@ function inspected(one: FakeObject): DockerContainer | DockerNetwork {
     ...common,
     Name: `/${name}`,
     Image: `image-of-${name}`,
-    RestartCount: 0,
+    RestartCount: one.restarts ?? 0,
     Args: argv,
     State: {
       Status: state,

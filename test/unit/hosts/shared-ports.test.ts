@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { takenPorts } from "../../../core/change/app-ports";
+import { servicePortProblem } from "../../../core/change/app-ports";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { prepareRemote } from "../../../core/hosts/prepare";
 import { planCluster } from "../../../core/plan/cluster";
@@ -140,17 +140,26 @@ describe("a cluster on a host that has another", () => {
 });
 
 describe("the service ports that a load balancer could not bind", () => {
-  it("count only for the ports that the file's apps have now", () => {
+  const machines = useSharedHosts();
+
+  it("count only for the ports that the file's apps have now", async () => {
     const inUse = (app: string, port: number) => ({ app, why: `port ${port} is in use on this machine` });
     const refused = [inUse("/named", 81), inUse("/moved", 82), inUse("/any", 10_000), inUse("/by-hand", 83)];
     const wanted = Object.entries({ "/named": 81, "/moved": 84, "/any": 0, "/bad": 85 });
     const status = { services: [], refused: [...refused, { app: "/bad", why: "label HAPROXY_0_MODE: no" }] };
-    assert.deepEqual(
-      takenPorts(
-        wanted.map(([app, port]) => ({ app, port })),
-        status,
-      ).map(({ port }) => port),
-      [81, 10_000],
+    const apps = wanted.map(([id, port]) => ({
+      definition: { id, labels: { HAPROXY_GROUP: "external" }, portDefinitions: [{ port }] },
+    }));
+    const spec = { ...onHosts("c", 1, withBalancer()), apps };
+    const plan = planCluster(spec, unresolvedInputs(spec));
+    await machines.serve(
+      plan.readiness.nodes.find(({ role }) => role === "load-balancer")!,
+      () => status,
+    );
+    const options = { onProgress: () => undefined, signal: new AbortController().signal, timeoutSeconds: 0 };
+    assert.match(
+      (await servicePortProblem(plan, options))!,
+      /bind port 81 for \/named, port 10000 for \/any, which/,
     );
   });
 });

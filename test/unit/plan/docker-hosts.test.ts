@@ -8,7 +8,7 @@ import type { AgentGroupSpec, ClusterSpec } from "../../../core/model/spec/spec"
 import { changesBetween } from "../../../core/update/changes/changes";
 import { planCluster } from "../../../core/plan/cluster";
 import { deployedLibrary, needsCgroupView } from "../../../core/plan/containers/preload";
-import { agentNotes } from "../../../core/update/keep/notes";
+import { keptNotes } from "../../../core/update/keep/notes";
 import type { DockerInputs, PlanInputs } from "../../../core/model/inputs";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { preparedCluster } from "../../helpers/prepared-cluster";
@@ -181,10 +181,10 @@ for (const release of ["51ae3a4", "24683eb"]) {
         });
 
         it("gets a warning until its agents have the wrapper", () => {
-          const [note = ""] = agentNotes(planAgain(spec), planAgain(spec, true));
+          const [note = ""] = keptNotes(spec, planAgain(spec), planAgain(spec, true));
           assert.match(note, /containers of agent-1 in .*Engine 26 or later\nup --refresh-images/);
           const renewed = planAgain(spec, true);
-          assert.deepEqual(agentNotes(renewed, renewed), []);
+          assert.deepEqual(keptNotes(spec, renewed, renewed), []);
         });
       }
 

@@ -4,9 +4,11 @@ import { planCluster } from "../../../core/plan/cluster";
 import type { ReadinessNode } from "../../../core/model/plan";
 import { judge } from "../../../core/readiness/judge";
 import type { NodeObservation } from "../../../core/observation/observation";
-import { describeCulprit } from "../../../core/readiness/prove";
+import { proveReady } from "../../../core/readiness/prove";
 import { gentlePause, waitFor } from "../../../core/base/wait";
 import { cluster, clusterFile } from "../config/problems";
+import type { FakeObject } from "../fake/docker";
+import { useFakeMachine } from "../fake/machine";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
@@ -158,37 +160,38 @@ describe("readiness check", () => {
     assert.equal(dead({ ...running, status: "restarting", exitCode: 1, restarts: 5 }), 1);
     assert.equal(dead({ ...running, status: "restarting", exitCode: 1, restarts: 1 }), 0);
     assert.equal(dead({ ...running, status: "created" }), 0);
+    assert.equal(dead({ ...running, restarts: 5 }), 0);
     assert.equal(dead(undefined), 0);
   });
+});
 
-  it("reports no exit code for a restarted container, since the engine has reset it", () => {
-    const container = { ...running, restarts: 5 };
-    const starting = seen((node) => (node.key === "agent-1" ? { container, healthy: false } : {}));
-    assert.deepEqual(judge(starting).dead, []);
-    const [description] = describeCulprit({ ...container, container: "a", lastLines: [], cause: undefined });
-    assert.equal(description, "container a runs, 5 restarts; its last lines:");
+describe("the container that keeps a cluster from being ready", () => {
+  const machine = useFakeMachine();
+
+  async function report(container: Partial<FakeObject>): Promise<string> {
+    const { readiness } = planCluster(clusterSpec(), planInputs());
+    const node = { ...readiness.nodes.find(({ role }) => role === "master")!, container: "a" };
+    machine.add("a", container);
+    await machine.serve(node, () => new Error("starting"));
+    const proof = await proveReady(
+      { ...readiness, nodes: [node], timeoutSeconds: 0 },
+      { onProgress: () => undefined },
+    );
+    return "ready" in proof ? "ready" : proof.message.replace(/^[^]*\ncontainer /, "");
+  }
+
+  it("has no exit code once it has restarted, since the engine has reset it", async () => {
+    assert.match(await report({ restarts: 5 }), /^a runs, 5 restarts; its last lines:/);
   });
 
-  it("quotes a log line that repeats only once, with its count", () => {
-    const lastLines = ["starting", "no disk", "starting", "no disk", "no disk"];
-    const blame = {
-      container: "a",
-      status: "restarting",
-      exitCode: 7,
-      restarts: 3,
-      lastLines,
-      cause: undefined,
-    };
-    assert.deepEqual(describeCulprit(blame), [
-      "container a exited with code 7, 3 restarts; its last lines:",
-      "  | starting (2 times)",
-      "  | no disk (3 times)",
-    ]);
+  it("has each line of its log quoted once, with its count", async () => {
+    const log = ["starting", "no disk", "starting", "no disk", "no disk"];
+    assert.equal(
+      await report({ state: "restarting", exitCode: 7, restarts: 3, log }),
+      "a exited with code 7, 3 restarts; its last lines:\n  | starting (2 times)\n  | no disk (3 times)",
+    );
     const flood = ["the cause", ...Array.from({ length: 40 }, () => "retrying")];
-    assert.deepEqual(describeCulprit({ ...blame, restarts: 0, lastLines: flood }).slice(1), [
-      "  | the cause",
-      "  | retrying (40 times)",
-    ]);
+    assert.match(await report({ log: flood }), /:\n {2}\| the cause\n {2}\| retrying \(40 times\)$/);
   });
 });
 

@@ -1,104 +1,115 @@
 import assert from "node:assert/strict";
 import { quotasIn, withheldBy } from "../../../core/mesos/allocation";
-import {
-  areLostByOwnExecutors,
-  hasStagingTask,
-  keptTasks,
-  lostTasks,
-} from "../../../core/readiness/rollout/kept-tasks";
+import * as wait from "../../../core/base/wait";
+import { rollOut } from "../../../core/readiness/rollout/rollout";
 import type { OperatorState, OperatorTask } from "../../../core/observation/operator-state";
 import { capabilitiesFor, isFull, roleFor, taskInfo } from "../../../core/readiness/ready-task/tasks";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
+import { planOf } from "../state/fixtures";
 
 const task = (id: string, state: string, status = {}, framework = "f1"): OperatorTask => ({
   task_id: { value: id },
   framework_id: { value: framework },
+  agent_id: { value: "S1" },
   state,
   statuses: [status],
 });
 
-describe("lost task detection after an upgrade", () => {
-  const before: OperatorState = {
+describe("the tasks of an agent that an upgrade restarts", () => {
+  const machine = useFakeMachine();
+  const { waitFor } = wait;
+  const { readiness } = planOf();
+  const [master, agent] = ["master", "agent"].map((role) =>
+    readiness.nodes.find((one) => one.role === role)!,
+  );
+  const executor_id = { value: "own" };
+  const usual: OperatorState = {
     get_frameworks: {
       frameworks: [
         { framework_info: { id: { value: "f1" }, name: "db", checkpoint: true } },
         { framework_info: { id: { value: "f2" }, name: "hasty" } },
       ],
     },
-    get_tasks: {
-      tasks: [task("a", "TASK_RUNNING"), task("b", "TASK_STAGING"), task("c", "TASK_RUNNING", {}, "f2")],
-    },
+    get_agents: { agents: [{ agent_info: { id: { value: "S1" } }, pid: `slave(1)@${agent!.address}:5051` }] },
+    get_executors: { executors: [{ executor_info: { executor_id, framework_id: { value: "f1" } } }] },
   };
+  const running = ["a", "b"].map((id) => task(id, "TASK_RUNNING"));
+  /** The master's answers to its next queries. The last one repeats. */
+  let lists: OperatorState["get_tasks"][] = [];
 
-  it("waits only for the staging tasks that this agent could keep", () => {
-    const agents = [1, 2].map((n) => ({
-      agent_info: { id: { value: `S${n}` } },
-      pid: `slave(1)@10.0.0.${n}:5051`,
-    }));
-    const isBusy = (one: OperatorTask): boolean => {
-      const tasks = [{ ...one, agent_id: { value: "S1" } }];
-      return (
-        [1, 2]
-          .map((n) =>
-            hasStagingTask(
-              { ...before, get_agents: { agents }, get_tasks: { tasks } },
-              { address: `10.0.0.${n}`, port: 5051 },
-            ),
-          )
-          .join() === "true,false"
+  beforeEach(async () => {
+    replace(wait, "waitFor", (look, options) => waitFor(look, { ...options, timeoutSeconds: 0 }));
+    const metrics = ["master/elected", "master/slaves_active", "registrar/log/recovered", "slave/registered"];
+    for (const node of [master!, agent!])
+      await machine.serve(node, (url) =>
+        url === "/api/v1"
+          ? { get_state: { ...usual, get_tasks: lists.length > 1 ? lists.shift() : lists[0] } }
+          : { version: node.version, ...Object.fromEntries(metrics.map((name) => [name, 1])) },
       );
-    };
-    const tasks = [task("a", "TASK_STAGING"), task("a", "TASK_RUNNING"), task("a", "TASK_STAGING", {}, "f2")];
-    assert.deepEqual(tasks.map(isBusy), [true, false, false]);
   });
 
-  const lost = (...completed_tasks: OperatorTask[]): string[] =>
-    lostTasks(keptTasks(before), { get_tasks: { completed_tasks } });
+  function upgrade(onProgress: (line: string) => unknown = () => undefined): ReturnType<typeof rollOut> {
+    const program = { image: "mesos:1", words: ["mesos-agent"], folder: "/work" };
+    return rollOut({ ...readiness, nodes: [master!, { ...agent!, program }] }, { onProgress });
+  }
+
+  const ending = (...completed_tasks: OperatorTask[]): ReturnType<typeof rollOut> => {
+    lists = [
+      { tasks: [...running, task("c", "TASK_STAGING"), task("d", "TASK_RUNNING", {}, "f2")] },
+      { completed_tasks },
+    ];
+    return upgrade();
+  };
   const byAgent = {
     source: "SOURCE_AGENT",
     reason: "REASON_EXECUTOR_TERMINATED",
     message: "Executor terminated",
   };
 
-  it("reports a task that was terminated by Mesos", () => {
-    assert.deepEqual(lost(task("a", "TASK_FAILED", byAgent)), [
-      "a of db is TASK_FAILED: Executor terminated",
-    ]);
-    assert.deepEqual(lost(task("a", "TASK_GONE")), ["a of db is TASK_GONE"]);
-  });
-
-  it("blames the framework only if every lost task ended with its own executor", () => {
-    const executor_id = { value: "own" };
-    const executors = [{ executor_info: { executor_id, framework_id: { value: "f1" } } }];
-    const running = {
-      ...before,
-      get_tasks: { tasks: ["a", "b"].map((id) => task(id, "TASK_RUNNING")) },
-      get_executors: { executors },
-    };
-    const isOwn = (...completed_tasks: OperatorTask[]): boolean =>
-      areLostByOwnExecutors(keptTasks(running), running, { get_tasks: { completed_tasks } });
-    const own = { ...task("a", "TASK_FAILED", byAgent), executor_id };
-    assert.equal(isOwn(own), true);
-    assert.equal(isOwn(own, task("b", "TASK_FAILED", byAgent)), false);
-    assert.equal(isOwn({ ...task("a", "TASK_LOST"), executor_id }), false);
-  });
-
-  it("ignores tasks that finished, failed on their own, ran out of memory or were killed on request", () => {
-    const ends = [
-      task("a", "TASK_FINISHED"),
-      task("a", "TASK_FAILED", { source: "SOURCE_EXECUTOR" }),
-      task("a", "TASK_FAILED", { ...byAgent, reason: "REASON_CONTAINER_LIMITATION_MEMORY" }),
-      task("a", "TASK_KILLED", { source: "SOURCE_MASTER" }),
+  it("delay the restart only if they are staging there, and could survive it", async () => {
+    const staging = task("a", "TASK_STAGING");
+    const others = [
+      task("b", "TASK_RUNNING"),
+      task("c", "TASK_STAGING", {}, "f2"),
+      { ...staging, agent_id: { value: "S2" } },
     ];
-    for (const end of ends) assert.deepEqual(lost(end), []);
+    for (const tasks of [[staging], others]) {
+      const said: string[] = [];
+      lists = [{ tasks }];
+      await upgrade((line) => said.push(line));
+      assert.equal(said.includes("waiting for a task on agent-1 to start"), tasks !== others);
+    }
   });
 
-  it("ignores tasks that were not running or whose framework does not checkpoint", () => {
-    assert.deepEqual(lost(task("b", "TASK_LOST"), task("c", "TASK_LOST", {}, "f2")), []);
+  it("fail the upgrade if Mesos has ended them", async () => {
+    assert.deepEqual((await ending(task("a", "TASK_FAILED", byAgent), task("b", "TASK_GONE")))?.missing, [
+      "a of db is TASK_FAILED: Executor terminated",
+      "b of db is TASK_GONE",
+    ]);
   });
 
-  it("does not confuse a running task with an older task that had the same id", () => {
-    const get_tasks = { completed_tasks: [task("a", "TASK_LOST")], tasks: [task("a", "TASK_RUNNING")] };
-    assert.deepEqual(lostTasks(keptTasks(before), { get_tasks }), []);
+  it("are blamed on the framework only if every lost one ended with its own executor", async () => {
+    const own = { ...task("a", "TASK_FAILED", byAgent), executor_id };
+    assert.equal((await ending(own))!.byOwnExecutors, true);
+    assert.equal((await ending(own, task("b", "TASK_FAILED", byAgent)))!.byOwnExecutors, undefined);
+    assert.equal((await ending({ ...task("a", "TASK_LOST"), executor_id }))!.byOwnExecutors, undefined);
+  });
+
+  it("may finish, fail on their own, run out of memory or be killed on request", async () => {
+    const failed = task("b", "TASK_FAILED", { source: "SOURCE_EXECUTOR" });
+    assert.equal(await ending(task("a", "TASK_FINISHED"), failed), undefined);
+    const tooBig = task("a", "TASK_FAILED", { ...byAgent, reason: "REASON_CONTAINER_LIMITATION_MEMORY" });
+    assert.equal(await ending(tooBig, task("b", "TASK_KILLED", { source: "SOURCE_MASTER" })), undefined);
+  });
+
+  it("may be lost if they were not running, or their framework does not checkpoint", async () => {
+    assert.equal(await ending(task("c", "TASK_LOST"), task("d", "TASK_LOST", {}, "f2")), undefined);
+  });
+
+  it("are not confused with older tasks that had the same id", async () => {
+    lists = [{ tasks: running, completed_tasks: [task("a", "TASK_LOST")] }];
+    assert.equal(await upgrade(), undefined);
   });
 });
 

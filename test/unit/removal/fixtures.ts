@@ -1,6 +1,6 @@
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import type { StackOfCluster } from "../../../core/inventory/find-stack";
-import { describeCluster, type FoundObjects, type Namesake } from "../../../core/inventory/labelled-clusters";
+import { type FoundObjects, type Namesake, namesakesAmong } from "../../../core/inventory/labelled-clusters";
 import type { RemovalFacts } from "../../../automation/clusters/removal/plan-removal";
 import { LABEL } from "../../../core/model/labels";
 import type { SshHostPlan } from "../../../core/model/plan";
@@ -37,7 +37,7 @@ export function object(kind: ClusterObject["kind"], id: string, owner = ownId): 
 }
 
 export function namesake(on?: SshHostPlan, id: string | undefined = otherId): Namesake {
-  return { ...describeCluster([object("container", "other", otherId)]), id, host: on };
+  return { ...namesakesAmong([object("container", "other", otherId)], on)[0]!, id };
 }
 
 /** An engine that has these objects of the stack's own. */
@@ -45,7 +45,7 @@ export function objectsFound(
   objects: readonly ClusterObject[],
   more: Partial<FoundObjects> = {},
 ): FoundObjects {
-  const own = objects.length === 0 ? undefined : describeCluster(objects);
+  const [own] = namesakesAmong(objects, undefined);
   return { own, objects, local: objects, others: [], unreachable: [], ...more };
 }
 

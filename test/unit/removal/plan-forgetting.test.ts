@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { withoutHosts } from "../../../automation/clusters/removal/drop-hosts";
+import { dropHosts } from "../../../automation/clusters/removal/drop-hosts";
 import {
   type ForgettingFacts,
   hostCalled,
@@ -8,7 +8,8 @@ import {
 import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import { COMMAND } from "../../../core/model/logical-names";
 import type { SshHostPlan } from "../../../core/model/plan";
-import type { StateResource } from "../../../core/pulumi/state";
+import type { StackState, StateResource } from "../../../core/pulumi/state";
+import { useFakeMachine } from "../fake/machine";
 import { host, object, resource, objectsFound, stack } from "./fixtures";
 
 const master = "master-1@192.0.2.1";
@@ -139,35 +140,42 @@ describe("the host that forget-host is given", () => {
 });
 
 describe("a state without a host", () => {
+  const machine = useFakeMachine();
   const staying = resource("Container", master);
   const leaving = resource("Container", agent);
   const commands = (...names: string[]): StateResource[] => names.map((name) => resource("Command", name));
 
-  it("loses the host's resources, the commands that wait for it, and the apps", () => {
+  async function without(state: StackState, hosts: SshHostPlan[], cluster?: string): Promise<StackState> {
+    machine.addStack("c", state);
+    await dropHosts({ name: "c", state }, hosts, cluster);
+    return machine.stateOf();
+  }
+
+  it("loses the host's resources, the commands that wait for it, and the apps", async () => {
     const kept = [staying, ...commands(COMMAND.reachable("h1"), COMMAND.readiness)];
     const dropped = [
       leaving,
       ...commands(COMMAND.reachable("h2"), COMMAND.machine("h2"), COMMAND.app("app/web")),
     ];
-    const state = withoutHosts({ resources: [...kept, ...dropped] }, [host(2), host(3)]);
+    const state = await without({ resources: [...kept, ...dropped] }, [host(2), host(3)]);
     assert.deepEqual(state, { resources: kept, pending_operations: null });
   });
 
-  it("has no reference to them, and no pending operation on them", () => {
+  it("has no reference to them, and no pending operation on them", async () => {
     const needing = (...urns: string[]): StateResource =>
       resource("Command", "ready", { dependencies: urns, propertyDependencies: { triggers: urns } });
     const state = {
       resources: [staying, leaving, needing(staying.urn, leaving.urn)],
       pending_operations: [{ resource: leaving }, { resource: staying }, {}],
     };
-    assert.deepEqual(withoutHosts(state, [host(2)]), {
+    assert.deepEqual(await without(state, [host(2)]), {
       resources: [staying, needing(staying.urn)],
       pending_operations: [{ resource: staying }, {}],
     });
   });
 
-  it("keeps another cluster's resources on that host", () => {
+  it("keeps another cluster's resources on that host", async () => {
     const other = { ...leaving, urn: leaving.urn.replace("::c/", "::d/") };
-    assert.deepEqual(withoutHosts({ resources: [leaving, other] }, [host(2)], "c").resources, [other]);
+    assert.deepEqual((await without({ resources: [leaving, other] }, [host(2)], "c")).resources, [other]);
   });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { filesToStore } from "../../../core/hosts/logins";
 import { writeKeyFile } from "../../../core/hosts/hosts-of-stack";
 import { overridingVariables } from "../../../core/engine/provider-settings";
-import { declareCluster } from "../../../components/cluster";
+import { plannedCluster } from "../../../components/cluster";
 import { hostsInState, identityHere, type LoginFiles, sshHostType } from "../../../core/ssh/stored-login";
 import { portableLogin } from "../../../core/model/logins";
 import * as command from "@pulumi/command";
@@ -55,10 +55,7 @@ describe("a program's connections to its hosts", () => {
     const plan = samplePlan(clusterSpec({ target: sshTarget() }));
     const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h" }]));
     const graph = await graphOf(() => {
-      declareCluster(
-        { plan, secrets: {}, files: {}, hosts },
-        new pulumi.ComponentResource("test:test:Parent", "c"),
-      );
+      plannedCluster("c", { plan, secrets: {}, files: {}, hosts });
     });
     const { inputs } = graph.find(({ type }) => type === "pulumi:providers:docker")!;
     for (const setting of Object.keys(overridingVariables)) assert.equal(inputs[setting], "", setting);
@@ -83,10 +80,7 @@ describe("a program's connections to its hosts", () => {
       const hosts = Object.fromEntries(
         plan.hosts.map(({ key }) => [key, { engine: "ssh://h", dependsOn: [prepared] }]),
       );
-      declareCluster(
-        { plan, secrets: {}, files: {}, hosts, update },
-        new pulumi.ComponentResource("test:test:Parent", "c"),
-      );
+      plannedCluster("c", { plan, secrets: {}, files: {}, hosts, update });
     });
     const { dependsOn } = graph.find(({ name }) => name === "update")!.options;
     assert.ok([await promiseOf(pulumi.output(dependsOn))].flat().includes(prepared));

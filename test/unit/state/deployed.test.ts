@@ -3,8 +3,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import { withEnv } from "../../helpers/with-env";
 import { requireRestorable, restoreRefusal } from "../../../core/inventory/damaged-state";
 import * as deployed from "../../../core/inventory/deployed";
-import type { FoundCluster } from "../../../core/inventory/find-cluster";
-import { describeStack, type StackOfCluster } from "../../../core/inventory/find-stack";
+import type { StackOfCluster } from "../../../core/inventory/find-stack";
 import { recordedHosts, recordHosts } from "../../../core/records/host-record";
 import { wasCollected } from "../../../core/lifetime/planned-expiry";
 import { recordProgramPlan } from "../../../core/records/program-record";
@@ -13,7 +12,6 @@ import { checkState } from "../../../core/inventory/state-check";
 import { storedIdentity } from "../../../core/inventory/stored-identity";
 import { noteVariable } from "../../../core/engine/orphans";
 import { generatedType } from "../../../core/plan/generated";
-import { sshHostsOf } from "../../../core/model/host-moves";
 import { idVariable, ownershipIn } from "../../../core/model/identity";
 import { LABEL } from "../../../core/model/labels";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -218,34 +216,29 @@ describe("comparing a state with its plan", () => {
 });
 
 describe("the ownership of a deployed cluster", () => {
-  const own = {
-    id: c.theirId,
-    run: "r",
-    cell: "x=1",
-    owner: "1.1@x",
-    plannedExpiry: c.past,
-    expires: c.future,
-  };
-  const silent = [{ host: sshHostsOf(remote)[0], why: "" }];
-  const cases: [what: string, object, expected: object | undefined][] = [
-    [
-      "that of its objects, without any extension",
-      { own },
-      { id: c.theirId, run: "r", cell: "x=1", owner: "1.1@x", expires: c.past },
-    ],
-    ["none once its objects are gone", { record: c.recordOf(ours) }, undefined],
-    [
-      "the recorded one while a host is silent",
-      { unreachable: silent, record: c.recordOf(theirs) },
-      ownershipIn(theirs),
-    ],
-    ["the planned one while a colleague's host is silent", { unreachable: silent }, ownershipIn(ours)],
-  ];
-  for (const [what, facts, expected] of cases)
-    it(`is ${what}`, () => {
-      const cluster = { stored: { plan: ours }, unreachable: [], ...facts } as unknown as FoundCluster;
-      assert.deepEqual(deployed.deployedOf(cluster), { plan: ours, ownership: expected });
-    });
+  const machines = useFakeMachine();
+  const other = c.planOf({ run: "r", cell: "x=1", owner: "1.1@x", expires: c.past }, c.onHostsSpec());
+  const ownership = async (): Promise<unknown> => (await deployed.readDeployed("c"))!.ownership;
+  beforeEach(() => machines.addStack("c", c.stateOf(remote)));
+
+  it("is that of its objects, without any extension", async () => {
+    machines.engines.h1 = c.objectsOf(other, "h1");
+    const labels = { ...other.labels, [LABEL.lease]: "extended", [LABEL.expires]: c.future };
+    machines.add("lease", { kind: "volume", labels }, "h1");
+    assert.deepEqual(await ownership(), ownershipIn(other));
+  });
+
+  it("is none once its objects are gone", async () => {
+    machines.record(c.recordOf(remote));
+    assert.equal(await ownership(), undefined);
+  });
+
+  it("is the recorded one while a host is silent, or else the planned one", async () => {
+    machines.silent = ["h1"];
+    assert.deepEqual(await ownership(), ownershipIn(remote));
+    machines.record(c.recordOf(other));
+    assert.deepEqual(await ownership(), ownershipIn(other));
+  });
 });
 
 describe("what the CLI reads of a deployed cluster", () => {
@@ -482,8 +475,14 @@ describe("what a program reads of its own stack", () => {
 
 describe("the copy of a damaged state", () => {
   const machines = useFakeMachine();
-  const copyOf = (state: StackState, file: string | undefined, record = c.recordOf(remote)): StackOfCluster =>
-    describeStack("c", c.team, { name: "c", state, copy: { file } }, record, undefined);
+  const copyOf = (
+    state: StackState,
+    file: string | undefined,
+    record = c.recordOf(remote),
+  ): StackOfCluster => {
+    const stored = { ...reconcile(state, undefined), ...storedIdentity(resources, "c"), backend: c.team };
+    return { kind: "read", cluster: "c", state, copy: { file }, record, stored };
+  };
 
   it("replaces it only if it has everything that the engines have", async () => {
     recordHosts(remote);

@@ -1,26 +1,22 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
-import type { RecordedPlan } from "../../../core/records/cluster-record";
 import {
-  type ClusterFacts,
-  enginesOf,
   findCluster,
   type FoundCluster,
-  judgeCluster,
   requireChangeable,
   stackOf,
   usable,
 } from "../../../core/inventory/find-cluster";
-import { describeStack, useStackOf, type StackOfCluster } from "../../../core/inventory/find-stack";
+import { useStackOf } from "../../../core/inventory/find-stack";
 import type { LabelledCluster } from "../../../core/inventory/labelled-clusters";
 import { requireOwnEngine, requireRemovableHere, selectedEngine } from "../../../core/inventory/own-engine";
-import { recordProgramPlan } from "../../../core/records/program-record";
+import { recordProgramPlace, recordProgramPlan } from "../../../core/records/program-record";
 import { writeWarm, type WarmRecord } from "../../../core/records/warm-record";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import type { StackState } from "../../../core/pulumi/state";
 import { withEnv } from "../../helpers/with-env";
-import { localEngine, useFakeMachine } from "../fake/machine";
+import { type FakeMachine, localEngine, useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
 import type { ClusterRecord } from "../../../core/records/record-kinds";
 
@@ -29,92 +25,104 @@ const theirs = c.planOf({ id: c.theirId, creator: "joe@desk" });
 const remote = c.planOf({}, c.onHostsSpec());
 const [h1, h2] = sshHostsOf(remote) as [SshHostPlan, SshHostPlan];
 
-function stack(
-  state: StackState | undefined,
-  record?: ClusterRecord & Partial<RecordedPlan>,
-): StackOfCluster {
-  const attempt = record?.plan && { plan: record.plan, applied: record.applied };
-  return describeStack("c", c.team, state && { name: "c", state }, record, attempt);
+/** What a machine has of the cluster. */
+interface Traces {
+  readonly state?: StackState;
+  readonly record?: ClusterRecord;
+  readonly hosts?: readonly SshHostPlan[];
+  readonly runs?: true;
+  /** Its copy of a program's plan. */
+  readonly copied?: ClusterPlan;
+  readonly programStack?: "readable" | "hidden";
+}
+
+function leave(machines: FakeMachine, { state, record, hosts, runs, copied, programStack }: Traces): void {
+  if (state) machines.addStack("c", state);
+  if (record) machines.record(record);
+  if (hosts) machines.file("mesos-matrix/hosts/c.json", hosts);
+  if (runs) machines.engines.local = c.objectsOf(ours);
+  if (copied) recordProgramPlan(copied);
+  const folder = programStack && machines.enterProject("infra");
+  if (programStack === "readable") machines.addStack("dev", c.stateOf(ours), undefined, "infra");
+  else if (folder) recordProgramPlace("c", { folder, stack: "acme/infra/dev", backend: c.cloud });
 }
 
 describe("whether a cluster exists", () => {
-  const unseen = { stack: undefined, backend: "b", isInService: false };
-  const hidden = { ...unseen, isInService: true };
-  const own = {} as LabelledCluster;
-  const silent = (until?: string): Partial<ClusterFacts> => ({
-    unreachable: [{ host: { ...h1, until } as SshHostPlan, why: "timed out" }],
+  const machines = useFakeMachine();
+  const recorded = (change: Parameters<typeof c.recordOf>[1] = {}): Traces => ({
+    record: c.recordOf(ours, change),
   });
-  const recorded = (change: Partial<ClusterRecord & RecordedPlan>): StackOfCluster =>
-    stack(undefined, c.recordOf(ours, change));
+  const hidden = { backend: c.cloud, stack: "acme/mesos-matrix/c" };
+  const silent = (until?: string): Traces => ({ hosts: [{ ...h1, until } as SshHostPlan] });
   const onGoogle = { ...remote, hosts: [h1, { ...h2, machine: "m" }] } as unknown as ClusterPlan;
-  const program = { folder: "/p", project: "p", stack: "dev" };
 
-  const cases: [what: string, Partial<ClusterFacts>, expected: string, copiedPlan?: ClusterPlan][] = [
+  const cases: [what: string, Traces, expected: string][] = [
     ["nothing shows it", {}, "absent"],
-    ["only its stack has it", stack(c.stateOf(ours)), "found"],
-    ["only an engine has it", { own }, "found"],
+    ["only its stack has it", { state: c.stateOf(ours) }, "found"],
+    ["only an engine has it", { ...recorded(), state: c.emptyStack, runs: true }, "found"],
     ["a host does not answer", silent(), "found"],
     ["a silent machine has time left", silent(c.future), "found"],
     ["Google has deleted the silent machine", silent(c.past), "absent"],
-    ["only its record is left", { ...recorded({}), unseen }, "absent"],
-    ["its first update failed early", { ...recorded({ applied: false }), unseen: undefined }, "found"],
-    ["its stack is missing, and it runs", { ...recorded({}), unseen, own }, "found unseen"],
-    ["its stack is hidden, and nothing runs", { ...recorded({}), unseen: hidden }, "absent"],
-    ["the stack of its machines is gone", { ...recorded({ target: "gcp" }), unseen }, "absent"],
-    [
-      "the stack of its machines is hidden",
-      { ...recorded({ target: "gcp" }), unseen: hidden },
-      "found unseen",
-    ],
+    ["only its record is left", recorded(), "absent"],
+    ["it may run on another engine", recorded({ engine: undefined }), "found"],
+    ["its first update failed early", recorded({ applied: false, hasStack: false }), "found"],
+    ["its stack is missing, and it runs", { ...recorded(), runs: true }, "found unseen"],
+    ["its stack is hidden, and nothing runs", recorded(hidden), "absent"],
+    ["the stack of its machines is gone", recorded({ target: "gcp" }), "absent"],
+    ["the stack of its machines is hidden", recorded({ target: "gcp", ...hidden }), "found unseen"],
     [
       "the backend of its machines is unknown",
-      { ...recorded({ target: "gcp", backend: undefined }), unseen },
+      recorded({ target: "gcp", backend: undefined }),
       "found unseen",
     ],
-    ["it is a pool with time left", { ...stack(undefined, c.poolRecord(c.future)), unseen }, "found unseen"],
-    ["it is a pool that has ended", { ...stack(undefined, c.poolRecord(c.past)), unseen }, "found"],
-    ["a program's stack has it", { ...stack(c.stateOf(ours)), program }, "found program"],
-    ["a program's copied plan runs", { own }, "found program", ours],
-    ["a program's stack without machines is hidden", { unseen: hidden }, "absent", remote],
-    ["a program's stack with machines is hidden", { unseen: hidden }, "found unseen program", onGoogle],
-    ["a program's stack with machines is gone", {}, "absent", onGoogle],
+    ["it is a pool with time left", { record: c.poolRecord(c.future) }, "found unseen"],
+    ["it is a pool that has ended", { record: c.poolRecord(c.past) }, "found"],
+    ["a program's stack has it", { programStack: "readable" }, "found program"],
+    ["a program's copied plan runs", { copied: ours, runs: true }, "found program"],
+    ["a program's stack without machines is hidden", { copied: remote, programStack: "hidden" }, "absent"],
+    [
+      "a program's stack with machines is hidden",
+      { copied: onGoogle, programStack: "hidden" },
+      "found unseen program",
+    ],
+    ["a program's stack with machines is gone", { copied: onGoogle }, "absent"],
   ];
-  const judged = (change: Partial<ClusterFacts>, plan?: ClusterPlan, mayRunElsewhere = false): string => {
-    const nothing = { own: undefined, others: [], local: [], objects: [], unreachable: [] };
-    const facts = { ...stack(undefined), ...nothing, name: "c", ...change };
-    const cluster = judgeCluster(facts, plan, mayRunElsewhere, new Date("2026-01-31"));
-    if (cluster.kind === "absent") return cluster.kind;
-    return [cluster.kind, cluster.unseen && "unseen", cluster.isOfProgram && "program"]
-      .filter(Boolean)
-      .join(" ");
-  };
-  for (const [what, change, expected, plan] of cases)
-    it(`is "${expected}" if ${what}`, () => assert.equal(judged(change, plan), expected));
-
-  it('is "found" if it may run on another engine', () => assert.equal(judged({}, undefined, true), "found"));
+  for (const [what, traces, expected] of cases)
+    it(`is "${expected}" if ${what}`, async () => {
+      leave(machines, traces);
+      machines.silent = ["h1"];
+      const cluster = await findCluster("c");
+      const more =
+        cluster.kind === "found" ? [cluster.unseen && "unseen", cluster.isOfProgram && "program"] : [];
+      assert.equal([cluster.kind, ...more].filter(Boolean).join(" "), expected);
+    });
 });
 
-describe("the engines that may have a cluster", () => {
+describe("the engines that are searched for a cluster", () => {
+  const machines = useFakeMachine();
   const former = { ...h1, key: "former", ip: "192.0.2.9" };
-  const renamed = { ...h1, key: "as recorded" };
+  const renamed = { ...h1, key: "renamed" };
   const unborn = { ...h2, login: { ...h2.login, address: "" } };
   const attempt = (plan: ClusterPlan): ClusterRecord => c.recordOf(plan, { applied: false });
-  const cases: [what: string, StackOfCluster, recorded: SshHostPlan[], expected: string][] = [
-    ["an unknown cluster", stack(undefined), [], "here"],
-    ["a cluster of which only hosts are known", stack(undefined), [h1], "h1"],
-    ["a local cluster that once had hosts", stack(c.stateOf(ours)), [former], "here"],
-    ["a local record that once had hosts", stack(undefined, c.recordOf(ours)), [former], "here"],
-    ["a cluster that a host has left", stack(c.stateOf(remote)), [former, renamed], "as recorded, h2"],
-    ["a first update that reached one host", stack(undefined, attempt(remote)), [h2], "h2"],
-    ["a first update that reached no host", stack(undefined, attempt(remote)), [], "here"],
-    ["a machine that was never created", stack(c.stateOf({ ...remote, hosts: [h1, unborn] })), [], "h1"],
-    ["an unfinished move to hosts", stack(c.stateOf(ours), attempt(remote)), [], "h1, h2, here"],
-    ["an unfinished move from hosts", stack(c.stateOf(remote), attempt(ours)), [], "h1, h2, here"],
+  const cases: [what: string, Traces, expected: string][] = [
+    ["an unknown cluster", {}, "here"],
+    ["a cluster of which only hosts are known", { hosts: [h1] }, "h1"],
+    ["a local cluster that once had hosts", { state: c.stateOf(ours), hosts: [former] }, "here"],
+    ["a local record that once had hosts", { record: c.recordOf(ours), hosts: [former] }, "here"],
+    ["a cluster that a host has left", { state: c.stateOf(remote), hosts: [former, renamed] }, "renamed, h2"],
+    ["a first update that reached one host", { record: attempt(remote), hosts: [h2] }, "h2"],
+    ["a first update that reached no host", { record: attempt(remote) }, "here"],
+    ["a machine that was never created", { state: c.stateOf({ ...remote, hosts: [h1, unborn] }) }, "h1"],
+    ["an unfinished move to hosts", { state: c.stateOf(ours), record: attempt(remote) }, "h1, h2, here"],
+    ["an unfinished move from hosts", { state: c.stateOf(remote), record: attempt(ours) }, "h1, h2, here"],
   ];
-  for (const [what, found, recorded, expected] of cases)
-    it(`are "${expected}" for ${what}`, () => {
-      const { hosts, here } = enginesOf(found, recorded);
-      assert.equal([...hosts.map(({ key }) => key), ...(here ? ["here"] : [])].join(", "), expected);
+  for (const [what, traces, expected] of cases)
+    it(`are "${expected}" for ${what}`, async () => {
+      leave(machines, traces);
+      let here: string[] = [];
+      machines.on(/^docker container ls/, () => void (here = ["here"]));
+      await findCluster("c");
+      assert.equal([...machines.logins, ...here].join(", "), expected);
     });
 });
 

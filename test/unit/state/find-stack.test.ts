@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readRecord } from "../../../core/records/cluster-record";
 import {
-  describeStack,
   type FindOptions,
   hasMachines,
   type StackOfCluster,
@@ -10,7 +9,10 @@ import {
 import { recordedHosts, recordHosts, recordMadeHost } from "../../../core/records/host-record";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import { backendOf, localBackend, nameInPulumi, useBackend } from "../../../core/pulumi/backend-choice";
+import { requireKnown } from "../../../core/pulumi/failure";
+import * as stackState from "../../../core/pulumi/stack-state";
 import { hasCluster, type StackState } from "../../../core/pulumi/state";
+import { replace } from "../../helpers/replace";
 import { withEnv } from "../../helpers/with-env";
 import { useFakeMachine } from "../fake/machine";
 import * as c from "./fixtures";
@@ -46,64 +48,68 @@ describe("whether a stack has a cluster", () => {
 });
 
 describe("a stack and this machine's record", () => {
-  const described = (
-    state: StackState | undefined,
-    record?: ClusterRecord,
-    url = localBackend(),
-  ): StackOfCluster =>
-    describeStack("c", url, state && { name: "c", state }, record, record && { plan: ours, applied: true });
+  const machines = useFakeMachine();
 
-  it("belong together unless the stack has another cluster", () => {
-    const record = c.recordOf(ours);
+  async function read(state: StackState | undefined, backend = c.team): Promise<StackOfCluster> {
+    if (state) machines.addStack(backend === c.cloud ? "acme/mesos-matrix/c" : "c", state, backend);
+    return requireKnown(await useStackOf("c", { backend }));
+  }
+
+  it("belong together unless the stack has another cluster", async () => {
+    machines.record(c.recordOf(ours));
     for (const state of [undefined, c.emptyStack, c.stateOf(ours)]) {
-      const { record: kept, stored } = described(state, record);
-      assert.deepEqual([kept, stored.identity?.id, stored.ownIds.identities], [record, c.ourId, [c.ourId]]);
+      const { record, stored } = await read(state);
+      assert.deepEqual(
+        [record?.name, stored.identity?.id, stored.ownIds.identities],
+        ["c", c.ourId, [c.ourId]],
+      );
       assert.equal(stored.plan?.labels["mesos-matrix.id"], c.ourId);
     }
-    const { record: dropped, stored } = described(c.stateOf(theirs, { withPlan: false }), record);
-    assert.deepEqual([dropped, stored.plan, stored.ownIds.identities], [undefined, undefined, [c.theirId]]);
+    const { record, stored } = await read(c.stateOf(theirs, { withPlan: false }));
+    assert.deepEqual([record, stored.plan, stored.ownIds.identities], [undefined, undefined, [c.theirId]]);
   });
 
-  it("take the cluster's name from the plan, or else from the labels", () => {
+  it("take the cluster's name from the plan, or else from the labels", async () => {
     const named = c.planOf({}, { name: "other" });
     const onlyPlan = { resources: c.stateOf(named).resources.slice(-1) };
     for (const state of [onlyPlan, c.stateOf(named, { withPlan: false })])
-      assert.equal(described(state).cluster, "other");
-    assert.equal(described(c.emptyStack).cluster, "c");
+      assert.equal((await read(state)).cluster, "other");
+    useBackend("other", undefined);
+    assert.equal((await read(c.emptyStack)).cluster, "c");
   });
 
-  it("recognise a cluster by the resources that an interrupted update left pending", () => {
+  it("recognise a cluster by the resources that an interrupted update left pending", async () => {
     const pending = c.stateOf(theirs, { withPlan: false }).resources.map((resource) => ({ resource }));
-    assert.deepEqual(described({ pending_operations: [...pending, {}] }).stored.ownIds.identities, [
-      c.theirId,
-    ]);
+    const { stored } = await read({ pending_operations: [...pending, {}] });
+    assert.deepEqual(stored.ownIds.identities, [c.theirId]);
   });
 
-  it("ask for the containers' ids of a cluster without an id only if the state has all of them", () => {
-    const state = c.stateOf(c.planOf({ id: undefined }));
-    const pending = { ...state, pending_operations: [{ resource: state.resources[0]! }] };
-    const copied = describeStack(
-      "c",
-      c.team,
-      { name: "c", state, copy: { file: "f" } },
-      undefined,
-      undefined,
+  const withoutId = c.stateOf(c.planOf({ id: undefined }));
+
+  it("ask for the containers' ids of a cluster without an id only if the state has all of them", async () => {
+    const { ownIds, doubts } = (await read(withoutId)).stored;
+    assert.deepEqual([ownIds.dockerIds?.length, doubts], [3, []]);
+    const pending = { ...withoutId, pending_operations: [{ resource: withoutId.resources[0]! }] };
+    assert.equal((await read(pending)).stored.ownIds.dockerIds, undefined);
+  });
+
+  it("treat the copy of a damaged state like an interrupted update", async () => {
+    replace(
+      stackState,
+      "readStack",
+      () => ({ kind: "found", state: withoutId, copy: { file: "f" } }) as const,
     );
-    assert.equal(described(state).stored.ownIds.dockerIds?.length, 3);
-    assert.equal(described(pending).stored.ownIds.dockerIds, undefined);
-    assert.equal(copied.stored.ownIds.dockerIds, undefined);
-  });
-
-  it("treat the copy of a damaged state like an interrupted update", () => {
-    const read = { name: "c", state: c.stateOf(ours), copy: { file: "c.json.bak" } };
-    const { stored } = describeStack("c", c.team, read, undefined, undefined);
-    assert.deepEqual([stored.interrupted, stored.backend], [true, c.team]);
+    const { stored } = await read(undefined);
+    assert.deepEqual(
+      [stored.interrupted, stored.backend, stored.ownIds.dockerIds],
+      [true, c.team, undefined],
+    );
     assert.match(stored.doubts.join(), /state is damaged/);
-    assert.deepEqual(described(read.state).stored.doubts, []);
   });
 
   const inTeam = { stack: undefined, backend: `the backend ${c.team}`, isInService: false };
-  const inCloud = { stack: "acme/mesos-matrix/c", backend: `the backend ${c.cloud}`, isInService: true };
+  const inCloud = { stack: undefined, backend: `the backend ${c.cloud}`, isInService: true };
+  const stack = "beta/mesos-matrix/c";
   const cases: [
     what: string,
     Partial<ClusterRecord>,
@@ -117,18 +123,25 @@ describe("a stack and this machine's record", () => {
     ["found in another backend", { backend: c.team }, "s3://other", c.stateOf(ours)],
     ["never created", { backend: c.team, hasStack: false }, c.team, undefined],
     ["missing, and its backend unknown", { backend: undefined }, c.team, undefined, inTeam],
+    ["empty in an unrecorded organization", { backend: c.cloud }, c.cloud, c.emptyStack, inCloud],
     [
       "empty in another organization",
-      { backend: c.cloud, stack: inCloud.stack },
+      { backend: c.cloud, stack },
       c.cloud,
       c.emptyStack,
-      inCloud,
+      { ...inCloud, stack },
     ],
-    ["empty under its recorded name", { backend: c.cloud, stack: "c" }, c.cloud, c.emptyStack],
+    [
+      "empty under its recorded name",
+      { backend: c.cloud, stack: "acme/mesos-matrix/c" },
+      c.cloud,
+      c.emptyStack,
+    ],
   ];
   for (const [what, change, url, state, unseen] of cases)
-    it(`${unseen ? "call" : "do not call"} a stack unseen that is ${what}`, () => {
-      assert.deepEqual(described(state, c.recordOf(ours, change), url).unseen, unseen);
+    it(`${unseen ? "call" : "do not call"} a stack unseen that is ${what}`, async () => {
+      machines.record(c.recordOf(ours, change));
+      assert.deepEqual((await read(state, url)).unseen, unseen);
     });
 });
 

@@ -5,7 +5,7 @@ import { confirmGarbage } from "../../../core/lifetime/confirm-garbage";
 import { type ConfirmedFacts, judgeConfirmed, withoutHolders } from "../../../core/lifetime/garbage";
 import { holdCluster } from "../../../core/records/holds/hold";
 import { recordMadeHost } from "../../../core/records/host-record";
-import { expiryOf, inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
+import { inventory, type KnownCluster, knownOf } from "../../../core/inventory/known-clusters";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import { extendCluster, keepCluster } from "../../../core/lifetime/lease";
 import { newOwnership } from "../../../core/lifetime/ownership";
@@ -17,11 +17,11 @@ import {
   deleteWarm,
   type WarmRecord,
   warmStatus,
-  type WarmStatus,
   writeWarm,
 } from "../../../core/records/warm-record";
 import { sshHostsOf } from "../../../core/model/host-moves";
 import { ownershipIn } from "../../../core/model/identity";
+import type { Lifetime } from "../../../core/model/inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { ownProcess } from "../../../core/system/process-name";
@@ -44,19 +44,31 @@ function pick(value: object | undefined, like: object): object {
   );
 }
 
-describe("a cluster's expiry", () => {
-  const warm = (state: WarmStatus["state"]): WarmStatus => ({ state, idleUntil: "2", claim: undefined });
-  const record = (expires?: string, extended?: string): ClusterRecord => c.poolRecord(expires, { extended });
-  const cases: [what: string, Parameters<typeof expiryOf>, expected: string | undefined][] = [
-    ["never, if nothing gives one", [undefined, record(), undefined], undefined],
-    ["that of a colleague's lease", [{ expires: "5" }, record("3", "4"), undefined], "5"],
-    ["the recorded one, if no engine shows it", [undefined, record("3"), undefined], "3"],
-    ["the end of its idle time, if it is warm", [{ expires: "5" }, record("5"), warm("ready")], "2"],
-    ["the planned one, if it is warm and in use", [{ expires: "1" }, undefined, warm("in-use")], "1"],
-    ["its extension, even if it is warm", [{ expires: "5" }, record("5", "3"), warm("used")], "3"],
+describe("a cluster's expiry for ls and gc", () => {
+  const machines = useFakeMachine();
+  type Times = Partial<Record<"label" | "lease" | "recorded" | "extended", string>>;
+  const cases: [what: string, Times & { warm?: WarmState; lifetime?: Lifetime }, string | undefined][] = [
+    ["never, if nothing gives one", {}, undefined],
+    ["that of a colleague's lease", { lease: "5", recorded: "3", extended: "4" }, "5"],
+    ["the recorded one, if no engine shows it", { recorded: "3" }, "3"],
+    ["the end of its idle time, if it is warm", { label: "5", recorded: "5", warm: "ready" }, "2"],
+    ["the planned one, if it is warm and in use", { label: "1", warm: "in-use" }, "1"],
+    ["its extension, even if it is warm", { label: "5", recorded: "5", extended: "3", warm: "used" }, "3"],
+    ["that of a new ttl, not of its labels", { label: "9", lifetime: { expires: "1" } }, "1"],
+    ["its extension, despite a new ttl", { label: "9", lease: "5", lifetime: { expires: "1" } }, "5"],
+    ["never, once its ttl is removed", { label: "9", lease: "5", lifetime: {} }, undefined],
   ];
-  for (const [what, facts, expected] of cases)
-    it(`is ${what}`, () => assert.equal(expiryOf(...facts), expected));
+  for (const [what, { label, lease, recorded, extended, warm, lifetime }, expected] of cases)
+    it(`is ${what}`, async () => {
+      const plan = c.planOf({ expires: recorded, ...(lifetime && { lifetime }) });
+      machines.record(c.recordOf(plan, { extended }));
+      if (label) machines.deploy(c.planOf({ expires: label }));
+      const labels = { ...plan.labels, [LABEL.lease]: "extended" };
+      if (lease) machines.add("lease", { kind: "volume", labels: { ...labels, [LABEL.expires]: lease } });
+      if (warm) writeWarm({ ...warmRecord(warm), idleUntil: "2" });
+      using _hold = warm === "in-use" ? holdCluster("c", "test") : undefined;
+      assert.equal((await inventory())[0]!.expires, expected);
+    });
 });
 
 describe("what gc decides about an expired cluster", () => {

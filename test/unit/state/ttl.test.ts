@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { expiryOf } from "../../../core/inventory/known-clusters";
 import * as engineLabels from "../../../core/inventory/engine-labels";
 import { lostMachines } from "../../../core/inventory/stored-machines";
 import { oldMachines, withOldLimits } from "../../../legacy/data/old-machines";
@@ -50,12 +49,6 @@ describe("the lifetime of an existing cluster", () => {
     const stays = async (hours: number): Promise<boolean> =>
       (await updatedOwnership({ name: "c", ttl: hours * 3600 }, old)).lifetime === undefined;
     assert.deepEqual(await Promise.all([7, 8, 9].map(stays)), [false, true, false]);
-  });
-
-  it("overrides the labels for ls and gc, but shortens no extension", () => {
-    const expiry = (lifetime: Lifetime, extendedUntil?: string): string | undefined =>
-      expiryOf({ expires: at(9), extendedUntil }, undefined, undefined, lifetime);
-    assert.deepEqual([expiry(stored), expiry(stored, at(5)), expiry({}, at(5))], [at(1), at(5), undefined]);
   });
 });
 

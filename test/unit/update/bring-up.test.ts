@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import { bringUp } from "../../../automation/clusters/update/up";
+import * as updateStack from "../../../automation/clusters/update/update-stack";
+import * as planning from "../../../core/change/change";
+import * as subnets from "../../../core/checks/subnet";
 import { readRecord } from "../../../core/records/cluster-record";
 import { lastUpdateFailed } from "../../../core/inventory/deployed";
 import { fromRecord } from "../../../core/inventory/find-stack";
 import { reconcile } from "../../../core/inventory/reconcile";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { preparedCluster } from "../../helpers/prepared-cluster";
+import { replace } from "../../helpers/replace";
 import { clusterSpec, planInputs } from "../fixtures";
 import { useFakeMachine } from "../fake/machine";
 
@@ -39,6 +43,23 @@ describe("bringing up a test's cluster", () => {
     assert.match(JSON.stringify(await bringUp(creation, options)), /"kind":"error".*no such image/);
     assert.equal(lastUpdateFailed("c"), true);
   });
+
+  for (const [error, moves] of [
+    ["Pool overlaps with other one", true],
+    ["networks have overlapping IPv4", true],
+    ["subnet 10.1.0.0/20 is already used", true],
+    ["port is already used", false],
+  ] as const)
+    it(`${moves ? "changes" : "keeps"} its subnet if the engine says "${error}"`, async () => {
+      replace(updateStack, "update", (_stack, _change, errors) => {
+        errors.push("update failed", error);
+        throw new Error("update failed");
+      });
+      replace(planning, "planChange", () => creation);
+      const avoided = replace(subnets, "avoidSubnet", () => undefined);
+      await bringUp(creation, options);
+      assert.equal(avoided.length > 0, moves);
+    });
 
   it("records nothing, and has the caller leave the cluster alone, if Pulumi refuses an existing stack", async () => {
     machine.fail(/^pulumi up/, "error: incorrect passphrase");

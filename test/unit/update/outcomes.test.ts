@@ -7,7 +7,6 @@ import {
   startApps,
   startUserContainers,
 } from "../../../automation/clusters/update/prove-again";
-import { lostSubnet } from "../../../automation/clusters/update/up";
 import { failure } from "../../../automation/clusters/update/up-failure";
 import { removesAfter, runnerDiedReason } from "../../../automation/worker/protocol";
 import { PreconditionError } from "../../../core/base/errors";
@@ -110,17 +109,4 @@ describe("the outcome of a failed update", () => {
     it(`${removes ? "removes" : "leaves"} a cluster ${what}`, () => {
       assert.equal(removesAfter({ kind, message: "" }, keepFailed, abortReason), removes);
     });
-
-  it("is a lost subnet only if the engine says so", () => {
-    const errors = [
-      "Pool overlaps with other one",
-      "networks have overlapping IPv4",
-      "subnet 10.1.0.0/20 is already used",
-      "port is already used",
-    ];
-    assert.deepEqual(
-      errors.map((text) => lostSubnet(["update failed", text])),
-      [true, true, true, false],
-    );
-  });
 });

@@ -1,9 +1,18 @@
 import assert from "node:assert/strict";
-import { takeStages } from "../../../automation/clusters/update/in-stages";
+import { applyInStages } from "../../../automation/clusters/update/in-stages";
+import * as planning from "../../../core/change/change";
 import type { Stage } from "../../../core/update/changes/stages";
-import type { UpOutcome } from "../../../core/model/cluster-change";
+import type { ClusterChange, UpOutcome } from "../../../core/model/cluster-change";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
+import { planOf, specOf } from "../state/fixtures";
 
 describe("an upgrade in stages", () => {
+  useFakeMachine();
+  const change = {
+    before: { applied: planOf() },
+    after: { spec: specOf(), plan: planOf() },
+  } as ClusterChange;
   const stages = [
     { keys: ["master-1"], replaces: false },
     { keys: ["agent-1"], replaces: true },
@@ -17,12 +26,15 @@ describe("an upgrade in stages", () => {
     const updates: string[] = [];
     const interruption = new AbortController();
     const options = { to: "1.11.0", onStep: (): void => undefined, signal: interruption.signal };
-    const end = await takeStages(stages, options, ({ keys, restored }) => {
+    const planned = replace(planning, "planChange", () => change);
+    const apply = (): Promise<UpOutcome> => {
+      const { keys, restored } = planned.at(-1)![1].heldBack!;
       const kind = kinds[updates.length] ?? "ready";
       updates.push(`holds ${keys.join()}${restored === undefined ? "" : `, restores ${restored.join()}`}`);
       if (kind === "error") interruption.abort();
       return Promise.resolve({ kind, message: `update ${updates.length}` });
-    });
+    };
+    const end = await applyInStages(change, stages, { ...options, apply });
     return { updates, outcome: end.kind === "ready" ? "ready" : `${end.kind}: ${end.message}` };
   }
 
