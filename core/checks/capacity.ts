@@ -131,7 +131,7 @@ export function capacityOfMachines(
 }
 
 /** Limits this machine's capacity by the engine's. A concurrency that the user chose is kept. */
-export function withinEngine(machine: Capacity, concurrency: number | "auto", engine: HostFacts): Capacity {
+function withinEngine(machine: Capacity, concurrency: number | "auto", engine: HostFacts): Capacity {
   return {
     ...machine,
     slots: concurrency === "auto" ? Math.min(machine.slots, engine.cpus ?? Infinity) : machine.slots,

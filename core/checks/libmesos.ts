@@ -143,7 +143,7 @@ export function setByUser(env: Environment): { readonly library: boolean; readon
  * Checks that the published libmesos is available for this platform and architecture.
  * @throws LibmesosError if it is not
  */
-export function requirePlatform(platform: string, arch: string): void {
+function requirePlatform(platform: string, arch: string): void {
   if (platform === "linux" && arch === "x64") return;
   const system = platform === "darwin" ? "macOS" : platform;
   throw new LibmesosError(
@@ -186,7 +186,7 @@ async function requireRouteToScheduler(
  * @param plan a plan whose library follows the masters' version
  * @param isAvailable whether an earlier library's folder can still be mounted
  */
-export function withEarlierLibmesos(
+function withEarlierLibmesos(
   plan: ClusterPlan,
   before: ClusterPlan,
   isAvailable: (folder: string) => boolean,

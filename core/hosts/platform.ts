@@ -67,7 +67,7 @@ export async function cellPlatform(
  * @param machines the output of `uname -m`, by host
  * @throws PreconditionError if the hosts have different processors
  */
-export function commonPlatform(machines: Readonly<Record<string, string>>): string | undefined {
+function commonPlatform(machines: Readonly<Record<string, string>>): string | undefined {
   const [first, ...rest] = Object.entries(machines).map(([host, output]) => {
     const machine = output.trim().split("\n").at(-1) ?? "";
     return { host, platform: `linux/${architectures[machine] ?? machine}` };

@@ -65,7 +65,7 @@ function guardedHostOf(plan: ClusterPlan): SshHostPlan | undefined {
 }
 
 /** Lists the hosts that stay in the cluster and have its rules, and the addresses that those rules must let in. */
-export function firewallsToKeep(
+function firewallsToKeep(
   plan: ClusterPlan,
   applied: ClusterPlan | undefined,
 ): { readonly guarded: readonly Guarded[]; readonly peers: readonly string[] } {
@@ -135,7 +135,7 @@ function listRules(link: SshLink): Promise<CommandResult> {
  * Whether a listing lacks this cluster's rules. One that failed proves nothing.
  * @param peers the addresses that the rules must let in
  */
-export function lacksRules(
+function lacksRules(
   { code, stdout }: Pick<CommandResult, "code" | "stdout">,
   { chain }: Pick<FirewallPlan, "chain">,
   peers: readonly string[] = [],

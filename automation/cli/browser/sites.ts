@@ -39,7 +39,7 @@ export async function findVirtualHosts(
   return (value?.apps ?? []).flatMap(virtualHostsOf);
 }
 
-export function virtualHostsOf({ id, labels = {} }: App): VirtualHost[] {
+function virtualHostsOf({ id, labels = {} }: App): VirtualHost[] {
   return Object.entries(labels)
     .filter(([label]) => /^HAPROXY_\d+_VHOST$/.test(label))
     .flatMap(([label, hosts]) => {

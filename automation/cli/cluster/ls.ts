@@ -39,7 +39,7 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
  * Lays out the rows, of which the first has the headings. In a narrow terminal the state, and then the name, gets a line of
  * its own, so that nothing wraps into another column.
  */
-export function clusterTable(rows: readonly (readonly string[])[], width = Infinity): string[] {
+function clusterTable(rows: readonly (readonly string[])[], width = Infinity): string[] {
   const fit = (lines: readonly string[]): boolean => lines.every((line) => line.length <= width);
   const whole = alignedRows(rows);
   if (fit(whole)) return whole;

@@ -196,7 +196,7 @@ const usualExits: Partial<Readonly<Record<Role, readonly [message: RegExp, text:
 };
 
 /** Names the version of Mesos. If the nodes differ, names each: `1.11.0 (3 masters) and 1.8.1 (2 agents)`. */
-export function versionsText(seen: readonly Pick<NodeObservation, "node" | "version">[]): string {
+function versionsText(seen: readonly Pick<NodeObservation, "node" | "version">[]): string {
   const roles: readonly Role[] = ["master", "agent"];
   const nodes = seen.filter(({ node }) => roles.includes(node.role));
   const versions = [...new Set(nodes.flatMap(({ version }) => version ?? []))];
@@ -210,7 +210,7 @@ export function versionsText(seen: readonly Pick<NodeObservation, "node" | "vers
 }
 
 /** Explains a node's latest restart, below its row. */
-export function exitLines({ role }: ReadinessNode, exit: LastExit | undefined): string[] {
+function exitLines({ role }: ReadinessNode, exit: LastExit | undefined): string[] {
   if (exit === undefined) return [];
   if (exit.line === undefined) return [`  last exited at ${exit.at}, without a message in its log`];
   const usual = usualExits[role];

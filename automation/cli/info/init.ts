@@ -135,7 +135,7 @@ function clusterHints(file: string, chosen: boolean): string[] {
  * @param test.command the detected test command, or an empty list if none was detected; `run` then asks for a
  * command instead of passing without running a test
  */
-export function startingFile(
+function startingFile(
   kind: Kind,
   target: string,
   { command, build, env, junit, turns, note }: Omit<FoundTests, "file">,

@@ -146,7 +146,7 @@ const networkScript = 'echo "client ${SSH_CONNECTION%% *}"; cat /etc/resolv.conf
 const sampleScript = "grep -hE '^(cpu |MemAvailable:)' /proc/stat /proc/meminfo";
 
 /** A cluster's subnet must hide neither the machine's own networks nor the way back to this machine. */
-export function rangesIn(output: string): UsedRange[] {
+function rangesIn(output: string): UsedRange[] {
   const names = { client: "the ssh client's address", nameserver: "the name server" };
   const addresses = [...output.matchAll(/^(client|nameserver)\s+(\S+)/gm)].flatMap(
     ([, kind, ip = ""]): UsedRange[] =>
@@ -178,7 +178,7 @@ async function withoutDockerNetworks(ranges: readonly UsedRange[], engine: strin
   return ranges.filter((range) => !isOfDocker(range));
 }
 
-export function sampleIn(output: string): MachineSample | undefined {
+function sampleIn(output: string): MachineSample | undefined {
   // The two columns after these count guests, which are part of the first two already.
   const ticks = /^cpu +(.*)$/m.exec(output)?.[1]?.split(" ").slice(0, 8).map(Number);
   const kibibytes = /^MemAvailable: +(\d+)/m.exec(output)?.[1];

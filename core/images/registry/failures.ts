@@ -85,7 +85,7 @@ function denied(repository: string, { registry }: PullOptions): string {
 const maxSuggestions = 5;
 
 /** Finds the tags that are most similar to a missing tag. Tags that share the longest prefix with it come first. */
-export function nearTags(wanted: string, tags: readonly string[]): string[] {
+function nearTags(wanted: string, tags: readonly string[]): string[] {
   const ranked = tags
     .filter((tag) => tag.length <= 128)
     .map((tag) => ({ tag, common: commonPrefixLength(wanted, tag), distance: editDistance(wanted, tag) }))

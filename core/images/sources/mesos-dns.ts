@@ -132,7 +132,7 @@ export function goSettings({ env, home, read }: DownloadEnvironment, proxy: Prox
 }
 
 /** Explains why Go, or a module, could not be downloaded. */
-export function goFailure(output: string, proxy: ProxySettings): string {
+function goFailure(output: string, proxy: ProxySettings): string {
   const [, altered] = /verifying (\S+): checksum mismatch/.exec(output) ?? [];
   if (altered !== undefined)
     return `${altered} is not the published module (the checksum differs)\ncheck whether a proxy, or the server in GOPROXY, alters downloads`;

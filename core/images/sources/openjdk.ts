@@ -52,7 +52,7 @@ export async function openjdkImage(
 }
 
 /** Returns conda-forge's name, or its address on the mirror that this machine's conda would use. */
-export function condaChannel({ env, home, read }: DownloadEnvironment): string {
+function condaChannel({ env, home, read }: DownloadEnvironment): string {
   const config = read(env.CONDARC ?? path.join(home, ".condarc"))?.toString() ?? "";
   const settings = orUndefined((): unknown => parse(config));
   const mirror = [

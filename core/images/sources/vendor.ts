@@ -64,7 +64,7 @@ export async function vendorsImage(
  * Builds the error for a Mesos version that has no image, as is the case for most release candidates.
  * @param vendor undefined if the user did not choose a vendor
  */
-export function noImage(
+function noImage(
   version: string,
   vendor: ImageVendor | undefined,
   failures: readonly PullFailure[],

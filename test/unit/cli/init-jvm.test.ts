@@ -1,21 +1,15 @@
 import assert from "node:assert/strict";
-import { startingFile } from "../../../automation/cli/info/init";
-import { jvmNeeds, withJvmKeys } from "../../../automation/cli/info/jvm-project";
-import { testCommand } from "../../../automation/cli/info/test-command";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { Scratch } from "../../helpers/harness";
 import { cluster, matrix } from "../config/problems";
+import { initIn } from "./run-init";
 
 /**
  * Generates the matrix and cluster files that `init` would write for a project that contains `files`. Returns the
  * clusters defined in the generated files.
  */
 function written(files: Readonly<Record<string, string>>): ClusterSpec[] {
-  using project = new Scratch();
-  for (const [name, text] of Object.entries(files)) project.file(name, text);
-  const text = (kind: "matrix" | "cluster"): string =>
-    withJvmKeys(startingFile(kind, `${kind}.yaml`, { command: ["a"] }), jvmNeeds(project.path));
-  return [...matrix(text("matrix")).cells.map((cell) => cell.cluster), cluster(text("cluster"))];
+  const { cells } = matrix(initIn("matrix", files));
+  return [...cells.map((cell) => cell.cluster), cluster(initIn("cluster", files))];
 }
 
 describe("mesos-matrix init in a JVM project", () => {
@@ -35,11 +29,10 @@ describe("mesos-matrix init in a JVM project", () => {
   });
 
   it("builds the jar before the test only if the agents need the jar", () => {
-    using project = new Scratch();
-    project.file("pom.xml", "");
-    const build = (needsJar: boolean): string | undefined =>
-      testCommand(project.path, { jar: needsJar })?.build?.join(" ");
-    assert.deepEqual([build(false), build(true)], ["mvn -B test-compile", "mvn -B package -DskipTests"]);
+    const build = (code: string): string | undefined =>
+      matrix(initIn("matrix", { "pom.xml": "", "Main.scala": code })).test.build?.join(" ");
+    assert.equal(build(""), "mvn -B test-compile");
+    assert.equal(build("new MesosExecutorDriver(this).run()"), "mvn -B package -DskipTests");
   });
 
   it("does not add libmesos to a project that does not use the JVM", () => {

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { startingFile } from "../../../automation/cli/info/init";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import type { TestSpec } from "../../../core/model/spec/spec";
 import { SampleProject } from "../../helpers/build-tools/sample-project";
 import { cli, root } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { matrix } from "../config/problems";
+import { initIn } from "./run-init";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -18,13 +18,10 @@ function written(files: Files): TestSpec {
     (text: string) => text,
     (text: string) => `\uFEFF${text.replaceAll("\n", "\r\n")}`,
   ].map((save) => {
-    using project = new SampleProject(
-      Object.fromEntries(
-        Object.entries(files).map(([name, text]) => [name, text.startsWith("#!") ? text : save(text)]),
-      ),
+    const saved = Object.entries(files).map(
+      ([name, text]) => [name, text.startsWith("#!") ? text : save(text)] as const,
     );
-    return matrix(startingFile("matrix", "matrix.yaml", testCommand(project.path) ?? { command: ["none"] }))
-      .test;
+    return matrix(initIn("matrix", Object.fromEntries(saved)).replace("command: []", "command: [none]")).test;
   });
   assert.ok(plain);
   assert.deepEqual(windows, plain);

@@ -2,13 +2,15 @@ import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
 import { findComposeFile } from "../../../automation/cli/info/compose-project";
-import { startingFile } from "../../../automation/cli/info/init";
-import { masterVariable } from "../../../automation/cli/info/master-variable";
+import { schemaLine } from "../../../automation/cli/info/schema-line";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import { packageRoot } from "../../../core/system/paths";
 import { clusterNotes, matrixNotes } from "../../../core/change/notes";
 import { cluster, matrix } from "../config/problems";
 import { Scratch } from "../../helpers/harness";
+import { initIn } from "./run-init";
+
+const withMake = { Makefile: "test:\n" };
 
 /** Uncomments every commented-out key and list entry. */
 const uncommentAll = (text: string): string =>
@@ -28,7 +30,7 @@ const keyOf = (line = ""): string | undefined => /^\s*(?:# )?([a-zA-Z]\w*):/.exe
 
 describe("mesos-matrix init", () => {
   it("writes a valid cluster file that contains the default settings", () => {
-    const text = startingFile("cluster", "cluster.yaml", { command: [] });
+    const text = initIn("cluster");
     const spec = cluster(text, "cluster");
     assert.deepEqual(clusterNotes(spec), []);
     assert.deepEqual(
@@ -38,10 +40,10 @@ describe("mesos-matrix init", () => {
   });
 
   it("writes a matrix file that passes all compatibility checks", () => {
-    const spec = matrix(startingFile("matrix", "matrix.yaml", { command: ["make", "test"] }));
+    const spec = matrix(initIn("matrix", withMake));
     assert.deepEqual(matrixNotes(spec), []);
     assert.equal(spec.cells.length, 2);
-    assert.equal(spec.test.timeout, 600);
+    assert.deepEqual([spec.test.timeout, spec.test.build], [600, undefined]);
   });
 
   it("says how to use a project's Compose file", () => {
@@ -52,16 +54,14 @@ describe("mesos-matrix init", () => {
   });
 
   it("writes files that stay valid when their examples are uncommented", () => {
-    const spec = cluster(uncommentAll(startingFile("cluster", "cluster.yaml", { command: [] })));
+    const spec = cluster(uncommentAll(initIn("cluster")));
     assert.equal(spec.name, "my-cluster");
     assert.equal(spec.agents[0]?.attributes.rack, "a");
     assert.equal(spec.masters.flags.max_completed_frameworks, "5");
     assert.equal(spec.marathon?.version, "1.8.244");
     assert.equal(spec.mesosDns?.domain, "mesos");
     assert.equal(spec.apps.length, 1);
-    const { cells } = matrix(
-      uncommentAll(startingFile("matrix", "matrix.yaml", { command: ["make", "test"] })),
-    );
+    const { cells } = matrix(uncommentAll(initIn("matrix", withMake)));
     assert.deepEqual(
       cells.map(({ displayName }) => displayName),
       ["mesos=1.11.0", "mesos=1.6.2"],
@@ -69,14 +69,10 @@ describe("mesos-matrix init", () => {
   });
 
   it("passes the master's address in the environment variable that the project already uses", () => {
-    const found = (files: Record<string, string>): string => {
-      using project = new Scratch();
-      for (const [name, text] of Object.entries(files)) project.file(name, text);
-      const text = startingFile("matrix", "matrix.yaml", { command: ["a"] }, masterVariable(project.path));
-      return Object.entries(matrix(text).test.env)
+    const found = (files: Record<string, string>): string =>
+      Object.entries(matrix(initIn("matrix", { ...withMake, ...files })).test.env)
         .map(([name, value]) => `{ ${name}: ${JSON.stringify(value)} }`)
         .join();
-    };
     const go = 'addr := os.Getenv("TASKER_MASTER")';
     assert.equal(found({ "pkg/main.go": go }), '{ TASKER_MASTER: "${MESOS_MATRIX_MASTER}" }');
     assert.equal(
@@ -169,22 +165,17 @@ describe("mesos-matrix init", () => {
     assert.equal(found({ "CMakeLists.txt": "project(x)" }), undefined);
     assert.equal(found({ "pyproject.toml": "[project]" }), undefined);
     assert.equal(found({ Makefile: "all:\n" }), undefined);
-    const command = ["go", "test", "-run", "A|B: C", "./..."];
-    const { test } = matrix(startingFile("matrix", "matrix.yaml", { command }));
-    assert.deepEqual([test.command, test.build], [command, undefined]);
-    const compiled = matrix(startingFile("matrix", "matrix.yaml", { command, build: ["go", "vet"] })).test;
-    assert.deepEqual(compiled.build, ["go", "vet"]);
   });
 
   it("writes a file that fails validation until the user fills in the missing test command", () => {
-    const text = startingFile("matrix", "matrix.yaml", { command: [] });
+    const text = initIn("matrix");
     assert.throws(() => matrix(text), /test\.command: the command is empty\n {2}write the program/);
   });
 
   it("refers to the JSON Schema only if the project has it, so that the path is right in every checkout", () => {
     using scratch = new Scratch();
-    const firstLine = (target: string): string =>
-      startingFile("cluster", target, { command: [] }).split("\n")[0] ?? "";
+    assert.match(initIn("cluster"), /^# For completion/);
+    const firstLine = (target: string): string => schemaLine("cluster", target);
     const target = scratch.at("ci", "c.yaml");
     assert.match(firstLine(target), /^# For completion .*`mesos-matrix schema cluster`/);
     mkdirSync(scratch.at("node_modules"));

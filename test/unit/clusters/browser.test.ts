@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { openGateway } from "../../../automation/cli/browser/gateway";
 import { findBrowser } from "../../../automation/cli/browser/launch";
 import { planRoutes, type Routes } from "../../../automation/cli/browser/routes";
-import { virtualHostsOf } from "../../../automation/cli/browser/sites";
+import { findVirtualHosts } from "../../../automation/cli/browser/sites";
 import type { Endpoints } from "../../../automation/clusters/access/endpoints";
 import { httpGet } from "../../../core/engine/http-get";
 import { runProgram } from "../../../core/system/program";
@@ -12,6 +12,9 @@ import type { ClusterPlan } from "../../../core/model/plan";
 import { listen } from "../../helpers/free-port";
 import { Scratch } from "../../helpers/harness";
 import { needsProgram } from "../../helpers/needs";
+import { cluster, clusterFile } from "../config/problems";
+import { useFakeMachine } from "../fake/machine";
+import { samplePlan } from "../fixtures";
 
 describe("the choice of a browser", () => {
   it("says what to do on a machine without one", () => {
@@ -92,15 +95,24 @@ describe("a browser's gateway", () => {
     );
     assert.equal((await httpGet(gateway, "/", { Host: "other.example:7" })).status, 403);
   });
+});
 
-  it("finds an app's valid virtual hosts", () => {
+describe("a browser's start page", () => {
+  const machine = useFakeMachine();
+
+  it("lists an app's valid virtual hosts", async () => {
     const labels = {
       HAPROXY_0_VHOST: "no host }",
       HAPROXY_1_VHOST: "A.example, b.example",
       HAPROXY_1_PATH: "/api",
     };
+    const plan = samplePlan(
+      cluster(clusterFile('mesos: "1.11.0"\nmarathon: 1.8.222\nloadBalancer: { image: haproxy }')),
+    );
+    const marathon = plan.readiness.nodes.find(({ role }) => role === "marathon")!;
+    await machine.serve(marathon, () => ({ apps: [{ id: "/web", labels }] }));
     assert.deepEqual(
-      virtualHostsOf({ id: "/web", labels }).map(({ host, path }) => host + path),
+      (await findVirtualHosts(plan, assert.fail)).map(({ host, path }) => host + path),
       ["a.example/api", "b.example/api"],
     );
   });

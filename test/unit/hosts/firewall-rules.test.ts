@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
 import { cutOffForgotten, forgottenHostWarnings } from "../../../core/hosts/forgotten-hosts";
-import {
-  firewallsToKeep,
-  lacksRules,
-  loadFirewalls,
-  restoreFirewalls,
-  unguardedHosts,
-} from "../../../core/hosts/restore-firewalls";
+import { loadFirewalls, restoreFirewalls, unguardedHosts } from "../../../core/hosts/restore-firewalls";
 import type { ClusterPlan, SshHostPlan } from "../../../core/model/plan";
 import { useFakeMachine } from "../fake/machine";
+import type { Reply } from "../fake/programs";
 import { onHostsSpec, planOf } from "../state/fixtures";
 
 const plan = planOf({}, onHostsSpec());
@@ -26,78 +21,70 @@ function rules(name: string, ...peers: string[]): string {
 }
 
 describe("a host's firewall rules", () => {
-  const cases: [what: string, stdout: string, isLost: boolean, code?: number][] = [
-    ["it has ours", rules("ours", "192.0.2.1"), false],
-    ["it has ours and another cluster's", rules("theirs") + rules("ours", "192.0.2.1"), false],
-    ["it has none", "", true],
-    ["it has only another cluster's", rules("theirs", "192.0.2.1"), true],
-    [
-      "only another cluster's chain is entered",
-      rules("theirs") + rules("ours", "192.0.2.1").replace(/-A PRE.*/, ""),
-      true,
-    ],
-    ["only another cluster lets the peer in", rules("theirs", "192.0.2.1") + rules("ours"), true],
-    ["ours let in a similar address", rules("ours", "192.0.2.10"), true],
-    ["they cannot be listed", "", false, 1],
-  ];
-  for (const [what, stdout, isLost, code = 0] of cases)
-    it(`${isLost ? "count" : "do not count"} as lost if ${what}`, () => {
-      assert.equal(lacksRules({ code, stdout }, { chain: "ours" }, ["192.0.2.1"]), isLost);
-    });
-
-  const plans: [
-    what: string,
-    ClusterPlan,
-    applied: ClusterPlan | undefined,
-    guarded: string[],
-    peers: number,
-  ][] = [
-    ["an unchanged cluster", plan, plan, ["h1", "h2"], 2],
-    ["a new cluster", plan, undefined, [], 0],
-    ["a cluster that swaps a host", planOf({}, onHostsSpec([1, 3])), plan, ["h1"], 1],
-    ["a cluster that gets its first rules", plan, unmanaged, [], 0],
-    ["a cluster that gives up its rules", unmanaged, plan, [], 2],
-    ["machines that the stack creates", madeByStack(plan), madeByStack(plan), [], 0],
-  ];
-  for (const [what, after, applied, expected, count] of plans)
-    it(`are restored on ${expected.join(" and ") || "no host"} for ${what}`, () => {
-      const { guarded, peers } = firewallsToKeep(after, applied);
-      assert.deepEqual(keysOf(guarded.map(({ host }) => host)), expected);
-      assert.deepEqual(peers, ["192.0.2.1", "192.0.2.2"].slice(0, count));
-    });
-});
-
-describe("loading firewall rules", () => {
   const machines = useFakeMachine();
+  const both = ["192.0.2.1", "192.0.2.2"];
+  const ours = rules(chain, ...both);
+  const theirs = rules("mm-other", ...both);
 
-  /** Gives h1 the cluster's rules, and h2 these. Returns the hosts that then load any. */
-  function withRules(onSecond: string, code = 0): string[] {
+  /** Lets h1 and the other hosts list these rules. Returns the hosts that then load any. */
+  function withRules(onOthers: string, { onFirst = ours, listing = 0, loading = 0 } = {}): string[] {
     const loaded: string[] = [];
-    machines.onHost = (host, command) => {
+    machines.onHost = (host, command): Reply => {
       if (command.includes("iptables -w -t mangle -S'"))
-        return { stdout: host === "h1" ? rules(chain, "192.0.2.1", "192.0.2.2") : onSecond };
+        return { code: listing, stdout: host === "h1" ? onFirst : onOthers };
       loaded.push(host);
-      return { code, stderr: "no iptables\n" };
+      return { code: loading, stderr: "no iptables\n" };
     };
     return loaded;
   }
 
-  it("restores them only on a host that has lost them, or keeps out a peer", async () => {
-    for (const [onSecond, unguarded] of [
-      [rules("mm-other", "192.0.2.1", "192.0.2.2"), ["h2"]],
-      [rules(chain), []],
-    ] as const) {
-      const loaded = withRules(onSecond);
+  const cases: [what: string, listed: string, state: "intact" | "lost" | "outdated", code?: number][] = [
+    ["it has ours", ours, "intact"],
+    ["it has ours and another cluster's", theirs + ours, "intact"],
+    ["it has none", "", "lost"],
+    ["it has only another cluster's", theirs, "lost"],
+    ["only another cluster's chain is entered", theirs + ours.replace(/-A PRE.*/, ""), "lost"],
+    ["only another cluster lets the peers in", theirs + rules(chain), "outdated"],
+    ["ours let in a similar address", rules(chain, "192.0.2.10", "192.0.2.2"), "outdated"],
+    ["they cannot be listed", "", "intact", 1],
+  ];
+  for (const [what, listed, state, listing = 0] of cases)
+    it(`are ${state === "intact" ? "left alone" : "loaded again"} if ${what}`, async () => {
+      const loaded = withRules(listed, { listing });
       const said: string[] = [];
-      assert.deepEqual(keysOf(await unguardedHosts(plan)), unguarded);
+      assert.deepEqual(keysOf(await unguardedHosts(plan)), state === "lost" ? ["h2"] : []);
       await restoreFirewalls(plan, plan, (line) => said.push(line));
-      assert.deepEqual(loaded, ["h2"]);
-      assert.match(said.join("\n"), /^h2 has lost the cluster's firewall rules.*$/);
-    }
-  });
+      assert.deepEqual(loaded, state === "intact" ? [] : ["h2"]);
+      assert.match(
+        said.join("\n"),
+        state === "intact" ? /^$/ : /^h2 has lost the cluster's firewall rules.*$/,
+      );
+    });
 
-  it("fails if they cannot be loaded, and leaves a silent host to the next step", async () => {
-    withRules("", 1);
+  const plans: [what: string, ClusterPlan, applied: ClusterPlan | undefined, guarded: string[]][] = [
+    ["an unchanged cluster", plan, plan, ["h1", "h2"]],
+    ["a new cluster", plan, undefined, []],
+    ["a cluster that swaps a host", planOf({}, onHostsSpec([1, 3])), plan, ["h1"]],
+    ["a cluster that gets its first rules", plan, unmanaged, []],
+    ["a cluster that gives up its rules", unmanaged, plan, []],
+    ["machines that the stack creates", madeByStack(plan), madeByStack(plan), []],
+  ];
+  for (const [what, after, applied, guarded] of plans)
+    it(`are restored on ${guarded.join(" and ") || "no host"} for ${what}`, async () => {
+      const restoredWith = async (peers: readonly string[]): Promise<string[]> => {
+        const listed = rules(chain, ...peers);
+        const loaded = withRules(listed, { onFirst: listed });
+        await restoreFirewalls(after, applied, () => undefined);
+        return loaded.toSorted();
+      };
+      // The rules must let in the hosts that stay, and need no other.
+      const staying = both.slice(0, guarded.length);
+      assert.deepEqual(await restoredWith(staying.slice(0, -1)), guarded);
+      assert.deepEqual(await restoredWith(staying), []);
+    });
+
+  it("cause an error if they cannot be loaded, but a silent host is left to the next step", async () => {
+    withRules("", { loading: 1 });
     await assert.rejects(
       restoreFirewalls(plan, plan, () => undefined),
       /h2: the cluster's ports are open.*no iptables\n {2}repair/,
@@ -106,12 +93,12 @@ describe("loading firewall rules", () => {
     await restoreFirewalls(plan, plan, () => undefined);
   });
 
-  it("names the hosts that lack them afterwards", async () => {
+  it("are reported as missing on the hosts that could not load them", async () => {
     withRules("");
     machines.silent = ["h2"];
     assert.deepEqual(keysOf(await loadFirewalls(plan)), ["h2"]);
     assert.deepEqual(keysOf(await loadFirewalls({ ...plan, setups: plan.setups.slice(1) })), ["h1", "h2"]);
-    withRules("", 1);
+    withRules("", { loading: 1 });
     assert.deepEqual(keysOf(await loadFirewalls(plan)), ["h1", "h2"]);
   });
 });

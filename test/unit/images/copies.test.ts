@@ -3,7 +3,7 @@ import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync
 import { entries } from "tar";
 import { RunSources } from "../../../automation/runs/prepare/run-sources";
 import { needsCopy } from "../../../core/config/containers/shared-folders";
-import { rangesIn, sampleIn } from "../../../core/hosts/machines/connect";
+import { MachineConnection } from "../../../core/hosts/machines/connect";
 import { outermost, pathInCopies, planCopies } from "../../../core/images/copies/cluster-copy";
 import { type Differences, differencesOf } from "../../../core/images/copies/differences";
 import {
@@ -16,7 +16,12 @@ import {
 } from "../../../core/images/copies/manifest";
 import { packSnapshot } from "../../../core/images/copies/snapshot";
 import { parseUse } from "../../../core/images/copies/watch";
+import { SshLink } from "../../../core/ssh/link";
+import { onMachine } from "../../../core/system/machine-selection";
+import { machineRanges } from "../../../core/system/routes";
 import { useScratch, useStateFolder } from "../../helpers/scratch";
+import { useFakeMachine } from "../fake/machine";
+import { sshTarget } from "../fixtures";
 
 const manifestOf = async (top: string): Promise<Manifest> => readManifest(top, await namesBelow(top));
 
@@ -197,18 +202,26 @@ describe("the differences between a test's files and its cluster's copy", () => 
 });
 
 describe("what we read from another machine", () => {
-  it("keeps its clusters away from its routes, its name server and the way back to us", () => {
-    const output =
-      "client 10.200.0.7\nnameserver 10.193.0.2\nnameserver ::1\nMain:\n  |-- 10.192.0.0\n     /20 link UNICAST\n";
+  const fake = useFakeMachine();
+
+  async function connectTo(stdout: string): Promise<MachineConnection> {
+    fake.onHost = () => ({ stdout });
+    const link = await SshLink.open({ key: "far", login: sshTarget().hosts[0]!.login });
+    return MachineConnection.over(Object.assign(link, { sockets: { folder: fake.path } }), { name: "far" });
+  }
+
+  it("keeps its clusters away from its routes, its name server and the way back to us", async () => {
+    const { machine } = await connectTo(
+      "client 10.200.0.7\nnameserver 10.193.0.2\nnameserver ::1\nMain:\n  |-- 10.192.0.0\n     /20 link UNICAST\n",
+    );
     assert.deepEqual(
-      rangesIn(output).map(({ cidr }) => cidr),
+      onMachine(machine, machineRanges).map(({ cidr }) => cidr),
       ["10.192.0.0/20", "10.200.0.7/32", "10.193.0.2/32"],
     );
   });
 
-  it("has its idle time and free memory", () =>
-    assert.deepEqual(sampleIn("cpu  10 0 5 80 5 0 0 0 3 0\nMemAvailable:    2048 kB\n"), {
-      ticks: { all: 100, idle: 80 },
-      freeMemory: 2 ** 21,
-    }));
+  it("has its idle time and free memory", async () => {
+    const connection = await connectTo("cpu  10 0 5 80 5 0 0 0 3 0\nMemAvailable:    2048 kB\n");
+    assert.deepEqual(await connection.sample(), { ticks: { all: 100, idle: 80 }, freeMemory: 2 ** 21 });
+  });
 });

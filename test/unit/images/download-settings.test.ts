@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
+import * as debian from "../../../core/images/debian-base";
 import type { DownloadEnvironment } from "../../../core/images/proxy/machine";
 import { proxySettings } from "../../../core/images/proxy/settings";
-import { goFailure, goSettings } from "../../../core/images/sources/mesos-dns";
+import { goSettings, mesosDnsImage } from "../../../core/images/sources/mesos-dns";
 import { mavenSettings } from "../../../core/images/sources/maven/settings";
+import { mesosDnsBuilt } from "../../../core/mesos/services/mesos-dns";
+import { replace } from "../../helpers/replace";
+import { useEnv } from "../../helpers/scratch";
+import { useFakeMachine } from "../fake/machine";
 
 const direct = proxySettings({});
 
@@ -58,9 +63,22 @@ describe("Go in a container", () => {
       login,
     );
   });
+});
 
-  it("names a module with another checksum", () => {
-    const output = "verifying github.com/miekg/dns@v1.0.15: checksum mismatch\n\nSECURITY ERROR";
-    assert.match(goFailure(output, direct), /^\S+dns@v1\.0\.15 is not the published module.*\ncheck whether/);
+describe("a failed build of Mesos-DNS", () => {
+  const fake = useFakeMachine();
+  useEnv(() => ({ HOME: fake.path }));
+
+  it("names a module with another checksum", async () => {
+    replace(debian, "baseImage", () => "sha256:1");
+    fake.fail(
+      /^docker run /,
+      "verifying github.com/miekg/dns@v1.0.15: checksum mismatch\n\nSECURITY ERROR\n",
+    );
+    const options = { onProgress: () => undefined, signal: undefined, registry: undefined, refresh: false };
+    await assert.rejects(
+      mesosDnsImage({ version: mesosDnsBuilt, image: { kind: "go" } }, "1.11.0", options),
+      /cannot be built: \S+dns@v1\.0\.15 is not the published module.*\ncheck whether/,
+    );
   });
 });

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { nearTags } from "../../../core/images/registry/failures";
 import { withLogin } from "../../../core/images/registry/login";
 import { repositoriesFor } from "../../../core/model/spec/image-references";
 import { refusalOf } from "../../../core/images/registry/pull";
@@ -33,12 +32,6 @@ describe("vendor image tag lookup", () => {
     assert.ok(isTagOf("mesos", "1.7.x-2018-11-19", "1.7.1"));
     assert.ok(isTagOf("mesos", "master-2018-11-19", "master"));
     assert.equal(isTagOf("mesos", "1.7.x-2018-11-19", "1.8.0"), false);
-  });
-
-  it("suggests similar tags if a tag is missing", () => {
-    const tags = ["latest", "0.28.2", "1.4.1", "1.4.10", "1.4.2", "1.5.0", "1.40.0"];
-    assert.deepEqual(nearTags("1.4.3", tags).slice(0, 3), ["1.4.2", "1.4.1", "1.4.10"]);
-    assert.deepEqual(nearTags("x", []), []);
   });
 });
 

@@ -1,21 +1,29 @@
 import assert from "node:assert/strict";
-import { commonPlatform } from "../../../core/hosts/platform";
+import { targetPlatform } from "../../../core/hosts/platform";
 import { copyName } from "../../../core/images/registry/for-platform";
 import { refusalOf } from "../../../core/images/registry/pull";
+import { useFakeMachine } from "../fake/machine";
+import { onHostsSpec, specOf } from "../state/fixtures";
 
 describe("the platform of hosts", () => {
-  it("follows from their kernels, whatever their shells print first", () => {
-    assert.equal(commonPlatform({ a: "x86_64\n", b: "Welcome!\nx86_64\n" }), "linux/amd64");
-    assert.equal(commonPlatform({ a: "aarch64\n" }), "linux/arm64");
-    assert.equal(commonPlatform({ a: "s390x\n" }), "linux/s390x");
+  const machine = useFakeMachine();
+
+  function platformOf(...unames: string[]): Promise<string | undefined> {
+    machine.onHost = (host) => ({ stdout: unames[Number(host.slice(1)) - 1]! });
+    return targetPlatform(specOf(onHostsSpec(unames.map((_, i) => i + 1))), undefined);
+  }
+
+  it("follows from their kernels, whatever their shells print first", async () => {
+    assert.equal(await platformOf("x86_64\n", "Welcome!\nx86_64\n"), "linux/amd64");
+    assert.equal(await platformOf("aarch64\n"), "linux/arm64");
+    assert.equal(await platformOf("s390x\n"), "linux/s390x");
   });
 
-  it("is refused if two hosts differ", () => {
-    assert.throws(() => commonPlatform({ a: "x86_64", b: "x86_64", c: "aarch64" }), {
+  it("is refused if two hosts differ", () =>
+    assert.rejects(platformOf("x86_64", "x86_64", "aarch64"), {
       name: "PreconditionError",
-      message: "host a is x86-64, but host c is arm64\nuse hosts of one architecture",
-    });
-  });
+      message: "host h1 is x86-64, but host h3 is arm64\nuse hosts of one architecture",
+    }));
 });
 
 describe("images for another platform", () => {

@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { cellImages } from "../../../automation/runs/attempt/attempt";
 import { packageRoot } from "../../../core/system/paths";
-import { noImage } from "../../../core/images/sources/vendor";
+import * as registry from "../../../core/images/registry/pull";
+import * as tagLists from "../../../core/images/registry/tags";
+import { vendorsImage } from "../../../core/images/sources/vendor";
 import { remarks } from "../../../automation/report/summary";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
@@ -15,6 +17,8 @@ import { vendorTags } from "../../../core/mesos/images/images";
 import { allVersions, twinOf } from "../../../core/mesos/versions";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { replace } from "../../helpers/replace";
+import { useFakeMachine } from "../fake/machine";
 import { cellResult, runReport } from "../report/fixtures";
 
 const candidates = allVersions().flatMap(({ tag, kind }) => (kind === "candidate" ? [tag] : []));
@@ -91,13 +95,26 @@ describe("handling of Mesos tags that point to the same commit", () => {
   });
 });
 
-describe("missing image error for a release candidate", () => {
-  it("suggests the nearest real versions, a custom build and the simulator", () => {
-    const { message } = noImage("1.9.0-rc1", undefined, []);
-    const [nearest = "", own = "", simulator = "", ...more] = message.split("\n");
-    assert.equal(nearest, "no real image of Mesos 1.9.0-rc1 was found; the nearest are 1.9.0, 1.8.1, 1.8.0");
-    assert.match(own, /installTree/);
-    assert.match(simulator, /image: simulator/);
-    assert.deepEqual(more, []);
+describe("the error for a missing image", () => {
+  useFakeMachine();
+
+  /** Looks for a master's image in a registry that lists these tags, and has none of the version. */
+  function find(version: string, tags: string[]): Promise<unknown> {
+    replace(registry, "pull", (reference) => ({ reference, why: "absent", engineMessage: "" }));
+    replace(tagLists, "listTags", () => ({ tags }));
+    const options = { onProgress: () => undefined, signal: undefined, registry: undefined, refresh: false };
+    return vendorsImage({ kind: "mesosphere", usual: true }, "master", version, options);
+  }
+
+  it("suggests the nearest real versions, a custom build and the simulator for a release candidate", () =>
+    assert.rejects(find("1.9.0-rc1", []), {
+      message:
+        /^no real image of Mesos 1\.9\.0-rc1 was found; the nearest are 1\.9\.0, 1\.8\.1, 1\.8\.0\n.*installTree.*\n.*image: simulator$/,
+    }));
+
+  it("suggests similar tags, if the repository has any", async () => {
+    const tags = ["latest", "0.28.2", "1.4.1", "1.4.10", "1.4.2", "1.5.0", "1.40.0"];
+    await assert.rejects(find("1.4.3", tags), /the tags near 1\.4\.3 are 1\.4\.2, 1\.4\.1, 1\.4\.10, /);
+    await assert.rejects(find("1.4.3", []), /has no tags at all/);
   });
 });

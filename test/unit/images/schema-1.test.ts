@@ -2,10 +2,13 @@
 import assert from "node:assert/strict";
 import { proxySettings } from "../../../core/images/proxy/settings";
 import { unavailable } from "../../../core/images/registry/failures";
-import { found } from "../../../core/images/registry/look-up";
-import { conversionFailure } from "../../../core/images/registry/schema-1/convert";
+import { found, pullOrConvert } from "../../../core/images/registry/look-up";
+import * as registry from "../../../core/images/registry/pull";
 import { convertedRepository } from "../../../core/images/registry/schema-1/converted-name";
 import { proxyFor, registriesConf } from "../../../core/images/registry/schema-1/skopeo-settings";
+import { replace } from "../../helpers/replace";
+import { useEnv } from "../../helpers/scratch";
+import { useFakeMachine } from "../fake/machine";
 
 describe("schema 1 image conversion", () => {
   it("allows plain HTTP only for registries that the engine treats as insecure", () => {
@@ -48,6 +51,11 @@ describe("schema 1 image conversion", () => {
     };
     assert.equal(found("my/mesos:1", image, "engine").digest, "my/mesos@sha256:abc");
   });
+});
+
+describe("a failed schema 1 conversion", () => {
+  const machine = useFakeMachine();
+  useEnv(() => ({ DOCKER_CONFIG: machine.path }));
 
   // Shortened error messages from skopeo 1.9.3.
   const failures = [
@@ -63,10 +71,13 @@ describe("schema 1 image conversion", () => {
     ],
   ] as const;
   for (const [message, expected] of failures) {
-    it(`reports this error as one sentence and a remedy: ${message.slice(-40)}`, async () => {
-      const failure = conversionFailure("my/mesos:1", `docker run: time="now" level=fatal msg="${message}"`);
+    it(`is reported as one sentence and a remedy: ${message.slice(-40)}`, async () => {
+      machine.hasImages = true;
+      machine.fail(/^docker run /, `time="now" level=fatal msg="${message}"`);
+      replace(registry, "pull", (reference) => ({ reference, why: "schema-1" }));
       const options = { onProgress: () => undefined, signal: undefined, registry: undefined, refresh: false };
-      const lines = (await unavailable([failure], options, "other sources")).message.split("\n");
+      const failure = await pullOrConvert("my/mesos:1", options);
+      const lines = (await unavailable([failure!], options, "other sources")).message.split("\n");
       assert.match(lines[0] ?? "", expected);
       assert.equal(lines.length, 2);
     });

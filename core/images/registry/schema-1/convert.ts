@@ -75,7 +75,7 @@ export async function convert(
 }
 
 /** Classifies skopeo's output, whose last line has the form `time="..." level=fatal msg="..."`. */
-export function conversionFailure(reference: string, output: string): PullFailure {
+function conversionFailure(reference: string, output: string): PullFailure {
   const fatal = /level=fatal msg="(.*)"$/m.exec(output)?.[1]?.replaceAll(/\\(.)/g, "$1");
   const engineMessage = (fatal ?? output).replace(/\s+/g, " ");
   const why = refusalOf(engineMessage);
