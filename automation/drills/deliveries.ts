@@ -9,7 +9,7 @@ import { recordedCalls } from "../report/fault-moment";
 const breakConnections = ["message-lost", "connection-cut"];
 
 /** Returns a complete record's messages with what a drill, if there was one, knows about their delivery. */
-export function deliveriesIn(
+function deliveriesIn(
   { messages, gaps }: Exchange,
   { result, crash }: Pick<DrillOutcome, "result" | "crash"> = {},
 ): Message[] {

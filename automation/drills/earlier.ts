@@ -63,7 +63,7 @@ function residentsIn({ names }: LeaderView, { containers }: ClusterPlan): string
   return [...names].flatMap(([id, name]) => (name === ours ? [] : id));
 }
 
-export function saveEarlier(cluster: string, earlier: Earlier | undefined): Disposable {
+function saveEarlier(cluster: string, earlier: Earlier | undefined): Disposable {
   const file = path.join(folderOf(cluster), `${randomUUID()}.json`);
   mkdirSync(folderOf(cluster), { recursive: true });
   replaceFile(file, `${JSON.stringify({ process: ownProcess(), earlier } satisfies Entry)}\n`);

@@ -47,7 +47,7 @@ export async function leaderView(
   return state === undefined ? undefined : viewOf(plan, leading.node, state as MasterState);
 }
 
-export function viewOf(
+function viewOf(
   plan: Pick<ReadinessPlan, "nodes">,
   leader: ReadinessNode,
   { slaves = [], frameworks = [] }: MasterState,

@@ -67,7 +67,7 @@ export async function drillInProgram(
 }
 
 /** @throws DrillError if the drill did not pass */
-export function passedDrillResult(outcome: DrillOutcome): DrillResult {
+function passedDrillResult(outcome: DrillOutcome): DrillResult {
   const { result } = outcome;
   const problem = drillProblem(outcome);
   if (problem !== undefined || result === undefined) throw new DrillError(problem?.reason ?? "", result);

@@ -194,7 +194,7 @@ function runningLine(name: string, { machine, phase, phaseSince, text }: Running
  * @param cells.times the durations of the finished cells
  * @param cells.running the seconds since each running cell started
  */
-export function secondsLeft(cells: {
+function secondsLeft(cells: {
   readonly times: readonly number[];
   readonly running: readonly number[];
   readonly waiting: number;
@@ -211,7 +211,7 @@ export function secondsLeft(cells: {
 }
 
 /** Formats an estimate, such as `about 40 s left` or `about 3 min left`. */
-export function formatTimeLeft(seconds: number): string {
+function formatTimeLeft(seconds: number): string {
   return seconds < 90
     ? `about ${Math.max(1, Math.round(seconds / 10)) * 10} s left`
     : `about ${Math.round(seconds / 60)} min left`;

@@ -3,7 +3,7 @@ import { runningPrograms } from "../../core/system/program";
 import { heldLocks } from "../../core/system/lock-file";
 
 /** These bound what leaks unnoticed, in Pulumi's SDK for example. */
-export const workerLimits = { jobs: 20, bytes: 300 * 1024 * 1024 };
+const workerLimits = { jobs: 20, bytes: 300 * 1024 * 1024 };
 
 export function isWornOut(jobs: number): boolean {
   return jobs >= workerLimits.jobs || process.memoryUsage.rss() > workerLimits.bytes;

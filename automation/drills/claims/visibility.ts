@@ -20,7 +20,7 @@ export interface StateAnswer {
   readonly hidden?: string;
 }
 
-export type Query = (endpoint: Endpoint | "/metrics/snapshot") => Promise<HttpAnswer>;
+type Query = (endpoint: Endpoint | "/metrics/snapshot") => Promise<HttpAnswer>;
 
 /** A metrics snapshot is not atomic, so a shortfall counts only once it has shown this many times. */
 const shortfallsNeeded = 3;
@@ -72,7 +72,7 @@ export async function queryState(
 }
 
 /** Fetches a node's state, and compares it with the metrics from just before and just after. */
-export async function checkedState(
+async function checkedState(
   { node, metrics }: Pick<NodeObservation, "node" | "metrics">,
   endpoint: Endpoint,
   query: Query,

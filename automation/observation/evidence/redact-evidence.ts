@@ -48,7 +48,7 @@ export function redactEvidence(gathered: Gathered, filter: SecretFilter): Gather
  * Hides the values of a container's variables, and those in its arguments.
  * @param planned the variables in its plan. Most are our own settings, so the filter does not learn them here.
  */
-export function withoutSecretValues(
+function withoutSecretValues(
   container: DockerContainer,
   filter: SecretFilter,
   planned: ContainerPlan["env"] = {},

@@ -117,7 +117,7 @@ const linesOfTest = 60;
 const linesOfLog = 30;
 
 /** Summarises a finished cell's folder for its report. */
-export function keptFiles(
+function keptFiles(
   folder: string,
   verdict: CellResult["verdict"],
 ): Pick<CellResult, "testTail" | "logs" | "evidence"> {

@@ -49,7 +49,7 @@ function keptWriterOf({ sharedFolders, cells, records, test }: PreparedRun): str
 }
 
 /** A failed cluster is not kept if a retry follows, because the retry needs the same resources. */
-export function keepPolicy(
+function keepPolicy(
   { keep, retries }: Pick<PreparedRun["options"], "keep" | "retries">,
   attempt: number,
 ): Keep {

@@ -16,7 +16,7 @@ import type { Baseline } from "../../drills/baselines/learn";
 export type Baselines = ReadonlyMap<string, Baseline>;
 
 /** The most cells that one cell's sweep turns into. */
-export const maxSteps = 40;
+const maxSteps = 40;
 
 const noCall = "no scheduler outside the cluster's nodes sent a call in the runs without a fault";
 

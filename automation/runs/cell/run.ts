@@ -90,7 +90,7 @@ async function judge(cell: Cell, ofTest: TestFacts): Promise<Judgement> {
   return judgeAndWord({ ...facts(), engineStop }, job.policy, secrets);
 }
 
-export function needsEvidence({ up, isUnused }: Cell, judged: Judged): boolean {
+function needsEvidence({ up, isUnused }: Cell, judged: Judged): boolean {
   return !isPass(judged) && up.kind !== "precondition" && !isUnused;
 }
 

@@ -6,7 +6,7 @@ import { observe } from "../../../core/observation/observe";
 import type { Contact } from "../../report/run-report";
 
 /** What the masters know about frameworks at one moment. */
-export interface FrameworkCensus {
+interface FrameworkCensus {
   /** Each master's counters, in plan order. Undefined for a master that did not respond. */
   readonly masters: readonly (MasterCounts | undefined)[];
   /** The ids of the leader's frameworks, including completed ones. Undefined if no leader responded. */
@@ -14,7 +14,7 @@ export interface FrameworkCensus {
 }
 
 /** A master's metrics. The counters start at zero whenever the master starts. */
-export interface MasterCounts {
+interface MasterCounts {
   readonly uptime: number;
   /** Subscriptions without a framework id, including those that the master refused. */
   readonly subscriptions: number;
@@ -45,7 +45,7 @@ export async function observeContact(plan: ReadinessPlan): Promise<() => Promise
  * not `none` if one of the user's frameworks was already active either, because that may be the one under test.
  * @param seconds the time from the end of the first census to the start of the second
  */
-export function contactBetween(before: FrameworkCensus, after: FrameworkCensus, seconds: number): Contact {
+function contactBetween(before: FrameworkCensus, after: FrameworkCensus, seconds: number): Contact {
   const known = before.ids;
   if (known !== undefined && after.ids?.some((id) => !known.includes(id)) === true) return "framework";
   const restarted = (master: MasterCounts | undefined): boolean =>

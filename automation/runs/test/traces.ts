@@ -42,7 +42,7 @@ export function hasLoggedRequest(plan: ClusterPlan, seconds: number, signal: Abo
 }
 
 /** Whether a line in a node's log shows a request that only the test can have sent. */
-export function isRequestOfTest(line: string, { containers, network, readiness }: ClusterPlan): boolean {
+function isRequestOfTest(line: string, { containers, network, readiness }: ClusterPlan): boolean {
   const [, client] = request.exec(line) ?? driverSubscription.exec(line) ?? [];
   if (client === undefined || fromUsOrNode.test(line)) return false;
   const service = testNodeIn(readiness.nodes)?.key;

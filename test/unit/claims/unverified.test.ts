@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { drillResult } from "../../../automation/drills/claims/result";
-import { passedDrillResult } from "../../../automation/library/drill";
+import * as drills from "../../../automation/drills/running-cluster";
+import { drillInProgram } from "../../../automation/library/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -8,7 +10,9 @@ import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
 import { standingOf } from "../../../automation/report/summary";
+import { replace } from "../../helpers/replace";
 import { factsOf, lenient, plain } from "../runs/attempt-facts";
+import { bare } from "../runs/cell-scene";
 import { cellResult, runReport } from "../report/fixtures";
 import { framework, scene, task } from "./scene";
 
@@ -25,6 +29,8 @@ const standings = (drill: ReturnType<typeof drillWith>): string =>
   [lenient, plain].map((policy) => standingOf(judgeAttempt({ ...factsOf(), drill }, policy))).join();
 
 describe("a claim that could not be checked", () => {
+  afterEach(() => mock.reset());
+
   it("fails its cell, or leaves it unverified with untested: warn", () => {
     const silent = { after: { agentTasks: new Map() } };
     for (const options of [{ missing }, { version: "1.1.3" }, silent])
@@ -59,11 +65,14 @@ describe("a claim that could not be checked", () => {
     assert.match(junitReport(report), /<skipped type="unverified" message="the claim updates could not be/);
   });
 
-  it("is an error in the library, which names the waiver", () => {
-    assert.throws(() => passedDrillResult(drillWith({ missing })), {
+  it("is an error in the library, which names the waiver", async () => {
+    const options = { signal: new AbortController().signal, onProgress: () => undefined, isSilent: false };
+    replace(drills, "drillCluster", () => drillWith({ missing }));
+    await assert.rejects(drillInProgram(bare.plan, name, options), {
       name: "DrillError",
       message: /^the claim updates .*\nto accept that, add waive: \["updates"\] to the drill$/s,
     });
-    assert.doesNotThrow(() => passedDrillResult(drillWith({})));
+    replace(drills, "drillCluster", () => drillWith({}));
+    assert.deepEqual(await drillInProgram(bare.plan, name, options), drillWith({}).result);
   });
 });

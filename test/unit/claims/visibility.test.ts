@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import type { Endpoint } from "../../../automation/drills/claims/unlisted";
-import { checkedState } from "../../../automation/drills/claims/visibility";
-import { framework, scene, task } from "./scene";
+import { queryState } from "../../../automation/drills/claims/visibility";
+import { withHosts } from "../../../core/connection/host-links";
+import { observe } from "../../../core/observation/observe";
+import { useFakeMachine } from "../fake/machine";
+import { prepared } from "../runs/cell-scene";
+import { framework, task } from "./scene";
 
-const { nodes } = scene("agent-lost", []);
-const master = nodes[0]!;
-const agent = nodes[2]!;
+const { readiness } = prepared("").plan;
+const master = readiness.nodes.find(({ role }) => role === "master")!;
+const agent = readiness.nodes.find(({ role }) => role === "agent")!;
 type Metrics = Record<string, number>;
 
 const counted = (frameworks: number, tasks: number, more: Metrics = {}): Metrics => ({
@@ -18,22 +22,37 @@ const state = (...frameworks: (readonly object[])[]) => ({
   frameworks: frameworks.map((tasks) => ({ tasks })),
 });
 
-/** Checks a node whose n-th snapshot is `metrics(n)`, and whose state never changes. */
-async function hidden(
-  metrics: (n: number) => Metrics,
-  body: object,
-  endpoint: Endpoint = "/state",
-  node = master,
-) {
-  let snapshots = 0;
-  const answer = await checkedState({ node, metrics: metrics(0) }, endpoint, (asked) =>
-    Promise.resolve({ status: 200, body: JSON.stringify(asked === endpoint ? body : metrics(++snapshots)) }),
-  );
-  assert.deepEqual(answer.state, body);
-  return answer.hidden ?? "nothing";
-}
-
 describe("the check of what a node shows to a drill", () => {
+  const machine = useFakeMachine();
+
+  /** Queries a node whose n-th snapshot is `metrics(n)`. */
+  async function query(
+    metrics: (n: number) => Metrics,
+    list: () => object,
+    endpoint: Endpoint,
+    node = master,
+  ) {
+    let snapshots = 0;
+    await machine.serve(node, (url) =>
+      url === "/metrics/snapshot" ? metrics(snapshots++) : ["/state", "/api/v1"].includes(url) ? list() : {},
+    );
+    return withHosts(readiness.hosts, async (links) => {
+      const [seen] = await observe({ ...readiness, nodes: [node] }, links);
+      return queryState(seen!, endpoint, links);
+    });
+  }
+
+  async function hidden(
+    metrics: (n: number) => Metrics,
+    body: object,
+    endpoint: Endpoint = "/state",
+    node = master,
+  ) {
+    const answer = await query(metrics, () => body, endpoint, node);
+    assert.deepEqual(answer.state, body);
+    return answer.hidden ?? "nothing";
+  }
+
   it("accepts an empty list if the metrics count nothing", async () => {
     assert.equal(await hidden(() => counted(0, 0), state()), "nothing");
   });
@@ -111,10 +130,8 @@ describe("the check of what a node shows to a drill", () => {
 
   it("notices a hidden task although another task ends during the check", async () => {
     let lists = 0;
-    const answer = await checkedState({ node: master, metrics: counted(1, 2) }, "/state", (asked) => {
-      const body = asked === "/state" ? state(lists++ === 0 ? [running] : []) : counted(1, 1);
-      return Promise.resolve({ status: 200, body: JSON.stringify(body) });
-    });
+    const list = () => state(lists++ === 0 ? [running] : []);
+    const answer = await query((n) => counted(1, n === 0 ? 2 : 1), list, "/state");
     assert.match(answer.hidden ?? "", /hide 1 running task/);
   });
 
@@ -127,9 +144,8 @@ describe("the check of what a node shows to a drill", () => {
       [master, 401, "credentials"],
       [agent, 403, "http_credentials"],
     ] as const) {
-      const answer = await checkedState({ node, metrics: {} }, "GET_STATE", () =>
-        Promise.resolve({ status, body: "" }),
-      );
+      const refusal = () => new Response("", { status });
+      const answer = await query(() => counted(0, 0), refusal, "GET_STATE", node);
       assert.match(
         answer.hidden ?? "",
         new RegExp(`^${node.key} answers GET_STATE with ${status}.*\n.* ${flag}$`),
@@ -138,8 +154,7 @@ describe("the check of what a node shows to a drill", () => {
   });
 
   it("does not blame the ACLs for a master that is still recovering", async () => {
-    const seen = { node: master, metrics: counted(1, 1) };
-    const answer = await checkedState(seen, "/state", () => Promise.resolve({ status: 503, body: "" }));
-    assert.deepEqual(answer, { status: 503 });
+    const recovering = () => new Response("", { status: 503 });
+    assert.deepEqual(await query(() => counted(1, 1), recovering, "/state"), { status: 503 });
   });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { truncateToWidth } from "../../../automation/terminal/columns";
 import { jsonView } from "../../../automation/terminal/json";
-import { formatTimeLeft, liveView, secondsLeft } from "../../../automation/terminal/live";
+import { liveView } from "../../../automation/terminal/live";
 import { plainView } from "../../../automation/terminal/plain";
 import { statusLine } from "../../../automation/terminal/status-line";
 import { cellResult } from "../report/fixtures";
@@ -193,16 +193,31 @@ describe("the table of cells in watch mode", () => {
 });
 
 describe("the estimate of the remaining time", () => {
-  it("is calculated from the durations of the cells that have already finished", () => {
-    const left = (change: object): number | undefined =>
-      secondsLeft({ times: [10, 20], running: [], waiting: 0, slots: 2, ...change });
-    assert.equal(left({ times: [] }), undefined);
-    assert.equal(left({ waiting: 4 }), 30);
-    assert.equal(left({ waiting: 1, slots: 8 }), 15);
-    assert.equal(left({ running: [5, 15, 99], waiting: 0, slots: 3 }), 10);
-    assert.equal(formatTimeLeft(43), "about 40 s left");
-    assert.equal(formatTimeLeft(200), "about 3 min left");
-  });
+  afterEach(() => mock.reset());
+
+  for (const [what, times, running, waiting, slots, expected] of [
+    ["no cell has finished", [], [], 4, 2, undefined],
+    ["the waiting cells share the slots", [20, 60], [], 10, 2, "3 min"],
+    ["one cell waits, however many slots there are", [20, 66], [], 1, 8, "40 s"],
+    ["only running cells remain", [20, 60], [10, 40, 99], 0, 3, "30 s"],
+  ] as const)
+    it(`is ${expected ?? "left out"} if ${what}`, () => {
+      let now = 0;
+      mock.method(performance, "now", () => now);
+      const screen = new Screen(80, 24);
+      const view = liveView(screen);
+      view.show({ kind: "started", run: "0a1b2c3d", total: times.length + running.length + waiting, slots });
+      for (const seconds of running) {
+        now = -seconds * 1000;
+        view.show({ kind: "phase", cell: `for ${seconds} s`, phase: "test", text: "" });
+      }
+      now = 0;
+      for (const seconds of times) view.show({ kind: "finished", result: { ...result, seconds } });
+      view.show({ kind: "note", text: "a note redraws the screen" });
+      const footer = screen.lines.at(-1)!;
+      view.close();
+      assert.equal(footer.split(" running")[1], expected === undefined ? "" : `, about ${expected} left`);
+    });
 });
 
 describe("terminal line truncation", () => {

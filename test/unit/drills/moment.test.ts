@@ -1,94 +1,104 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { readEarlier, saveEarlier } from "../../../automation/drills/earlier";
-import { viewOf } from "../../../automation/drills/leader-view";
+import { readEarlier, recordEarlier } from "../../../automation/drills/earlier";
 import { busiestAgent, isMomentReached, momentsIn } from "../../../automation/drills/moment";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import { PreconditionError } from "../../../core/base/errors";
-import { nothingEarlier } from "../../../core/drills/earlier";
-import { scene } from "../claims/scene";
+import type { Earlier } from "../../../core/drills/earlier";
+import { drillMoments } from "../../../core/model/spec/drill-spec";
 import { exchangeOf, gap, type Sent, subscribe, update } from "../claims/wire";
-import { useStateFolder } from "../../helpers/scratch";
+import { useFakeMachine } from "../fake/machine";
+import { plan, serveLeader, viewWith } from "./leader";
 
-const { nodes } = scene("agent-lost", []);
 const task = (id: string, agent = 1, state = "RUNNING") => ({
   id,
   slave_id: `S${agent}`,
   state: `TASK_${state}`,
 });
 const framework = (id: string, ...tasks: ReturnType<typeof task>[]) => ({ id, active: true, tasks });
-const view = (...frameworks: ReturnType<typeof framework>[]) =>
-  viewOf({ nodes }, nodes[0]!, {
-    slaves: [1, 2].map((n) => ({ id: `S${n}`, pid: `slave(1)@10.0.1.${n}:5051` })),
-    frameworks,
-  });
 
 describe("the moment of a fault in a cluster with Marathon", () => {
+  const machine = useFakeMachine();
   const marathon = framework("m", task("app.1"), task("app.2"));
   // Before the test, Marathon was between two subscriptions, and one of its tasks had not started yet.
-  const earlier = view({
-    ...framework("m", task("app.1"), task("app.2", 1, "STAGING")),
-    active: false,
-  }).present;
-  const reached = (needsFramework: boolean, ...frameworks: ReturnType<typeof framework>[]) =>
-    (["now", "framework", "task"] as const)
-      .filter((when) => isMomentReached(when, view(...frameworks), { earlier, needsFramework }))
+  const before = { ...framework("m", task("app.1"), task("app.2", 1, "STAGING")), active: false };
+  let earlier: Earlier;
+  beforeEach(async () => (earlier = (await viewWith(machine, [before])).present));
+  async function reached(needsFramework: boolean, ...frameworks: object[]): Promise<string> {
+    const view = await viewWith(machine, frameworks);
+    return drillMoments
+      .filter((when) => isMomentReached(when, view, { earlier, needsFramework }))
+      .toSorted()
       .join();
+  }
 
-  it("does not come with Marathon and its apps", () => {
-    assert.equal(reached(true, marathon), "now");
-    assert.equal(reached(false, marathon), "now");
+  it("does not come with Marathon and its apps", async () => {
+    assert.equal(await reached(true, marathon), "now");
+    assert.equal(await reached(false, marathon), "now");
   });
 
-  it("comes with the test's framework and its first running task, whatever its id", () => {
-    assert.equal(reached(true, marathon, framework("f", task("app.1", 1, "STARTING"))), "now,framework");
+  it("comes with the test's framework and its first running task, whatever its id", async () => {
+    assert.equal(
+      await reached(true, marathon, framework("f", task("app.1", 1, "STARTING"))),
+      "framework,now",
+    );
     for (const needsFramework of [true, false])
-      assert.equal(reached(needsFramework, marathon, framework("f", task("app.1"))), "now,framework,task");
+      assert.equal(
+        await reached(needsFramework, marathon, framework("f", task("app.1"))),
+        "framework,now,task",
+      );
   });
 
-  it("comes with a new task of Marathon only if the test needs no framework", () => {
-    assert.equal(reached(true, framework("m", task("new.1"))), "now");
-    assert.equal(reached(false, framework("m", task("new.1"))), "now,task");
+  it("comes with a new task of Marathon only if the test needs no framework", async () => {
+    assert.equal(await reached(true, framework("m", task("new.1"))), "now");
+    assert.equal(await reached(false, framework("m", task("new.1"))), "now,task");
   });
 
-  it("picks the agent with the test's task, not the one with more apps", () => {
-    const now = view(marathon, framework("f", task("a", 2)));
+  it("picks the agent with the test's task, not the one with more apps", async () => {
+    const now = await viewWith(machine, [marathon, framework("f", task("a", 2))]);
     assert.equal(busiestAgent(now, { earlier, needsFramework: true })?.node.key, "agent-2");
   });
 });
 
 describe("the record of what existed before a test", () => {
-  useStateFolder();
-  const earlier = view(framework("m", task("app.1"))).present;
+  const machine = useFakeMachine();
+  const { cluster } = plan;
+  const marathon = framework("m", task("app.1"));
+  const earlier = { frameworks: ["m"], tasks: [{ framework: "m", id: "app.1" }], residents: [] };
+  const nothing = { frameworks: [], tasks: [] };
+  async function startTest(...frameworks: object[]): Promise<Disposable> {
+    await serveLeader(machine, frameworks);
+    return recordEarlier(plan, { isFresh: false, signal: new AbortController().signal });
+  }
 
-  it("applies to its cluster until the test ends", () => {
+  it("applies to its cluster until the test ends", async () => {
     {
-      using _ = saveEarlier("c", earlier);
-      assert.deepEqual([readEarlier("c"), readEarlier("other")], [earlier, nothingEarlier]);
+      using _ = await startTest(marathon);
+      assert.deepEqual([readEarlier(cluster), readEarlier("other")], [earlier, nothing]);
     }
-    assert.deepEqual(readEarlier("c"), nothingEarlier);
+    assert.deepEqual(readEarlier(cluster), nothing);
   });
 
-  it("does not hide a test's framework when a second test starts on the same cluster", () => {
-    using _first = saveEarlier("c", earlier);
-    using _second = saveEarlier("c", view(framework("m", task("app.1")), framework("f", task("a"))).present);
-    assert.deepEqual(readEarlier("c"), earlier);
+  it("does not hide a test's framework when a second test starts on the same cluster", async () => {
+    using _first = await startTest(marathon);
+    using _second = await startTest(marathon, framework("f", task("a")));
+    assert.deepEqual(readEarlier(cluster), earlier);
   });
 
-  it("is ignored once the process that wrote it has died", () => {
-    saveEarlier("c", earlier);
-    const folder = path.join(stackFolder("c"), "earlier");
+  it("is ignored once the process that wrote it has died", async () => {
+    await startTest(marathon);
+    const folder = path.join(stackFolder(cluster), "earlier");
     const file = path.join(folder, readdirSync(folder)[0]!);
     writeFileSync(file, readFileSync(file, "utf8").replace(/\.\d+@/, ".1@"));
-    assert.deepEqual(readEarlier("c"), nothingEarlier);
+    assert.deepEqual(readEarlier(cluster), nothing);
   });
 
-  it("stops a fault if the master did not answer, instead of counting every framework", () => {
-    using _ = saveEarlier("c", undefined);
-    assert.throws(() => readEarlier("c"), PreconditionError);
+  it("stops a fault if the master did not answer, instead of counting every framework", async () => {
+    using _ = await recordEarlier(plan, { isFresh: false, signal: AbortSignal.timeout(10) });
+    assert.throws(() => readEarlier(cluster), PreconditionError);
   });
 });
 

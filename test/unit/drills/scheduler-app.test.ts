@@ -1,55 +1,51 @@
 import assert from "node:assert/strict";
 import { frameworkConnections } from "../../../automation/drills/connections";
-import { viewOf } from "../../../automation/drills/leader-view";
+import type { LeaderView } from "../../../automation/drills/leader-view";
 import { type DrillSubject, isMomentReached, subjectAfter } from "../../../automation/drills/moment";
 import { buildDrill } from "../../../core/drills/drill-schema";
 import type { DrillMoment } from "../../../core/model/spec/drill-spec";
 import type { JsonObject } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { schedulerAppOf } from "../../../core/drills/faults";
-import { scene } from "../claims/scene";
 import { assertRefused, matrix, matrixFile } from "../config/problems";
+import { useFakeMachine } from "../fake/machine";
 import { clusterSpec, planInputs } from "../fixtures";
+import { viewWith } from "./leader";
 
-const { nodes } = scene("agent-lost", []);
 const framework = (id: string, ...tasks: string[]) => ({
   id,
   active: true,
   tasks: tasks.map((task) => ({ id: task, slave_id: "S1", state: "TASK_RUNNING" })),
 });
-const view = (...frameworks: ReturnType<typeof framework>[]) =>
-  viewOf({ nodes }, nodes[0]!, { slaves: [{ id: "S1", pid: "slave(1)@10.0.1.1:5051" }], frameworks });
 
 describe("the moment of a fault for a scheduler that Marathon has started", () => {
+  const machine = useFakeMachine();
+  const view = (...frameworks: object[]): Promise<LeaderView> => viewWith(machine, frameworks);
   const marathon = framework("m", "scheduler.1");
   const resident = framework("r", "old");
-  const earlier = { ...view(marathon, resident).present, residents: ["r"] };
-  const comes = (
-    when: DrillMoment,
-    seconds: number,
-    now: ReturnType<typeof view>,
-    more: Partial<DrillSubject> = {},
-  ) =>
+  let earlier: DrillSubject["earlier"];
+  beforeEach(async () => (earlier = { ...(await view(marathon, resident)).present, residents: ["r"] }));
+  const comes = (when: DrillMoment, seconds: number, now: LeaderView, more: Partial<DrillSubject> = {}) =>
     isMomentReached(when, now, subjectAfter(seconds, when, now, { earlier, needsFramework: true, ...more }));
 
-  it("comes at once with a task that it launches for the test", () => {
-    assert.equal(comes("task", 0, view(marathon, framework("r", "old", "new"))), true);
+  it("comes at once with a task that it launches for the test", async () => {
+    assert.equal(comes("task", 0, await view(marathon, framework("r", "old", "new"))), true);
   });
 
-  it("comes with what was there already, once the test has had time to bring its own", () => {
+  it("comes with what was there already, once the test has had time to bring its own", async () => {
     for (const when of ["task", "framework"] as const) {
-      const now = view(marathon, resident);
+      const now = await view(marathon, resident);
       assert.deepEqual([comes(when, 9, now), comes(when, 10, now)], [false, true]);
       assert.equal(comes(when, 5, now, { testSeconds: 15 }), true);
     }
   });
 
-  it("waits for the task of a framework that the test has brought", () => {
-    assert.equal(comes("task", 100, view(marathon, resident, framework("own"))), false);
+  it("waits for the task of a framework that the test has brought", async () => {
+    assert.equal(comes("task", 100, await view(marathon, resident, framework("own"))), false);
   });
 
-  it("comes with one of Marathon's own tasks only if the test has no framework, and launches nothing", () => {
-    const now = view(marathon);
+  it("comes with one of Marathon's own tasks only if the test has no framework, and launches nothing", async () => {
+    const now = await view(marathon);
     assert.equal(comes("task", 100, now), false);
     assert.deepEqual(
       [59, 60].map((seconds) => comes("task", seconds, now, { needsFramework: false })),

@@ -4,13 +4,7 @@ import * as path from "node:path";
 import { mergeReports } from "../../../automation/runs/results/merge";
 import { previousReport } from "../../../automation/runs/results/previous-runs";
 import { chooseCells, type Selection } from "../../../automation/runs/selection/selection";
-import {
-  baselineCells,
-  cellsAfter,
-  familyOf,
-  maxSteps,
-  planCells,
-} from "../../../automation/runs/baselines/cells";
+import { baselineCells, cellsAfter, familyOf, planCells } from "../../../automation/runs/baselines/cells";
 import { coverageNote } from "../../../automation/drills/baselines/coverage";
 import { baselineOf, type Baseline } from "../../../automation/drills/baselines/learn";
 import { fingerprint } from "../../../automation/runs/results/cell-basics";
@@ -204,9 +198,9 @@ describe("a sweep", () => {
   });
 
   it("stops at its limit, and names the rest", () => {
-    const calls = Array.from({ length: maxSteps / 2 }, (_, i) => call(0, `CALL_${100 + i}`));
+    const calls = Array.from({ length: 20 }, (_, i) => call(0, `CALL_${100 + i}`));
     const cells = cellsAfter(sweep, lesson([launch(0, "a"), ...calls]));
-    assert.equal(cells.length, maxSteps);
+    assert.equal(cells.length, 40);
     assert.deepEqual(cells[0]?.omittedSteps, [
       "the sweep leaves out what exceeds its 40 cells: before CALL_119, after CALL_119",
     ]);

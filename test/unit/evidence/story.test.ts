@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/observation/evidence/engine-events";
-import { withoutSecretValues } from "../../../automation/observation/evidence/redact-evidence";
 import { keepEvidence } from "../../../automation/observation/evidence/keep";
 import { Scratch } from "../../helpers/harness";
 import { withoutMiddle, storyOf } from "../../../automation/observation/evidence/story";
@@ -142,29 +141,6 @@ describe("evidence collection", () => {
     const lines = testOutput.lines().map(({ text }) => text);
     assert.equal(lines.length, 250);
     assert.deepEqual([lines[0], lines[49], lines[50], lines.at(-1)], ["0", "49", "4800", "4999"]);
-  });
-
-  it("hides the values of a container's variables, except those to show", () => {
-    const container = {
-      Name: "/a",
-      Id: "0",
-      HostConfig: { NetworkMode: "default" },
-      ...{ Created: "2026-01-31T12:00:00Z", Image: "sha256:01", Mounts: [] },
-      RestartCount: 0,
-      State: { Status: "running", ExitCode: 0, StartedAt: "", FinishedAt: "", OOMKilled: false, Error: "" },
-      Args: [],
-      Config: {
-        Env: ["PATH=/bin", "DB_PASSWORD=hunter22", "AWS_SECRET_ACCESS_KEY=x", "API_KEY=y", "MESOS_IP=::"],
-      },
-      NetworkSettings: { Ports: {} },
-    };
-    assert.deepEqual(withoutSecretValues(container, new SecretFilter({ show: ["PATH"] })).Config.Env, [
-      "PATH=/bin",
-      "DB_PASSWORD=[secret]",
-      "AWS_SECRET_ACCESS_KEY=[secret]",
-      "API_KEY=[secret]",
-      "MESOS_IP=[secret]",
-    ]);
   });
 
   it("skips a truncated line when reading Docker events", () => {

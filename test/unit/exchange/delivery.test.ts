@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
-import { correctDeliveries, deliveriesIn } from "../../../automation/drills/deliveries";
+import { correctDeliveries } from "../../../automation/drills/deliveries";
 import type { DrillOutcome } from "../../../automation/observation/evidence/facts";
-import { deactivation, type Message, readExchange } from "../../../automation/observation/exchange/message";
+import {
+  deactivation,
+  type Exchange,
+  type Message,
+  readExchange,
+} from "../../../automation/observation/exchange/message";
 import { ExchangeRecord } from "../../../automation/observation/recorder/capture/record";
 import { heldMessageOf } from "../../../automation/report/fault-moment";
 import { refusedRequests } from "../../../automation/runs/results/refusals";
@@ -41,6 +46,22 @@ const lines = (messages: readonly Message[]): string[] =>
     .filter(({ kind }) => kind !== "response")
     .map(({ type, process, arrived }) => `${type} ${process}${arrived === true ? "" : " lost"}`);
 
+/** Records an exchange as a cell does, and reads the file back. */
+function recorded({ messages, gaps }: Exchange, outcome: DrillOutcome | undefined): Exchange {
+  using scratch = new Scratch();
+  const file = scratch.file("exchange.jsonl", "");
+  const record = new ExchangeRecord({ file });
+  record.begin({ masters: "1.11.0", agents: [] });
+  for (const { kind, id, ...rest } of messages) record.add({ kind, id, ...rest });
+  for (const one of gaps) record.add(one);
+  record.end(time(30));
+  correctDeliveries(file, outcome);
+  return readExchange(file)!;
+}
+
+const deliveriesIn = (exchange: Exchange, outcome?: DrillOutcome): readonly Message[] =>
+  recorded(exchange, outcome).messages;
+
 describe("the delivery of recorded messages", () => {
   const crashed = exchangeOf(0, [
     ...joins(1, 1),
@@ -57,18 +78,7 @@ describe("the delivery of recorded messages", () => {
   ];
 
   it("is written to the file: the calls that a crash lost, and which driver each event was for", () => {
-    using scratch = new Scratch();
-    const file = scratch.file("exchange.jsonl", "");
-    const record = new ExchangeRecord({ file });
-    record.begin({ masters: "1.11.0", agents: [] });
-    for (const { kind, id, ...rest } of crashed.messages) record.add({ kind, id, ...rest });
-    record.end(time(30));
-    assert.deepEqual(
-      lines(readExchange(file)!.messages),
-      expected.map((line) => line.replace(" lost", "")),
-    );
-    correctDeliveries(file, crash);
-    const corrected = readExchange(file)!;
+    const corrected = recorded(crashed, crash);
     assert.deepEqual([lines(corrected.messages), corrected.gaps], [expected, []]);
     assert.deepEqual(refusedRequests(corrected), []);
   });

@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { keptFiles } from "../../../automation/runs/attempt/attempt-result";
-import { redactResult } from "../../../automation/runs/results/redact-results";
-import type { CellResult } from "../../../automation/report/run-report";
-import { filterOf } from "../../../core/redaction/redact";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
 import { PreconditionError } from "../../../core/base/errors";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
@@ -145,53 +141,5 @@ describe("RunRecord", () => {
     );
     assert.equal(report.exitCode, 1);
     assert.match(report.warnings.join(), /the reports in .* are not complete: ENOENT/);
-  });
-});
-
-describe("keptFiles", () => {
-  const scratch = useScratch();
-  let folder: string;
-  beforeEach(() => {
-    folder = scratch.at("cell-1");
-    mkdirSync(path.join(folder, "shots"), { recursive: true });
-  });
-
-  it("includes the end of each log only if the cell did not pass", () => {
-    writeFileSync(
-      path.join(folder, "test.log"),
-      Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join(""),
-    );
-    writeFileSync(path.join(folder, "cell-1-agent-1.log"), "started\nKilled\n");
-    writeFileSync(path.join(folder, "shots", "a.txt"), "");
-    symlinkSync("/etc/passwd", path.join(folder, "link.log"));
-    const failed = keptFiles(folder, "failed");
-    assert.deepEqual(failed.evidence, ["cell-1/cell-1-agent-1.log", "cell-1/shots/a.txt", "cell-1/test.log"]);
-    assert.equal(failed.testTail.length, 60);
-    assert.equal(failed.testTail.at(-1), "line 99");
-    assert.deepEqual(failed.logs, [{ file: "cell-1/cell-1-agent-1.log", tail: ["started", "Killed"] }]);
-    assert.deepEqual(keptFiles(folder, "passed").logs, []);
-  });
-
-  it("redacts secrets even if only the end of a long line is read", () => {
-    const secret = "planted-0123456789";
-    writeFileSync(path.join(folder, "own.log"), `token ${secret} sent\n`);
-    const quoted = (): readonly string[] =>
-      redactResult(keptFiles(folder, "failed") as CellResult, filterOf([secret])).logs[0]?.tail ?? [];
-    assert.deepEqual(quoted(), ["token [secret] sent"]);
-    for (let more = -secret.length; more <= secret.length; more++) {
-      const line = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;
-      writeFileSync(path.join(folder, "own.log"), line);
-      assert.doesNotMatch(quoted().join("\n"), /[0-9]/, `a log that exceeds the read limit by ${more} bytes`);
-    }
-  });
-
-  it("handles an 8 MB line, binary data and a missing folder", () => {
-    writeFileSync(path.join(folder, "test.log"), `${"x".repeat(8 << 20)}\nlast\n`);
-    assert.deepEqual(keptFiles(folder, "failed").testTail.at(-1), "last");
-    assert.ok(JSON.stringify(keptFiles(folder, "failed")).length < 100_000);
-    writeFileSync(path.join(folder, "test.log"), Buffer.from([0xc3, 0x28, 0xff, 0x0a]));
-    assert.deepEqual(keptFiles(folder, "failed").testTail, ["\ufffd(\ufffd"]);
-    rmSync(folder, { recursive: true });
-    assert.deepEqual(keptFiles(folder, "failed"), { testTail: [], logs: [], evidence: [] });
   });
 });

@@ -70,7 +70,7 @@ describe("an attempt", () => {
   async function attempt(
     cluster: ClusterSpec,
     scripts: Script[],
-    { isAhead = false, isRunOn = false } = {},
+    { isAhead = false, isRunOn = false, keep = "never", retries = 0, number = 1 } = {},
   ): Promise<string> {
     const none = new Map();
     const pool = cluster.target.kind === "ssh" || isRunOn ? await hostsFor(onHosts("a", 2)) : undefined;
@@ -78,7 +78,7 @@ describe("an attempt", () => {
       ...run,
       ...(isRunOn ? { remote: pool, machine: pool?.all[0], cells: [] } : { hosts: pool }),
       test: { command: ["true"], env: {}, timeout: 60 },
-      options: { ...run.options, superseded: new AbortController().signal, keep: "never", retries: 0 },
+      options: { ...run.options, superseded: new AbortController().signal, keep, retries },
       filter: keyedFilter("k"),
       record: { out: machines.at("out"), finishedClusters: () => [] },
       images: { images: new Map([[0, {}]]), keyLogs: none, testImages: none, libmesos: none },
@@ -98,7 +98,7 @@ describe("an attempt", () => {
       source: 0,
       overlap: "none",
     };
-    const ended = await attemptCell(whole as never, queued as never, 1, {
+    const ended = await attemptCell(whole as never, queued as never, number, {
       isAhead,
       given: given.signal,
       skipped: skipped.signal,
@@ -191,6 +191,20 @@ describe("an attempt", () => {
       assert.match(await attempt(bare.spec, [finishes(failed)]), /^failed 5/);
       assert.deepEqual(told, ["failed", "next"]);
     });
+
+    for (const [keep, number, kept] of [
+      ["never", 2, { passed: false, failed: false }],
+      ["on-failure", 1, { passed: false, failed: false }],
+      ["on-failure", 2, { passed: false, failed: true }],
+      ["always", 1, { passed: true, failed: false }],
+      ["always", 2, { passed: true, failed: true }],
+    ] as const)
+      it(`tells its worker what --keep ${keep} keeps in attempt ${number} of 2`, async () => {
+        let asked: CellJob["keep"] | undefined;
+        const script: Script = ({ job }) => ((asked = job.keep), passed);
+        await attempt(bare.spec, [script], { keep, retries: 1, number });
+        assert.deepEqual(asked, kept);
+      });
 
     it("lacks a prerequisite if its cluster cannot be planned", async () => {
       replace(changes, "planChange", () => Promise.reject(new Error("no subnet")));

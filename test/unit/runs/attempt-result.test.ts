@@ -1,6 +1,6 @@
-// The runner's side of an attempt: the worker's job, and the entry in the report.
+// The runner's side of an attempt: the entry in the report, and a worker that dies.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { mock } from "node:test";
 import * as removal from "../../../automation/clusters/removal/remove-cluster";
@@ -10,8 +10,9 @@ import { noFramework } from "../../../automation/report/summary";
 import { clusterFields, resultOf } from "../../../automation/runs/attempt/attempt-result";
 import type { Attempt } from "../../../automation/runs/attempt/context";
 import { finishForWorker } from "../../../automation/runs/attempt/dead-worker";
-import { keepPolicy } from "../../../automation/runs/attempt/job";
 import { outcomeOf } from "../../../automation/runs/cell/judge";
+import { redactResult } from "../../../automation/runs/results/redact-results";
+import { filterOf } from "../../../core/redaction/redact";
 import * as processes from "../../../core/system/leftover-processes";
 import { casesWith, factsOf, plain } from "./attempt-facts";
 import { bare, callsOf, cellWith, jobWith, useCells } from "./cell-scene";
@@ -164,23 +165,49 @@ describe("an attempt's entry in the report", () => {
     );
   });
 
-  for (const [code, logs] of [
-    [0, []],
-    [1, [["registered"]]],
-  ] as const)
-    it(`quotes the test's output, and ${logs.length} other logs after exit code ${code}`, () => {
-      for (const [file, text] of Object.entries({
-        "test.log": "ok",
-        "agent-1.log": "registered",
-        "a.json": "{}",
-      }))
-        writeFileSync(path.join(jobWith().out, file), `${text}\n`);
-      const found = entry(factsOf({ code }));
-      assert.deepEqual(
-        [found.testTail, found.logs.map(({ tail }) => tail), found.evidence.length],
-        [["ok"], logs, 3],
-      );
-    });
+  const at = (file: string): string => path.join(jobWith().out, file);
+  const failed = () => entry(factsOf({ code: 1 }));
+
+  it("lists the cell's files, and quotes the end of the test's output, and of other logs after a failure", () => {
+    writeFileSync(at("test.log"), Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join(""));
+    writeFileSync(at("agent-1.log"), "started\nKilled\n");
+    mkdirSync(at("shots"));
+    writeFileSync(at("shots/a.txt"), "");
+    symlinkSync(at("agent-1.log"), at("link.log"));
+    const files = ["agent-1.log", "shots/a.txt", "test.log"].map(
+      (file) => `${path.basename(at(""))}/${file}`,
+    );
+    for (const { evidence, testTail } of [entry({}), failed()])
+      assert.deepEqual([evidence, testTail.length, testTail.at(-1)], [files, 60, "line 99"]);
+    assert.deepEqual(
+      [entry({}).logs, failed().logs],
+      [[], [{ file: files[0], tail: ["started", "Killed"] }]],
+    );
+  });
+
+  it("hides a secret even if only the end of a long line is read", () => {
+    const secret = "planted-0123456789";
+    const quoted = (log: string): string | undefined => {
+      writeFileSync(at("own.log"), log);
+      return redactResult(failed(), filterOf([secret])).logs[0]?.tail.join("\n");
+    };
+    assert.equal(quoted(`token ${secret} sent\n`), "token [secret] sent");
+    for (let more = -secret.length; more <= secret.length; more++) {
+      const line = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;
+      assert.doesNotMatch(quoted(line)!, /[0-9]/, `a log that exceeds the read limit by ${more} bytes`);
+    }
+  });
+
+  it("handles an 8 MB line, binary data and a missing folder", () => {
+    writeFileSync(at("test.log"), `${"x".repeat(8 << 20)}\nlast\n`);
+    assert.equal(failed().testTail.at(-1), "last");
+    assert.ok(JSON.stringify(failed()).length < 100_000);
+    writeFileSync(at("test.log"), Buffer.from([0xc3, 0x28, 0xff, 0x0a]));
+    assert.deepEqual(failed().testTail, ["\ufffd(\ufffd"]);
+    rmSync(at(""), { recursive: true });
+    const { testTail, logs, evidence } = failed();
+    assert.deepEqual([testTail, logs, evidence], [[], [], []]);
+  });
 
   const cluster = bare.spec.name;
   for (const [what, checkout, fields] of [
@@ -193,19 +220,6 @@ describe("an attempt's entry in the report", () => {
         clusterFields({} as never, { checkout: { ...checkout, change: { after: bare } } as never }),
         fields,
       ));
-});
-
-describe("which clusters a worker keeps", () => {
-  for (const [option, attempt, passed, failed] of [
-    ["never", 2, false, false],
-    ["on-failure", 1, false, false],
-    ["on-failure", 2, false, true],
-    ["always", 1, true, false],
-    ["always", 2, true, true],
-  ] as const)
-    it(`follows --keep ${option} in attempt ${attempt} of 2`, () => {
-      assert.deepEqual(keepPolicy({ keep: option, retries: 1 }, attempt), { passed, failed });
-    });
 });
 
 describe("a cell whose worker has died", () => {

@@ -5,7 +5,7 @@ import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import * as engineEvents from "../../../automation/observation/evidence/engine-events";
 import * as crashes from "../../../automation/observation/evidence/own-crashes";
-import { type Gap, type Json, noKeyLog } from "../../../automation/observation/exchange/message";
+import { type Json, noKeyLog } from "../../../automation/observation/exchange/message";
 import * as recordings from "../../../automation/observation/recorder/recording";
 import * as cellFilter from "../../../automation/runs/cell/redact-cell";
 import { agentsTakingPart } from "../../../automation/runs/cell/companions/agents";
@@ -14,7 +14,7 @@ import { userContainers } from "../../../automation/runs/cell/companions/contain
 import type { CellDrill } from "../../../automation/runs/cell/companions/drill";
 import { hiddenValues } from "../../../automation/runs/cell/companions/redaction";
 import { ownCrashWatch } from "../../../automation/runs/cell/companions/own-crashes";
-import { CellRecorder, gapWarning } from "../../../automation/runs/cell/companions/recorder";
+import { CellRecorder } from "../../../automation/runs/cell/companions/recorder";
 import { TestStatus } from "../../../automation/runs/cell/companions/status";
 import * as otherMasters from "../../../automation/runs/test/other-masters";
 import * as testStart from "../../../automation/runs/test/test-start";
@@ -327,8 +327,12 @@ describe("a cell's recorder", () => {
     ["no capture", [{ text: "a", reason: "not-started" }], incomplete("a; test.record: false turns it off")],
     ["TLS without keys", [{ text: noKeyLog }], [{ id: "encrypted-exchange", text: noKeyLog }]],
   ] as const)
-    it(`has ${warnings.length} warnings for ${what}`, () => {
-      assert.deepEqual(gapWarning(gaps as readonly Gap[]), warnings);
+    it(`has ${warnings.length} warnings for ${what}`, async () => {
+      mock.method(recordings, "recordExchange", () => ({ ...recordingWith(gaps), stop: () => undefined }));
+      const { job, secrets, signal, plan } = cellWith({}, { recorder: {} });
+      const companion = new CellRecorder(job, secrets, signal);
+      companion.attach(plan);
+      assert.deepEqual(await companion.end(factsOf()), { warnings });
     });
 
   for (const [what, recorder, more, calls, found] of [

@@ -281,6 +281,23 @@ describe("the evidence of a cell without a record", () => {
     assert.deepEqual(shared.zookeeper, [...kept, "/marathon/apps/web  [secret]"]);
   });
 
+  it("hides the values of a container's variables, except those to show", () => {
+    const variables = ["DB_PASSWORD=hunter22", "AWS_SECRET_ACCESS_KEY=x", "API_KEY=y", "MESOS_IP=::"];
+    const container = { Name: "/a", Config: { Env: ["PATH=/bin", ...variables] } };
+    const { inspected } = redactEvidence(
+      {
+        evidence: evidence(),
+        answers: new Map(),
+        zookeeper: [],
+        inspected: [container as never],
+        warnings: [],
+      },
+      new SecretFilter({ show: ["PATH"] }),
+    );
+    const hidden = variables.map((one) => one.replace(/=.*/, "=[secret]"));
+    assert.deepEqual(inspected[0]?.Config.Env, ["PATH=/bin", ...hidden]);
+  });
+
   it("keeps a declared secret out of the names of a task's files", () => {
     const task = { id: `load-${value}`, agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
     const gathered = { answers: new Map(), zookeeper: [], inspected: [], warnings: [] };

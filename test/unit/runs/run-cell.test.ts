@@ -9,7 +9,7 @@ import { cleanUp, chooseCleanup } from "../../../automation/runs/cell/cleanup";
 import * as clusters from "../../../automation/runs/cell/cluster";
 import * as companions from "../../../automation/runs/cell/companions/companions";
 import { outcomeOf } from "../../../automation/runs/cell/judge";
-import { needsEvidence, runCell } from "../../../automation/runs/cell/run";
+import { runCell } from "../../../automation/runs/cell/run";
 import * as tests from "../../../automation/runs/test/test";
 import * as containers from "../../../automation/runs/test/user-containers";
 import { runnerDiedReason } from "../../../automation/worker/protocol";
@@ -61,17 +61,6 @@ describe("the cleanup of a cell's cluster", () => {
   ] as const)
     it(`is ${finalState} if ${what}`, () => {
       assert.equal(chooseCleanup(cellWith(cell, job), outcomeOf(facts, plain)), finalState);
-    });
-
-  for (const [what, cell, facts, expected] of [
-    ["passed", {}, passed, false],
-    ["failed", {}, failed, true],
-    ["was not ready", notReady, failed, true],
-    ["lacked a prerequisite", { up: { kind: "precondition" } }, failed, false],
-    ["was never tested", { isUnused: true }, failed, false],
-  ] as const)
-    it(`is decided ${expected ? "after" : "without"} saving evidence if it ${what}`, () => {
-      assert.equal(needsEvidence(cellWith(cell), outcomeOf(facts, plain).judged), expected);
     });
 });
 
@@ -271,6 +260,13 @@ describe("runCell", () => {
       `start, check engine, announce error, ${saved}`,
     ],
     ["the cluster is not ready", notReady, {}, 4, `check engine, announce not-ready, ${saved}`],
+    [
+      "a prerequisite is missing",
+      { ...notReady, up: { kind: "precondition", message: "no image" } },
+      {},
+      3,
+      "announce error, remove",
+    ],
     ["a cluster that started ahead is not ready", { ...notReady, isUnused: true }, {}, 4, "remove"],
     ["the run is interrupted", interrupted, {}, 130, `test, announce interrupted, ${saved}`],
     ["another process has the stack", { up: { kind: "locked", message: "locked" } }, {}, 3, ""],

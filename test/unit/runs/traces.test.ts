@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { isRequestOfTest } from "../../../automation/runs/test/traces";
+import { hasLoggedRequest } from "../../../automation/runs/test/traces";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { planCluster } from "../../../core/plan/cluster";
+import { useFakeMachine } from "../fake/machine";
 import { clusterSpec, planInputs } from "../fixtures";
 
 const local = planCluster(clusterSpec(), planInputs());
@@ -17,7 +18,10 @@ const proxied = having(local, "leader-proxy", proxy);
 const withContainer = having(proxied, "user", scheduler);
 const withService = {
   ...withContainer,
-  readiness: { ...local.readiness, nodes: [{ key: "user", role: "user", user: { isTest: true } }] },
+  readiness: {
+    ...local.readiness,
+    nodes: [...local.readiness.nodes, { key: "user", role: "user", user: { isTest: true } }],
+  },
 } as unknown as ClusterPlan;
 const onHosts = (plan: ClusterPlan): ClusterPlan => ({ ...plan, network: undefined });
 
@@ -29,6 +33,7 @@ const subscribed = (from: string): string =>
   `I0108 16:00:00.000000 9 master.cpp:2957] Received SUBSCRIBE call for framework 'web' at scheduler-1@${from}:40112`;
 
 describe("a line in a node's log", () => {
+  const machine = useFakeMachine();
   for (const [what, line, plan, expected] of [
     ["a request from outside", logged(outside, "curl/8"), local, true],
     ["one without a User-Agent", logged(outside), local, true],
@@ -54,7 +59,9 @@ describe("a line in a node's log", () => {
     ["the same if a container may have sent it", logged(agent.address), onHosts(withContainer), false],
     ["Mesos-DNS polling on an ssh host", logged(agent.address, "Mesos-DNS"), onHosts(local), false],
   ] as const)
-    it(`${expected ? "shows" : "does not show"} that the test reached Mesos: ${what}`, () => {
-      assert.equal(isRequestOfTest(line, plan), expected);
+    it(`${expected ? "shows" : "does not show"} that the test reached Mesos: ${what}`, async () => {
+      machine.dockerInfo = { SystemTime: "2026-01-31T12:00:00Z" };
+      machine.add(local.containers.find(({ role }) => role === "master")!.name, { log: [line] });
+      assert.equal(await hasLoggedRequest(plan, 60, new AbortController().signal), expected);
     });
 });

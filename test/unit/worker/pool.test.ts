@@ -5,7 +5,6 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { endLeftoverProcesses, leftoverProcessesOf, workerOf } from "../../../core/system/leftover-processes";
 import { livenessOf, processName } from "../../../core/system/process-name";
-import { workerLimits } from "../../../automation/worker/fitness";
 import { WorkerPool } from "../../../automation/worker/pool";
 import type { DownJob } from "../../../automation/worker/protocol";
 import type { Worker, WorkerOverrides } from "../../../automation/worker/spawn";
@@ -120,7 +119,7 @@ describe("a pool of workers", function () {
       child.unref(); child.stdin.unref()`,
     "an error that a library swallowed": `await new Promise((resolve) => {
       process.once("uncaughtException", resolve); setImmediate(() => { throw new Error("lost"); }); })`,
-    "much memory": `globalThis.kept = Buffer.alloc(${workerLimits.bytes}, 1)`,
+    "much memory": "globalThis.kept = Buffer.alloc(300 * 1024 * 1024, 1)",
   };
   for (const [leak, script] of Object.entries(leaks))
     it(`retires a worker after ${leak}`, async () => {
@@ -144,11 +143,11 @@ describe("a pool of workers", function () {
     assert.notEqual((await workers.run()).pid, pid);
   });
 
-  it("retires a worker after a fixed number of jobs", async () => {
+  it("retires a worker after 20 jobs", async () => {
     await using workers = new Workers();
     const pids: number[] = [];
-    for (let n = 0; n <= workerLimits.jobs; n++) pids.push((await workers.run()).pid);
-    assert.equal(pids.lastIndexOf(pids[0] ?? 0), workerLimits.jobs - 1);
+    for (let n = 0; n <= 20; n++) pids.push((await workers.run()).pid);
+    assert.equal(pids.lastIndexOf(pids[0] ?? 0), 19);
   });
 
   it("lets a crash or a hang end only its own job, and never repeats that job", async () => {

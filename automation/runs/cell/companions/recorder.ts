@@ -68,7 +68,7 @@ export class CellRecorder implements Companion, AsyncDisposable {
   }
 }
 
-export function gapWarning(gaps: readonly Gap[]): Warning[] {
+function gapWarning(gaps: readonly Gap[]): Warning[] {
   const [first, ...others] = gaps.filter(({ minor }) => minor !== true);
   if (first === undefined) return [];
   if (first.text === noKeyLog) return [{ id: "encrypted-exchange", text: noKeyLog }];
