@@ -1,12 +1,11 @@
 // How long a drill watches its cluster before it judges, on a simulated clock.
 import assert from "node:assert/strict";
-import { mock } from "node:test";
-import { setImmediate as tick } from "node:timers/promises";
 import * as probes from "../../../automation/drills/claims/driver-probe";
 import { type Monitor, monitorCluster } from "../../../automation/drills/claims/monitor";
 import * as queries from "../../../automation/drills/claims/queries";
 import { witnessOf } from "../../../automation/drills/claims/witness";
 import { nothingEarlier } from "../../../core/drills/earlier";
+import { runClock, useFakeClock } from "../../helpers/fake-clock";
 import { replace } from "../../helpers/replace";
 import { recordingWith } from "../runs/cell-scene";
 import { at, framework, scene } from "./scene";
@@ -62,16 +61,11 @@ async function drilled(story: Story): Promise<string> {
   const recording = { ...recordingWith(), catchUp: () => Promise.resolve() };
   const unsent = [...exchangeOf(at(0), story.wire ?? []).messages];
   const test = new AbortController();
-  const during = async <T>(work: Promise<T>): Promise<T> => {
-    const over = work.then(Boolean, Boolean).then(() => true);
-    while (!(await Promise.race([over, tick(false)]))) {
-      assert.ok(Date.now() < at(100), "it never ends");
-      mock.timers.tick(250);
+  const during = <T>(work: Promise<T>): Promise<T> =>
+    runClock(work, at(100), () => {
       while (Date.parse(unsent[0]?.at ?? "") <= Date.now()) recording.send(unsent.shift()!);
       if (isNow(story.testEnded)) test.abort();
-    }
-    return work;
-  };
+    });
   const until = (second: number) => during(new Promise((end) => setTimeout(end, at(second) - Date.now())));
 
   const witness = witnessOf(recording as never, test.signal);
@@ -93,12 +87,7 @@ async function drilled(story: Story): Promise<string> {
 }
 
 describe("a drill", () => {
-  beforeEach(() => {
-    mock.timers.enable({ apis: ["setTimeout", "Date"], now: at(-1) });
-    const start = performance.now();
-    mock.method(performance, "now", () => Math.ceil(start) + Date.now() - at(-1));
-  });
-  afterEach(() => mock.reset());
+  useFakeClock(at(-1));
 
   const running = (second: number): Sent => update(second, "a", "RUNNING");
   const declines = [

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { mock } from "node:test";
-import { setImmediate as tick } from "node:timers/promises";
 import { observeBaseline } from "../../../automation/drills/baseline";
 import type { Footprint } from "../../../automation/drills/claims/outcome/footprint";
 import type { Observer } from "../../../automation/drills/claims/outcome/observer";
 import type { DrillSpec } from "../../../core/model/spec/drill-spec";
+import { runClock, useFakeClock } from "../../helpers/fake-clock";
 import { exchangeOf, launch, subscribe, update } from "../claims/wire";
 
 /** The framework launches a task at second 1, and another at second 8. Returns how many the baseline counts. */
@@ -32,21 +31,14 @@ async function launchesInBaseline(testEnds: number): Promise<number | undefined>
     onProgress: () => undefined,
     finish: () => (test.abort(), Promise.resolve()),
   });
-  const over = facts.then(Boolean, Boolean).then(() => true);
-  while (!(await Promise.race([over, tick(false)]))) {
-    mock.timers.tick(250);
+  const { footprints } = await runClock(facts, 600_000, () => {
     if (Date.now() >= testEnds * 1000) test.abort();
-  }
-  return (await facts).footprints?.drilled.launches.length;
+  });
+  return footprints?.drilled.launches.length;
 }
 
 describe("a baseline", () => {
-  beforeEach(() => {
-    mock.timers.enable({ apis: ["setTimeout", "Date"], now: 0 });
-    const start = Math.ceil(performance.now());
-    mock.method(performance, "now", () => start + Date.now());
-  });
-  afterEach(() => mock.reset());
+  useFakeClock(0);
 
   it("counts what the framework does after a pause, as it could during a fault", async () =>
     assert.equal(await launchesInBaseline(600), 2));
