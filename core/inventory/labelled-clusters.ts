@@ -99,7 +99,7 @@ function describeCluster(objects: readonly ClusterObject[]): LabelledCluster {
   };
 }
 
-/** What some engines have under one cluster name. */
+/** The Docker objects that carry one cluster's name, across several engines. */
 export interface FoundObjects extends Pick<AllEnginesResult<unknown>, "unreachable"> {
   /** The stack's own cluster on all those engines together. Undefined if they have nothing of it. */
   readonly own: LabelledCluster | undefined;

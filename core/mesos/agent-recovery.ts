@@ -116,5 +116,5 @@ const uselessIds: readonly (Fact & { readonly message: RegExp })[] = [
   },
 ];
 
-/** What recovery requires of an executor. Source: apache/mesos docs/executor-http-api.md. */
+/** The rule that an executor must follow to survive agent recovery. Source: apache/mesos docs/executor-http-api.md. */
 export const executorRemedy = "an executor must keep running while its agent is down, and subscribe again";

@@ -153,7 +153,7 @@ function remotePlaces({ ports, ...machines }: RemoteInputs): Places {
   };
 }
 
-/** Where one of the user's containers runs, and how the rest of the cluster reaches it. */
+/** The host, address and ports of a user's container. */
 export interface UserPlace extends Pick<ContainerPlan, "host" | "network" | "address" | "publish"> {
   readonly own: ContainerSpec;
   /** The ports at `address`. */

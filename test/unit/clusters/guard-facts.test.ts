@@ -1,4 +1,4 @@
-// What protects a stack from us: its locks, its key and its guards. These tests use real files and a fake Pulumi.
+// Tests the locks, key and guards that protect a stack, with real files and a fake Pulumi.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as os from "node:os";

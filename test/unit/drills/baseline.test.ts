@@ -43,6 +43,6 @@ describe("a baseline", () => {
   it("counts what the framework does after a pause, as it could during a fault", async () =>
     assert.equal(await launchesInBaseline(600), 2));
 
-  it("counts the framework's tasks from before its shutdown, if the test ends by itself", async () =>
+  it("still counts the framework's tasks if the test shuts it down early", async () =>
     assert.equal(await launchesInBaseline(7), 1));
 });

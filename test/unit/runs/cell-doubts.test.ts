@@ -30,7 +30,7 @@ describe("a cell", () => {
   interface Scene {
     readonly cluster?: typeof simple;
     readonly job?: object;
-    /** What happens while the test runs. */
+    /** Called while the test runs. */
     readonly during?: () => unknown;
     readonly test?: Partial<TestOutcome>;
   }

@@ -25,7 +25,7 @@ const theirs = c.planOf({ id: c.theirId, creator: "joe@desk" });
 const remote = c.planOf({}, c.onHostsSpec());
 const [h1, h2] = sshHostsOf(remote) as [SshHostPlan, SshHostPlan];
 
-/** What a machine has of the cluster. */
+/** The traces that a cluster has left on a machine. */
 interface Traces {
   readonly state?: StackState;
   readonly record?: ClusterRecord;
