@@ -153,8 +153,9 @@ describe("mesos-matrix resource usage", () => {
     const up = ["up", "--mesos", "1.11.0", "--image", "apache", "--name", name];
     await costs(up, {
       pulumi: 3,
-      docker: 3,
-      question: 17,
+      // On Docker before 28, two of them start the network's firewall guard, and load its rule.
+      docker: 5,
+      question: 21,
       engine: 60,
       ssh: 0,
       request: 0,
@@ -164,7 +165,7 @@ describe("mesos-matrix resource usage", () => {
     await costs(up, {
       pulumi: 0,
       docker: 2,
-      question: 16,
+      question: 20,
       engine: 0,
       ssh: 0,
       request: 0,
@@ -173,9 +174,9 @@ describe("mesos-matrix resource usage", () => {
     });
     await costs(["down", name], {
       pulumi: 1,
-      // These remove the network and the volumes, for which the provider would wait two seconds.
-      docker: 2,
-      question: 14,
+      // Two remove the network and the volumes, for which the provider would wait two seconds, and two the guard.
+      docker: 4,
+      question: 16,
       engine: 24,
       ssh: 0,
       request: 0,
@@ -190,8 +191,8 @@ describe("mesos-matrix resource usage", () => {
     const limits = {
       // The check of its version, and `stack init` and `up` for each cell.
       pulumi: 5,
-      // Each cell has two captures: of the exchange, and of the test's first request.
-      docker: 17,
+      // Each cell has two captures: of the exchange, and of the test's first request. Its guard takes four more.
+      docker: 25,
       question: 55,
       engine: 110,
       ssh: 0,
