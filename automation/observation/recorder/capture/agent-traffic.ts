@@ -1,6 +1,7 @@
 import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
 import { keyLogAddress, keyLogPort } from "../../../../core/model/node-settings";
 import type { Decoder, PacketSink } from "./decoder";
+import { addressesOf, headerLength, protocolOf, tcp } from "./ipv4";
 import { keyLineIn } from "./tls/key-ring";
 
 /** The packets between the test and the agents of one host. */
@@ -10,8 +11,6 @@ export interface AgentTraffic extends PacketSink {
   /** Reports that some of them may be missing. */
   miss(why: string): void;
 }
-
-const tcp = 6;
 
 /** Sorts a host's captured packets by agent, for the decoder. Returns undefined if the host has no agent. */
 export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder): AgentTraffic | undefined {
@@ -28,12 +27,13 @@ export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder):
   return {
     filter: captureFilter(plan, agents, [...keyLogs.keys()]),
     add: (packet, at) => {
-      const { protocol, from, to, headerLength } = ipHeader(packet);
+      const { from, to } = addressesOf(packet);
       if (keyLineIn(packet) !== undefined) sinks.get(keyLogs.get(isLocal ? from : to) ?? "")?.add(packet, at);
-      if (protocol !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
+      if (protocolOf(packet) !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
       // A TCP header begins with the two ports.
-      const source = `${from}:${packet.readUInt16BE(headerLength)}`;
-      const destination = `${to}:${packet.readUInt16BE(headerLength + 2)}`;
+      const start = headerLength(packet);
+      const source = `${from}:${packet.readUInt16BE(start)}`;
+      const destination = `${to}:${packet.readUInt16BE(start + 2)}`;
       for (const socket of [source, destination]) sinks.get(socket)?.add(packet, at);
     },
     pause: () => undefined,
@@ -80,19 +80,4 @@ function captureFilter(
       ? anyOf(keyAddresses.map((address) => `dst host ${address}`))
       : `dst host ${network.gateway} and not ${masters}`;
   return `(tcp and ${connections}) or (udp dst port ${keyLogPort} and ${keys})`;
-}
-
-/** Reads the header of an IPv4 packet. Source: RFC 791, section 3.1. */
-function ipHeader(packet: Buffer): {
-  protocol: number | undefined;
-  from: string;
-  to: string;
-  headerLength: number;
-} {
-  return {
-    protocol: packet[9],
-    from: packet.subarray(12, 16).join("."),
-    to: packet.subarray(16, 20).join("."),
-    headerLength: ((packet[0] ?? 0) & 15) * 4,
-  };
 }

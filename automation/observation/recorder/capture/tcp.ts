@@ -1,3 +1,5 @@
+import { addressesOf, headerLength } from "./ipv4";
+
 /** One end of a connection, as `address:port`. */
 export type SocketAddress = string;
 
@@ -42,7 +44,7 @@ export class TcpStreams {
   }
 
   add(packet: Buffer, at: number): void {
-    const start = (packet.readUInt8(0) & 15) * 4;
+    const start = headerLength(packet);
     // Flows are keyed by their raw addresses and ports, which is cheaper than formatting them for every packet.
     const source = flowEnd(packet, 12, start);
     const target = flowEnd(packet, 16, start + 2);
@@ -63,9 +65,10 @@ export class TcpStreams {
     }
     if (direction === undefined) {
       if (!opens && (bytes.length === 0 || this.#closed.some((keys) => keys.has(key)))) return;
+      const { from, to } = addressesOf(packet);
       const [sender, receiver] = this.#accept(
-        endpoint(packet, 12, start),
-        endpoint(packet, 16, start + 2),
+        `${from}:${packet.readUInt16BE(start)}`,
+        `${to}:${packet.readUInt16BE(start + 2)}`,
         opens,
       );
       direction = new Direction(sender, opens);
@@ -172,11 +175,6 @@ class Direction {
 /** How far `to` is ahead of `from`. Sequence numbers wrap around. */
 function distance(from: number, to: number): number {
   return (to - from) | 0;
-}
-
-function endpoint(packet: Buffer, address: number, port: number): SocketAddress {
-  const part = (i: number): number => packet.readUInt8(address + i);
-  return `${part(0)}.${part(1)}.${part(2)}.${part(3)}:${packet.readUInt16BE(port)}`;
 }
 
 function flowEnd(packet: Buffer, address: number, port: number): string {

@@ -6,10 +6,9 @@ import { userAddressesIn } from "../../../../core/placement/addresses-and-ports"
 import { isOwnQuery } from "../../../../core/observation/dns";
 import { testNodeIn } from "../../../../core/model/user-dependencies";
 import { type Link, mesos, theTest } from "./contact-graph";
+import { addressesOf, headerLength, protocolOf, tcp, udp } from "./ipv4";
 import { isClientHello, offersTls13 } from "./tls/handshake";
 
-const tcp = 6;
-const udp = 17;
 const syn = 2;
 const ack = 16;
 const zooKeeper = "zookeeper";
@@ -103,15 +102,15 @@ export class TestRequests {
 
   /** Takes the next IPv4 packet. If it shows a request, returns who sent it to whom. */
   add(bytes: Buffer): Link | undefined {
-    const from = bytes.subarray(12, 16).join(".");
-    const to = bytes.subarray(16, 20).join(".");
+    const { from, to } = addressesOf(bytes);
+    const protocol = protocolOf(bytes);
     if (!this.#nodes.has(to) && this.#keyAt(to) === undefined) return undefined;
     this.sawNodes = true;
     // The resolver gets the queries for every name, so they show no use of the cluster.
-    if (to === this.#resolver || (bytes[9] !== tcp && bytes[9] !== udp)) return undefined;
-    const segment = bytes.subarray((bytes.readUInt8(0) & 15) * 4);
+    if (to === this.#resolver || (protocol !== tcp && protocol !== udp)) return undefined;
+    const segment = bytes.subarray(headerLength(bytes));
     const packet = { from, to, fromPort: segment.readUInt16BE(0), toPort: segment.readUInt16BE(2), segment };
-    if (bytes[9] === tcp) return this.#isOwn(from) ? this.#ofContainer(packet) : this.#ofOthers(packet);
+    if (protocol === tcp) return this.#isOwn(from) ? this.#ofContainer(packet) : this.#ofOthers(packet);
     // ssh forwards no UDP, so a query from a node's address did not come through a tunnel.
     const isOfTest = !this.#mayBeNode(from) && !this.#isOwn(from) && !isOwnQuery(segment.subarray(8));
     return isOfTest ? { from: theTest, to: this.#targetOf(packet) } : undefined;

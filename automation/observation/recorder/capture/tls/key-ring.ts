@@ -1,4 +1,5 @@
 import { keyLogPort } from "../../../../../core/model/node-settings";
+import { headerLength, protocolOf, udp } from "../ipv4";
 
 /** A connection that cannot be read further without a secret. */
 export interface Waiter {
@@ -11,12 +12,10 @@ export interface Waiter {
 /** How many sessions' secrets wait for their connection. Most of the others are of connections that we ignore. */
 const maxSessions = 4096;
 
-const udp = 17;
-
 /** Returns the line of a key log that an IPv4 packet carries, if it does. */
 export function keyLineIn(packet: Buffer): string | undefined {
-  const start = (packet.readUInt8(0) & 15) * 4;
-  const isKey = packet[9] === udp && packet.readUInt16BE(start + 2) === keyLogPort;
+  const start = headerLength(packet);
+  const isKey = protocolOf(packet) === udp && packet.readUInt16BE(start + 2) === keyLogPort;
   return isKey ? packet.toString("latin1", start + 8) : undefined;
 }
 

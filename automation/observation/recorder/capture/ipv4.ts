@@ -1,0 +1,16 @@
+// Reads the header of an IPv4 packet. Source: RFC 791, section 3.1. Pure.
+
+export const tcp = 6;
+export const udp = 17;
+
+export function headerLength(packet: Buffer): number {
+  return (packet.readUInt8(0) & 15) * 4;
+}
+
+export function protocolOf(packet: Buffer): number {
+  return packet.readUInt8(9);
+}
+
+export function addressesOf(packet: Buffer): { readonly from: string; readonly to: string } {
+  return { from: packet.subarray(12, 16).join("."), to: packet.subarray(16, 20).join(".") };
+}
