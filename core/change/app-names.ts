@@ -15,7 +15,7 @@ const longest = 63;
  * Returns the names that Mesos-DNS should give the cluster's apps. For example, `/shop/web` becomes
  * `web-shop.marathon.mesos`.
  */
-export function appNames(plan: ClusterPlan): string[] {
+function appNames(plan: ClusterPlan): string[] {
   const dns = dnsSettings(plan);
   if (dns === undefined) return [];
   const marathon = plan.containers.find(({ role }) => role === "marathon");

@@ -15,12 +15,11 @@ const exitGraceSeconds = 10;
 export async function abortOnUncaughtError<T>(
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
-  seconds = exitGraceSeconds,
 ): Promise<T> {
   const lost = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const onError = (error: Error): void => {
-    timer ??= setTimeout(() => lost.abort(error), seconds * 1000);
+    timer ??= setTimeout(() => lost.abort(error), exitGraceSeconds * 1000);
   };
   process.on("uncaughtExceptionMonitor", onError);
   try {

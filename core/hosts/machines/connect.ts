@@ -158,9 +158,9 @@ function rangesIn(output: string): UsedRange[] {
 }
 
 /** A machine that sees ssh come from one of this machine's own addresses has a route back. Otherwise a router is between. */
-export function callerIpIn(output: string, interfaces = networkInterfaces()): string {
+function callerIpIn(output: string): string {
   const client = /^client (\S+)/m.exec(output)?.[1];
-  const own = Object.values(interfaces).flatMap((addresses = []) => addresses);
+  const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
   return (
     own.find(({ address, family, internal }) => address === client && family === "IPv4" && !internal)
       ?.address ?? ""

@@ -2,12 +2,10 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { guardsIn } from "../../../core/pulumi/state";
 import { orphansAmong, restoreObjection, type SeenObject } from "../../../core/pulumi/state-recovery";
-import { judgeName, reserverLabel, untilLabel } from "../../../core/inventory/name-decision";
 import { isUnseen, unseenText, waysToStack } from "../../../core/inventory/unseen-stack";
 import { LABEL } from "../../../core/model/labels";
 
 const many = { numRuns: 3000 };
-const lives = fc.constantFrom("lives", "dead", "elsewhere");
 const rarely = fc.nat(3).map((n) => n === 0);
 
 describe("the guards in a state", () => {
@@ -123,33 +121,4 @@ describe("a stack", () => {
         "if its state is lost, remove the cluster: mesos-matrix down c --without-state",
       ]);
     });
-});
-
-describe("a cluster's name", () => {
-  it("is taken over only from a reservation whose process has ended, or that has run out on another machine", async () => {
-    const facts = fc.record({
-      id: fc.constantFrom(own, other),
-      life: lives,
-      isOver: fc.boolean(),
-      hasVolume: rarely,
-    });
-    const property = fc.property(facts, ({ id, life, isOver, hasVolume }) => {
-      const reservation = {
-        id: "c-reservation",
-        labels: { [LABEL.id]: id, [reserverLabel]: "7.1@x", [untilLabel]: "noon" },
-      };
-      const seen = [reservation, ...(hasVolume ? [object("volume", 1, other)] : [])];
-      const decision = judgeName({
-        seen,
-        ownIds,
-        life: () => life,
-        isPast: (time) => time === "noon" && isOver,
-      });
-      const isHeld = id === other && (life === "lives" || (life === "elsewhere" && !isOver));
-      assert.equal(decision.takenBy.length > 0, isHeld || hasVolume);
-      assert.equal(decision.takesOver, id === other && !isHeld && !hasVolume);
-      assert.equal(decision.isReservedForUs, id === own);
-    });
-    await fc.assert(property, { numRuns: 500 });
-  });
 });

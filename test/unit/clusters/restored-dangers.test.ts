@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { plansIn } from "../../../core/inventory/stored-plans";
+import { reconcile } from "../../../core/inventory/reconcile";
 import { dockerIdsIn, type StackState } from "../../../core/pulumi/state";
 import { stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
 import { useFakeMachine } from "../fake/machine";
@@ -10,7 +10,7 @@ describe("up with a damaged state and a copy that may replace it", () => {
   it("still refuses a danger that is not confirmed", async () => {
     const stored = storedStacks.find(({ release }) => release === "459712c7")!;
     const latest = stateOf(stored).deployment as StackState;
-    const { cluster, labels } = plansIn(latest.resources!)[0]!.plan;
+    const { cluster, labels } = reconcile(latest, undefined).plan!;
     machine.add(dockerIdsIn(latest).at(-1)!, { labels, state: "exited" });
     machine.hasImages = true;
     machine.fail(/^pulumi/, "error: failed to load checkpoint");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { prepareNodes } from "../../../core/change/before-change";
+import { beginUpdate } from "../../../core/change/apply";
 import { type ChangeOptions, planChange } from "../../../core/change/change";
 import { dangerRefusal, dangerWarning } from "../../../core/change/danger-text";
 import type { ClusterChange } from "../../../core/model/cluster-change";
@@ -11,7 +11,7 @@ import { planOf, specOf } from "../plan/edits";
 import { dangerIds, snapshotOf } from "../plan/in-stack";
 import { deployedWith, ownership } from "../plan/requests";
 import * as resume from "../../../core/change/resume";
-import * as vacate from "../../../core/change/vacate";
+import * as appSteps from "../../../core/change/apps";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { Loss } from "../../../core/model/losses";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -231,12 +231,15 @@ describe("what an update deletes beyond the edits of its file", () => {
       stop();
       const change = await plan(settings, { deployed: deployedWith(shop, ofCli) });
       assert.deepEqual(dangerIds(change), []);
-      const later = replace(vacate, "vacateHosts", () => undefined);
-      const begin = (...apps: { id: string }[]): Promise<void> => {
+      const later = replace(appSteps, "removeAbandonedApps", () => undefined);
+      const begin = (...apps: { id: string }[]): Promise<unknown> => {
         stop();
         replace(resume, "resumeNodes", () => marathonWith(shop, app("/shop/cart"), app("/beside"), ...apps));
         const after = { ...change.after, accepted: deletionsOf(change) };
-        return prepareNodes({ ...change, after }, { onProgress: () => undefined, isRetry: false });
+        return beginUpdate(
+          { ...change, after },
+          { onProgress: () => undefined, isRetry: false, signal: new AbortController().signal },
+        );
       };
       await assert.rejects(begin(app("/shop/tmp")), /\/shop\/tmp was not among this update's losses/);
       assert.equal(later.length, 0);

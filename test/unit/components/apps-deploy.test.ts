@@ -3,7 +3,7 @@ import { updateApps } from "../../../core/apps/update";
 import type { AppClient } from "../../../core/apps/requests";
 import type { SentApps } from "../../../core/model/app-input";
 import type { JsonObject } from "../../../core/model/spec/spec";
-import { withAppRevisions } from "../../../core/update/app-revisions";
+import { finishPlan } from "../../../core/update/draft";
 import { planCluster } from "../../../core/plan/cluster";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { clusterSpec, marathon as marathonSpec, planInputs } from "../fixtures";
@@ -29,7 +29,7 @@ class Stack {
   async up(definitions: JsonObject[], client: AppClient = this.marathon): Promise<string[]> {
     const apps = definitions.map((definition) => ({ definition }));
     const plan = planCluster(clusterSpec({ marathon: marathonSpec(), apps, appsTimeout: 0 }), planInputs());
-    this.plan = this.plan === undefined ? plan : withAppRevisions(plan, this.plan);
+    this.plan = finishPlan({ deployed: { plan: this.plan, applied: this.plan } }, plan);
     this.marathon.changes.length = 0;
     this.sent = await updateApps(client, this.plan.apps, this.sent, () => undefined);
     return this.marathon.changes;

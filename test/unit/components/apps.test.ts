@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { appNames } from "../../../core/change/app-names";
+import { mock } from "node:test";
+import { awaitServices } from "../../../core/change/app-readiness";
+import * as observation from "../../../core/observation/observe";
+import { replace } from "../../helpers/replace";
 import { withAppFiles } from "../../../core/config/services/app-files";
 import { planCluster } from "../../../core/plan/cluster";
 import { applyApp, keepApp } from "./one-app";
@@ -76,7 +79,7 @@ describe("app planning", () => {
     ]);
   });
 
-  it("derives a Mesos-DNS name for each app that has instances", () => {
+  it("waits for the Mesos-DNS name of each app that has instances", async () => {
     const apps = [{ id: "/v1.web" }, { id: "/none", instances: 0 }, { id: "/shop", apps: [{ id: "a" }] }];
     const spec = clusterSpec({
       marathon: marathon({ flags: { framework_name: "Apps" } }),
@@ -86,7 +89,14 @@ describe("app planning", () => {
     const inputs = planInputs();
     const images = { ...inputs.images, mesosDns: imageOf(inputs.images, "masters") };
     const plan = planCluster(spec, { ...inputs, images });
-    assert.deepEqual(appNames(plan), ["v1-web.apps.test", "a-shop.apps.test"]);
+    const asked = replace(observation, "observe", () => []);
+    await awaitServices(plan, { onProgress: silent, signal: new AbortController().signal }).finally(() =>
+      mock.reset(),
+    );
+    assert.deepEqual(
+      asked[0]?.[0].nodes.map(({ dns }) => dns?.name),
+      ["v1-web.apps.test", "a-shop.apps.test"],
+    );
   });
 
   it("reports the line and column of an error in an app file", () => {

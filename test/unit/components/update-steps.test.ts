@@ -13,7 +13,7 @@ import { useFakeMachine } from "../fake/machine";
 import { planAfter, planOf, specOf } from "../plan/edits";
 import { deployedWith, onHosts, ownership } from "../plan/requests";
 import * as apply from "../../../core/change/apply";
-import * as beforeChange from "../../../core/change/before-change";
+import * as resume from "../../../core/change/resume";
 import * as inState from "../../../core/inventory/deployed";
 import type { ClusterPlan } from "../../../core/model/plan";
 
@@ -50,7 +50,7 @@ describe("a program's part in an update", () => {
       (step: string) =>
       (_: unknown, { isRetry }: { isRetry: boolean }) =>
         Promise.resolve(void machine.changes.push(isRetry ? `${step} a retry` : step));
-    replace(beforeChange, "prepareNodes", noting("prepare"));
+    replace(resume, "resumeNodes", (plan, _, work) => noting("prepare")(plan, work as apply.UpdateOptions));
     replace(apply, "settleNodes", noting("finish"));
     const checks = replace(apply, "checkNodes", () => ({ ready: true }));
     replace(apply, "finishApps", noting("check the apps after"));

@@ -4,17 +4,17 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mountProblems } from "../../../core/hosts/mounts";
+import { prepareRemote } from "../../../core/hosts/prepare";
 import { createTestContainer } from "../../../automation/runs/test/test-container";
 import { buildContainers } from "../../../core/config/containers/containers";
 import { loadClusterFile, loadMatrixFile } from "../../../core/config/files/load";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import type { SshLink } from "../../../core/ssh/link";
 import { planCluster } from "../../../core/plan/cluster";
 import { changesBetween } from "../../../core/update/changes/changes";
 import { useFakeMachine } from "../fake/machine";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
-import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
+import { agentGroup, clusterSpec, planInputs } from "../fixtures";
+import { onHostsSpec } from "../state/fixtures";
 
 const mesos = 'mesos: { version: "1.11.0", image: simulator }';
 
@@ -103,42 +103,34 @@ describe("host mount config", () => {
   });
 
   it("applies the same validation to mounts on remote hosts", async () => {
-    const links = { host: { key: "h1", login: { address: "192.0.2.1" } } };
-    const link = {
-      ...links,
-      run: (program: string, ...args: string[]) =>
-        Promise.resolve(execFileSync(program, args, { encoding: "utf8" })),
-    } as unknown as SshLink;
+    machine.onHost = (_, command) => {
+      const [, script, paths = ""] = /^sh -c (.*readlink.*done) sh (.*)/s.exec(command) ?? [];
+      return script
+        ? { stdout: execFileSync("sh", ["-c", script, "sh", ...paths.split(" ")], { encoding: "utf8" }) }
+        : {};
+    };
+    const refused = async (change: Partial<ClusterSpec>): Promise<string[]> => {
+      const spec = clusterSpec({ ...onHostsSpec([1, 2, 3]), ...change });
+      const failure = await prepareRemote(spec, { onProgress: () => undefined, signal: undefined }).then(
+        () => "",
+        String,
+      );
+      return [...failure.matchAll(/(h\d) .*mounts: .*?(gone|everything|some\.sock)/g)].map(
+        ([, host, name]) => `${host} ${name}`,
+      );
+    };
     const mounts = ["shared", "gone", "everything", "some.sock"].map((name) => ({
       source: join(folder, name),
       target: `/${name}`,
       readOnly: true,
     }));
-    const spec = clusterSpec({ agents: [agentGroup({ mounts })] });
-    const problems = await mountProblems(link, spec, { runsContainers: false, roles: ["agent"] });
     assert.deepEqual(
-      problems.map(({ message }) => /gone|everything|some\.sock/.exec(message)?.[0]),
-      ["gone", "everything", "some.sock"],
+      await refused({ agents: [agentGroup({ mounts })] }),
+      ["h2", "h3"].flatMap((host) => [`${host} gone`, `${host} everything`, `${host} some.sock`]),
     );
-    assert.deepEqual(await mountProblems(link, spec, { runsContainers: false, roles: ["master"] }), []);
-
-    const hosts = (["master", "agent", "agent"] as const).map((role, i) => ({
-      ...sshTarget().hosts[0]!,
-      name: `h${i}`,
-      roles: [role],
-    }));
     const db = { image: "pg", volumes: [`${join(folder, "gone")}:/data`] };
-    const withDb = clusterSpec({
-      target: sshTarget({ hosts }),
-      ...buildContainers({ db }, { version: "1.11.0", empty: [], secretAt: () => undefined }),
-    });
-    const found = await Promise.all(
-      hosts.map((host, i) => mountProblems(link, withDb, { ...host, runsContainers: i === 1 })),
-    );
-    assert.deepEqual(
-      found.map(({ length }) => length),
-      [0, 1, 0],
-    );
+    const containers = buildContainers({ db }, { version: "1.11.0", empty: [], secretAt: () => undefined });
+    assert.deepEqual(await refused(containers), ["h2 gone"]);
   });
 
   it("allows mounts for the test only if it runs in a container (test.image)", async () => {

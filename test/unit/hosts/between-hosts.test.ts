@@ -4,29 +4,10 @@ import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
 import { checkPortsBetweenHosts } from "../../../core/hosts/between-hosts";
 import type { SshLink } from "../../../core/ssh/link";
-import { trafficOf } from "../../../core/hosts/traffic";
 import { needsProgram } from "../../helpers/needs";
 import { finish } from "../../lab/run";
 
-const ports = {
-  "zookeeper-1": { listen: [2181, 2888, 3888], tasks: undefined },
-  "master-1": { listen: [5050], tasks: undefined },
-  "agent-1": { listen: [5051], tasks: undefined },
-} as const;
-
 describe("the host-to-host connectivity check", () => {
-  it("tests exactly those container connections that cross from one host to another", () => {
-    const containers = [
-      { key: "zookeeper-1", host: "h1", role: "zookeeper" },
-      { key: "master-1", host: "h1", role: "master" },
-      { key: "agent-1", host: "h2", role: "agent" },
-    ] as const;
-    assert.deepEqual(
-      trafficOf(containers, ports).map(({ from, to, port }) => `${from} ${to}:${port}`),
-      ["h2 h1:2181", "h2 h1:5050", "h1 h2:5051"],
-    );
-  });
-
   needsProgram("timeout").it("reports both hosts and the port if a connection is blocked", async () => {
     // Use a suspended server to simulate a firewall. Once two connections have filled the server's backlog, the
     // kernel silently drops new connections.

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { identifyHosts } from "../../../core/hosts/new-addresses";
 import { prepareRemote } from "../../../core/hosts/prepare";
 import type { Deployed } from "../../../core/model/cluster-change";
-import { sshHostsOf } from "../../../core/model/host-moves";
-import type { SeenHost } from "../../../core/hosts/recognition";
 import type { RemoteInputs } from "../../../core/model/inputs";
 import { useFakeMachine } from "../fake/machine";
 import * as c from "../state/fixtures";
 import { hostsWithResources } from "../../../core/pulumi/state";
+import { sshTarget } from "../fixtures";
+import { placements } from "../../../core/model/spec/agent-placement";
 
 const plan = c.planOf({}, c.onHostsSpec());
 const deployed = { plan, ...hostsWithResources("c", c.stateOf(plan).resources) } as Deployed;
@@ -84,62 +83,95 @@ describe("inspecting a cluster's hosts", () => {
     await prepare();
   });
 
-  it("keeps the id of a host whose containers are at a new address", async () => {
-    addresses.h3 = ["192.0.2.3"];
-    machines.silent = ["h2"];
-    machines.engines = { h1: c.objectsOf(plan, "h1"), h3: c.objectsOf(plan, "h2") };
-    const { hosts } = await prepare(c.specOf(c.onHostsSpec([1, 3])), deployed);
-    assert.deepEqual(
-      hosts.map(({ id, ip }) => [id ?? ip, ip]),
-      [
-        ["192.0.2.1", "192.0.2.1"],
-        ["192.0.2.2", "192.0.2.3"],
-      ],
-    );
+  it("tests exactly the connections that cross from one host to another", async () => {
+    const tested: string[] = [];
+    const { onHost } = machines;
+    machines.onHost = (host, command) => {
+      if (command.startsWith("bash")) tested.push(`${host} ${command.replace(/.* bash /s, "")}`);
+      return onHost(host, command);
+    };
+    await prepare();
+    assert.deepEqual(tested, ["h1 192.0.2.2:5051", "h2 192.0.2.1:2181 192.0.2.1:5050"]);
   });
-});
 
-describe("a machine at a new address", () => {
-  const machines = useFakeMachine();
-  const [, h2] = sshHostsOf(plan);
-  const objects = c.objectsOf(plan, "h2");
-  const seen: SeenHost = {
-    ip: "192.0.2.3",
-    login: { ...h2!.login, address: "192.0.2.3" },
-    addresses: ["192.0.2.3"],
-    containerIds: objects.filter(({ kind }) => kind === "container").map(({ id }) => id),
-  };
-  const identified = async (change: Partial<SeenHost> = {}): Promise<unknown> =>
-    (await identifyHosts("c", [{ ...seen, ...change }], deployed))[0];
-  const moved = { id: "192.0.2.2", ip: "192.0.2.3" };
+  it("takes the first IPv4 address of each name in /etc/hosts", async () => {
+    const lines = [
+      ...["127.0.0.1 localhost", "127.0.1.1\th1.example h1 # itself", "::1 ip6-localhost"],
+      ...["#192.0.2.1 off", "0.0.0.0 ads.example", "  192.0.2.7 artifacts h1", ""],
+    ];
+    answers["/etc/hosts"] = { stdout: lines.join("\r\n") };
+    const { hostsFile } = (await prepare()).hosts[0]!;
+    assert.deepEqual(hostsFile, { "h1.example": "127.0.1.1", h1: "127.0.1.1", artifacts: "192.0.2.7" });
+  });
 
-  it("is the host whose containers it has, unless the old address still has them too", async () => {
-    machines.onHost = () => ({ stdout: routes("192.0.2.2") });
-    machines.engines.h2 = c.objectsOf(c.planOf({ id: c.theirId }));
-    assert.deepEqual(await identified(), moved);
-    machines.engines.h2.push(...objects);
-    await assert.rejects(
-      identified(),
-      /nothing changed in c:\n192.0.2.3 and 192.0.2.2 have the same containers/,
-    );
-    assert.deepEqual(await identified({ addresses: [] }), moved);
-    assert.deepEqual(await identified({ addresses: ["192.0.2.2", "192.0.2.3"] }), {
-      ...moved,
-      ip: "192.0.2.2",
+  const target = sshTarget({
+    hosts: [{ ...sshTarget().hosts[0]!, roles: placements, privateAddress: "192.0.2.1" }],
+  });
+
+  it("names a host's own addresses, except loopback, if it lacks the given one", async () => {
+    machines.onHost = (_, command) => ({
+      stdout: command.includes("fib_trie")
+        ? `|-- 10.0.0.0\n /24 link UNICAST\n${routes("10.0.0.11", "127.0.0.1")}`
+        : "",
     });
-    machines.onHost = () => ({ stdout: routes("192.0.2.3") });
-    assert.deepEqual(await identified(), moved);
-    machines.silent = ["h2"];
-    assert.deepEqual(await identified(), moved);
+    await assert.rejects(
+      prepare({ ...spec, target }),
+      /192.0.2.1 is not one of its own addresses \(10.0.0.11\)/,
+    );
   });
 
-  it("is refused if it has only the host's volumes, and is a new host if it has nothing", async () => {
-    const volumes = objects.filter(({ kind }) => kind === "volume").map(({ name }) => name);
-    await assert.rejects(
-      identified({ containerIds: [], volumes }),
-      /has volumes of .*\n.*name: h2, address: 192.0.2.3.*\n.*forget-host c root@192.0.2.3:22/,
-    );
-    assert.equal(await identified({ containerIds: [] }), undefined);
-    assert.deepEqual(await identifyHosts("c", [seen], undefined), [undefined]);
+  for (const [what, socket, isTaken] of [
+    ["a TCP server", "0: 0100000A:0035 00000000:0000 0A", true],
+    ["a UDP server", "sl local_address drops\n0: 00000000:0035 00000000:0000 07", true],
+    ["a connection", "0: 0100000A:0035 0200000A:D431 01", false],
+    ["a resolver of ours", "0: 0120FEA9:0035 00000000:0000 0A", false],
+    ["systemd's resolver", "0: 3500007F:0035 00000000:0000 0A", false],
+  ] as const)
+    it(`${isTaken ? "refuses" : "allows"} Mesos-DNS if ${what} has port 53`, async () => {
+      answers["cat /proc/net/tcp"] = { stdout: socket };
+      const mesosDns = { version: "0.6.0", image: undefined, domain: "mesos", config: {} };
+      const outcome = await prepare({ ...spec, mesosDns, target }).then(() => "", String);
+      assert.match(outcome, isTaken ? /port 53, which mesos-dns\S* needs, is already in use/ : /^$/);
+    });
+
+  describe("with a machine at a new address", () => {
+    const objects = c.objectsOf(plan, "h2");
+    const identified = async (): Promise<string[]> => {
+      const { id, ip } = (await prepare(c.specOf(c.onHostsSpec([1, 3])), deployed)).hosts[1]!;
+      return [id ?? ip, ip];
+    };
+    const moved = ["192.0.2.2", "192.0.2.3"];
+    beforeEach(() => {
+      addresses.h3 = ["192.0.2.3"];
+      machines.engines = { h1: c.objectsOf(plan, "h1"), h3: objects };
+    });
+
+    it("takes it for the host whose containers it has, unless the old address still has them too", async () => {
+      machines.engines.h2 = c.objectsOf(c.planOf({ id: c.theirId }));
+      assert.deepEqual(await identified(), moved);
+      machines.engines.h2.push(...objects);
+      await assert.rejects(
+        identified(),
+        /nothing changed in c:\n192.0.2.3 and 192.0.2.2 have the same containers/,
+      );
+      addresses.h3 = [];
+      assert.deepEqual(await identified(), moved);
+      addresses.h3 = moved;
+      assert.deepEqual(await identified(), ["192.0.2.2", "192.0.2.2"]);
+      addresses.h2 = addresses.h3 = ["192.0.2.3"];
+      assert.deepEqual(await identified(), moved);
+      machines.silent = ["h2"];
+      assert.deepEqual(await identified(), moved);
+    });
+
+    it("refuses it if it has only the host's volumes, and takes it for a new host if it has nothing", async () => {
+      machines.engines.h3 = objects.filter(({ kind }) => kind === "volume");
+      await assert.rejects(
+        identified(),
+        /has volumes of .*\n.*name: h2, address: 192.0.2.3.*\n.*forget-host c root@192.0.2.3:22/,
+      );
+      machines.engines.h3 = [];
+      assert.deepEqual(await identified(), ["192.0.2.3", "192.0.2.3"]);
+    });
   });
 });

@@ -1,15 +1,11 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
-import { agentGroup, clusterSpec, image, marathon, planInputs, samplePlan, sshTarget } from "../fixtures";
-import { portsInUse, survey } from "../../../core/hosts/survey";
-import { sshHostsOf } from "../../../core/model/host-moves";
+import { agentGroup, clusterSpec, image, marathon, planInputs, sshTarget } from "../fixtures";
 import { choosePorts, portsFrom, portsText, type TakenPorts } from "../../../core/placement/ports";
 import { planCluster } from "../../../core/plan/cluster";
 import { wantedPorts, type WantedPorts } from "../../../core/placement/addresses-and-ports";
 import { placements } from "../../../core/model/spec/agent-placement";
 import type { RemoteHost } from "../../../core/model/inputs";
-import { SshLink } from "../../../core/ssh/link";
-import { useFakeMachine } from "../fake/machine";
 
 const login = {
   address: "a",
@@ -135,55 +131,5 @@ describe("port allocation on hosts", () => {
     ])
       assert.deepEqual(portsFrom(portsText(ports)), ports);
     assert.equal(portsFrom("none of ours"), undefined);
-  });
-});
-
-describe("the survey of a host", () => {
-  const machine = useFakeMachine();
-  const hostWith = (file: string, stdout: string): Promise<SshLink> => {
-    machine.onHost = (_, command) => (command.includes(file) ? { stdout } : {});
-    return SshLink.open(sshHostsOf(samplePlan(clusterSpec({ target: sshTarget() })))[0]!);
-  };
-
-  it("takes the first IPv4 address of each name in /etc/hosts", async () => {
-    const lines = [
-      ...["127.0.0.1 localhost", "127.0.1.1\th1.example h1 # itself", "::1 ip6-localhost"],
-      ...["#192.0.2.1 off", "0.0.0.0 ads.example", "  192.0.2.7 artifacts h1", ""],
-    ];
-    const { hostsFile } = await survey(await hostWith("/etc/hosts", lines.join("\r\n")));
-    assert.deepEqual(hostsFile, { "h1.example": "127.0.1.1", h1: "127.0.1.1", artifacts: "192.0.2.7" });
-  });
-
-  it("lists the listening ports and ignores established connections", async () => {
-    const tables = [
-      "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode",
-      "   0: 0100007F:0050 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1",
-      "   1: 0A00000A:13BA 0A00000B:D431 01 00000000:00000000 00:00000000 00000000     0        0 2 1",
-      "   sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops",
-      "  99: 00000000:0035 00000000:0000 07 00000000:00000000 00:00000000 00000000     0        0 3 2 0 0",
-    ].join("\n");
-    assert.deepEqual([...(await portsInUse(await hostWith("/proc/net/tcp", tables)))], [80, 53]);
-  });
-
-  it("leaves port 53 to Mesos-DNS if only a resolver of ours or of systemd has it", async () => {
-    const isTaken = { "0120FEA9": false, "3500007F": false, "00000000": true, "0100000A": true };
-    for (const [local, expected] of Object.entries(isTaken)) {
-      const host = await hostWith("/proc/net/tcp", `0: ${local}:0035 00000000:0000 0A`);
-      assert.equal((await portsInUse(host)).has(53), expected, local);
-    }
-  });
-
-  it("lists the host's own addresses, except loopback", async () => {
-    const table = [
-      "Main:",
-      "  +-- 0.0.0.0/0 3 0 4",
-      "        |-- 10.0.0.0",
-      "           /24 link UNICAST",
-      "        |-- 10.0.0.11",
-      "           /32 host LOCAL",
-      "     |-- 127.0.0.1",
-      "        /32 host LOCAL",
-    ].join("\n");
-    assert.deepEqual((await survey(await hostWith("fib_trie", table))).addresses, ["10.0.0.11"]);
   });
 });

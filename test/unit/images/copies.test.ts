@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync } from "node:fs";
+import os from "node:os";
 import { entries } from "tar";
 import { RunSources } from "../../../automation/runs/prepare/run-sources";
 import { needsCopy } from "../../../core/config/containers/shared-folders";
@@ -22,6 +23,7 @@ import { machineRanges } from "../../../core/system/routes";
 import { useScratch, useStateFolder } from "../../helpers/scratch";
 import { useFakeMachine } from "../fake/machine";
 import { sshTarget } from "../fixtures";
+import { replace } from "../../helpers/replace";
 
 const manifestOf = async (top: string): Promise<Manifest> => readManifest(top, await namesBelow(top));
 
@@ -219,6 +221,23 @@ describe("what we read from another machine", () => {
       ["10.192.0.0/20", "10.200.0.7/32", "10.193.0.2/32"],
     );
   });
+
+  for (const [route, client, address] of [
+    ["a direct route", "192.0.2.7", "192.0.2.7"],
+    ["a router that translates addresses", "198.51.100.1", ""],
+    ["a forwarded port", "127.0.0.1", ""],
+    ["IPv6", "2001:db8::7", ""],
+  ] as const)
+    it(`has ${address === "" ? "no address" : "the address of ssh"} for this machine with ${route}`, async () => {
+      replace(os, "networkInterfaces", () => ({
+        lo: [{ address: "127.0.0.1", family: "IPv4", internal: true }],
+        eth0: [
+          { address: "192.0.2.7", family: "IPv4", internal: false },
+          { address: "2001:db8::7", family: "IPv6", internal: false },
+        ],
+      }));
+      assert.equal((await connectTo(`client ${client}\nnameserver 192.0.2.7\n`)).machine.callerIp, address);
+    });
 
   it("has its idle time and free memory", async () => {
     const connection = await connectTo("cpu  10 0 5 80 5 0 0 0 3 0\nMemAvailable:    2048 kB\n");

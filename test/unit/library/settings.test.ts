@@ -3,7 +3,6 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import type * as library from "../../../components/index";
-import { physicalName } from "../../../components/program/constructor-checks";
 import { checkClusterArguments, specOf } from "../../../components/program/settings-spec";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { clusterSchema } from "../../../core/config/cluster/cluster-schema";
@@ -60,9 +59,11 @@ describe("Cluster settings parsing", () => {
 
   it("derives a valid, unique cluster name from the resource name by default", async () => {
     assert.match((await spec({ mesos: "1.11.0" })).name, /^ci-[0-9a-f]{7}$/);
-    const names = ["My Cluster", "my-cluster", "x".repeat(60), `${"x".repeat(31)}-y`, "日本"].map(
-      physicalName,
+    const resources = ["My Cluster", "my-cluster", "x".repeat(60), `${"x".repeat(31)}-y`, "日本"];
+    const specs = await Promise.all(
+      resources.map((name) => specOf({ kind: "Cluster", name }, { mesos: "1.11.0" })),
     );
+    const names = specs.map(({ name }) => name);
     assert.deepEqual(
       names.flatMap((name) => nameRule(name) ?? []),
       [],

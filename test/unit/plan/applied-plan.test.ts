@@ -6,7 +6,7 @@ import { asStored, recoveredPlan } from "../../../core/update/existing/recovered
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { cluster, clusterFile } from "../config/problems";
 import type { Snapshot, StoredContainer } from "../../../core/model/cluster-change";
-import { snapshotIn } from "../../../core/inventory/remains";
+import { snapshotInState } from "../../../core/inventory/stack-remains";
 import { labelList, resource } from "../state/fixtures";
 import { samplePlan } from "../fixtures";
 
@@ -57,7 +57,7 @@ describe("the plan that a Pulumi program stores", () => {
     const outputs = { labels: labelList(agent.labels), networksAdvanced: [{ ipv4Address: "" }] };
     const state = [resource("docker:index/container:Container", `${old.cluster}/agent-1`, { outputs })];
     assert.equal(
-      asStored(agent, snapshotIn(state, old.cluster)!.containers.get("agent-1")!).address,
+      asStored(agent, snapshotInState({ resources: state }, old.cluster)!.containers.get("agent-1")!).address,
       agent.address,
     );
   });

@@ -5,9 +5,10 @@ import { planCluster } from "../../../core/plan/cluster";
 import { zookeeperUrl } from "../../../core/model/service-addresses";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import type { ClusterPlan } from "../../../core/model/plan";
-import { pathChangeRefusal } from "../../../core/update/changes/zookeeper-path";
+import { requestFor, requestRefusal } from "../../../core/update/request";
 import { cluster, clusterFile, matrix, matrixFile, refusals } from "../config/problems";
 import { plainReasons } from "./edits";
+import { deployedWith, ownership } from "./requests";
 
 const everything = `mesos: { version: "1.7.3", image: apache }
 masters: { count: 3 }
@@ -48,12 +49,11 @@ describe("ZooKeeper's path", () => {
   });
 
   it("cannot change in an existing cluster", () => {
-    assert.equal(pathChangeRefusal(planAt("/a/b"), "/a/b"), undefined);
-    assert.match(
-      pathChangeRefusal(planAt(), "/a/b") ?? "",
-      /from \/mesos to \/a\/b: .*\nwrite .*path: \/mesos/,
-    );
-    assert.match(pathChangeRefusal(planAt("/a/b"), "/mesos") ?? "", /from \/a\/b to \/mesos/);
+    const refusal = (from: string | undefined, to: string | undefined): string =>
+      requestRefusal(requestFor(specAt(to), { deployed: deployedWith(planAt(from)), ownership })) ?? "";
+    assert.equal(refusal("/a/b", "/a/b"), "");
+    assert.match(refusal(undefined, "/a/b"), /from \/mesos to \/a\/b: .*\nwrite .*path: \/mesos/);
+    assert.match(refusal("/a/b", undefined), /from \/a\/b to \/mesos/);
   });
 
   it("is named as the reason, with its dangers, when two files are compared", () => {

@@ -89,15 +89,14 @@ describe("on a cluster whose hosts answer,", () => {
     it("refuses a host that is in use", () =>
       assert.rejects(forget("h2"), /h2 answers, and hosted still uses it/));
 
+    /** The fake machine takes the key of a host for the name of its engine. */
+    const addFormer = (what: string, role: string, more = {}): unknown =>
+      machine.add(`${name}-${what}`, { labels: { ...plan.labels, [LABEL.role]: role }, ...more }, "192");
+
     it("deletes the data on a former host only with consent", async () => {
-      // The fake machine takes the key of a host for the name of its engine.
       machine.on(/^192: docker run/, { stdout: "a-file\n" });
-      machine.add("hosted-old", { labels: { ...plan.labels, [LABEL.role]: "agent" } }, "192");
-      machine.add(
-        "hosted-volume-rows",
-        { kind: "volume", labels: { ...plan.labels, [LABEL.role]: "user" } },
-        "192",
-      );
+      addFormer("old", "agent");
+      addFormer("volume-rows", "user", { kind: "volume" });
       machine.add("local-master", { labels: plan.labels });
       assert.deepEqual([await forget(former), machine.namesOn("192").length, opened], ["refused", 2, []]);
       assert.deepEqual(
@@ -105,6 +104,31 @@ describe("on a cluster whose hosts answer,", () => {
         ["cleaned", ["h1", "h2", "local"], [former]],
       );
     });
+
+    const both = "refused persistent-volumes volume";
+    for (const [what, listing, expected] of [
+      ["are empty", { stdout: "" }, "cleaned"],
+      ["have files", { stdout: "slaves\n" }, "refused volume"],
+      ["have a persistent volume", { stdout: "volumes\nvolumes/roles/r/db\n" }, both],
+      ["cannot be listed", { code: 1 }, both],
+      ["have no container with a shell to list them", undefined, both],
+    ] as const)
+      it(`ends with "${expected}" if a former host's volumes ${what}`, async () => {
+        const volumes = {
+          "volume-db": "user",
+          "agent-1-work-0a1b2c3d": "agent",
+          "zookeeper-1-data": "zookeeper",
+        };
+        for (const [volume, role] of Object.entries(volumes)) addFormer(volume, role, { kind: "volume" });
+        if (listing) addFormer("old", "agent");
+        machine.on(
+          /^192: docker run .*:\/volume:ro --entrypoint sh image-of-\S+ -c cd \/volume && ls -A/,
+          listing ?? {},
+        );
+        const result = await forgetHost(name, former, { yes: false, warn: () => undefined });
+        assert.ok("losses" in result);
+        assert.equal([result.did, ...result.losses.map((loss) => loss.what)].join(" "), expected);
+      });
   });
 
   it("a run cleans a host that has come back, and fails while something is left there", async () => {

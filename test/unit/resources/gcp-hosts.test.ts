@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { GcpHosts } from "../../../components/hosts/gcp-hosts";
+import { GcpHosts } from "../../../components/index";
 import * as project from "../../../components/hosts/project/check";
 import * as mockedCluster from "../../../components/program/mocked-cluster";
 import { hostSchema } from "../../../core/config/targets/target-schema";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { recovered, recoveryRefusal } from "../../../components/program/plan-recovery";
 import { reconcile } from "../../../core/inventory/reconcile";
 import { ownershipIn } from "../../../core/model/identity";
-import { snapshotIn } from "../../../core/inventory/remains";
+import { snapshotInState } from "../../../core/inventory/stack-remains";
 import { clusterSpec } from "../../../components/program/cluster-spec";
 import type { StackState } from "../../../core/pulumi/state";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
@@ -23,7 +23,7 @@ function recover(state: StackState, spec: ClusterSpec, real: ClusterPlan, failin
   const { images, network } = real;
   const docker = { roots: { local: "/var/lib/docker" }, clients: {} };
   const inputs = { images, docker, subnet: network?.subnet, remote: undefined, ownership: ownershipIn(real) };
-  const snapshot = snapshotIn(state.resources ?? [], spec.name)!;
+  const snapshot = snapshotInState(state, spec.name)!;
   const deployed = recovered(preparedCluster(spec, inputs).plan, snapshot);
   const before = deployed?.plan ?? real;
   const after = planAgain(spec, before);
@@ -126,7 +126,7 @@ describe("a stack whose plan a failed update at commit 8f4ca927 has dropped", ()
   });
 
   it("does not take the containers of another cluster in the stack", () => {
-    assert.equal(snapshotIn(state.resources!, "other"), undefined);
+    assert.equal(snapshotInState(state, "other"), undefined);
   });
 });
 

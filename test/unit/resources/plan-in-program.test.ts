@@ -8,11 +8,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { plannedCluster } from "../../../components/cluster";
 import * as clusterArgs from "../../../components/cluster-args";
 import * as mockedCluster from "../../../components/program/mocked-cluster";
-import { prepareCluster } from "../../../components/program/prepare-cluster";
+import { prepareCluster } from "../../../components/index";
 import { planInProgram } from "../../../components/program/plan-in-program";
 import { notesVariable, readNotes } from "../../../components/program/preview-notes";
 import * as wait from "../../../core/base/wait";
-import * as emptyVolumes from "../../../core/checks/empty-volumes";
 import { expiryIn, ownershipIn } from "../../../core/model/identity";
 import { LABEL } from "../../../core/model/labels";
 import { clusterType, guardOwner, removalVariable } from "../../../core/model/logical-names";
@@ -173,7 +172,7 @@ describe("planning in a Pulumi program", () => {
 
   it("refuses to delete stored data, unless the config has the code of this update or lists the danger", async () => {
     const stack = await create(withRows);
-    replace(emptyVolumes, "emptyAmong", () => []);
+    machine.engines.local!.find(({ name }) => name === "test-db")!.files = { "/data/rows": "" };
     const { log } = await inProgram({}, { ...stack, isPreview: true });
     assert.match(log, /^warn: this change to test is dangerous:[^]*will refuse to delete stored data/m);
     const code = consentIn(log)!;

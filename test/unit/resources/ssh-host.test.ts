@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
-import { SshHost, type SshHostArgs } from "../../../components/hosts/ssh-host";
+import { SshHost, type SshHostArgs } from "../../../components/index";
 import { clearText, graphOf, plantedKey, type Registered } from "../../helpers/resource-graph";
 import type { FirewallPlan } from "../../../core/model/plan";
 import type { ScriptOrder } from "../../../core/ssh/stored-login";

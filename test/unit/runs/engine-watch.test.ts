@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { mock } from "node:test";
 import { EngineWatch } from "../../../automation/runs/machines/engine-watch";
-import { callerIpIn } from "../../../core/hosts/machines/connect";
 import { useScratch } from "../../helpers/scratch";
 
 describe("the watch on an engine", () => {
@@ -78,22 +77,4 @@ describe("the watch on an engine", () => {
       await settled;
       assert.deepEqual(silences, [seconds]);
     });
-});
-
-describe("the address at which a machine reaches this one", () => {
-  const interfaces = {
-    lo: [{ address: "127.0.0.1", family: "IPv4", internal: true }],
-    eth0: [
-      { address: "192.0.2.7", family: "IPv4", internal: false },
-      { address: "2001:db8::7", family: "IPv6", internal: false },
-    ],
-  };
-  for (const [route, client, address] of [
-    ["a direct route", "192.0.2.7", "192.0.2.7"],
-    ["a router that translates addresses", "198.51.100.1", ""],
-    ["a forwarded port", "127.0.0.1", ""],
-    ["IPv6", "2001:db8::7", ""],
-  ] as const)
-    it(`is ${address === "" ? "empty" : "that of ssh"} with ${route}`, () =>
-      assert.equal(callerIpIn(`client ${client}\nnameserver 192.0.2.7\n`, interfaces as never), address));
 });

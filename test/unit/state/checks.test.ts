@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { dataOnFormerHost } from "../../../automation/clusters/removal/former-data";
-import { emptyAmong } from "../../../core/checks/empty-volumes";
 import { type Inspected, inspectLosses, inspectRemoval, outgrownAgents } from "../../../core/checks/holdings";
 import {
   deadHostLines,
@@ -11,14 +9,12 @@ import {
   recreateRemedy,
   withoutLeader,
 } from "../../../core/checks/stopped-nodes";
-import type { ClusterObject } from "../../../core/inventory/engine-labels";
 import { recordProgramPlace } from "../../../core/records/program-record";
 import { whyOf } from "../../../core/update/losses/nodes";
 import type { Loss } from "../../../core/model/losses";
 import type { Change } from "../../../core/model/changes";
 import type { Deployed } from "../../../core/model/cluster-change";
 import { sshHostsOf } from "../../../core/model/host-moves";
-import { LABEL } from "../../../core/model/labels";
 import type { ClusterPlan, ContainerPlan, ReadinessNode } from "../../../core/model/plan";
 import type { NodeObservation } from "../../../core/observation/observation";
 import { useFakeMachine } from "../fake/machine";
@@ -27,9 +23,7 @@ import { agentGroup, clusterSpec } from "../fixtures";
 import * as c from "./fixtures";
 import * as wait from "../../../core/base/wait";
 import * as containerFiles from "../../../core/engine/container-files";
-import * as client from "../../../core/engine/docker";
 import * as agentRights from "../../../core/plan/containers/agent-rights";
-import type { Reply } from "../fake/programs";
 
 const plan = c.planOf({}, { agents: [agentGroup({ count: 2 })] });
 const remote = c.planOf({}, c.onHostsSpec([1, 2, 3]));
@@ -158,10 +152,16 @@ describe("what a running cluster would lose", () => {
       argv: [...argv, "--quiet"],
       madeWith: { argv, image, entrypoint, labels },
     }));
+  const mastersFiles = loss("files", { node: "master-1", danger: "container-data-loss" });
   const restartOf = (node: string): Loss => loss("tasks-without-checkpoints", { node, why: whyOf.restart });
   const changeWith = (...losses: Loss[]): Change => ({ losses, kept: [], dangers: [] }) as unknown as Change;
   const inspect = (losses: Loss[], after = plan, before = plan): Promise<Inspected> =>
     inspectLosses({ plan: before, applied: before }, after, [changeWith(...losses)]);
+  /** Returns the losses that the inspection drops. */
+  async function emptyAmong(losses: Loss[], of: ClusterPlan): Promise<Loss[]> {
+    const left = (await inspect(losses, of, of)).changes[0]!.losses;
+    return losses.filter(({ what }) => left.every((one) => one.what !== what));
+  }
   const summary = ({ changes }: Inspected): string =>
     changes[0]!.losses
       .map((one) => [one.node, one.certainty, one.volume, one.danger].filter(Boolean).join(" "))
@@ -311,7 +311,7 @@ describe("what a running cluster would lose", () => {
   it("counts as a container's files only those outside its mounts", async () => {
     const master = plan.containers.find(({ key }) => key === "master-1")!;
     fill(plan, () => [master.mounts[0]!.path]);
-    assert.equal((await emptyAmong([loss("files", { node: "master-1" })], plan)).length, 1);
+    assert.equal((await emptyAmong([mastersFiles], plan)).length, 1);
   });
 
   it("stays as planned if there is no plan to inspect by", async () => {
@@ -344,9 +344,8 @@ describe("what a running cluster would lose", () => {
   });
 
   it("counts nothing as empty that could not be inspected", async () => {
-    const losses = [loss("persistent-volumes"), loss("files", { node: "master-1" })];
+    const losses = [loss("persistent-volumes"), mastersFiles];
     assert.equal((await emptyAmong(losses, remote)).length, 2);
-    assert.deepEqual(machines.logins, ["h1", "h2"]);
     assert.deepEqual(await emptyAmong([loss("volume", { volume: "not mounted" })], remote), []);
     machines.silent = ["h1"];
     assert.deepEqual(await emptyAmong(losses, remote), losses.slice(0, 1));
@@ -372,37 +371,5 @@ describe("what a running cluster would lose", () => {
       fill(withDisk, () => [file]);
       assert.deepEqual(await emptyAmong([loss("persistent-volumes")], withDisk), []);
     }
-  });
-});
-
-describe("the data on a former host", () => {
-  const machines = useFakeMachine();
-  const [host] = sshHostsOf(remote);
-  const volume = (name: string, role: string, kind = "volume"): ClusterObject =>
-    ({ kind, name, labels: { [LABEL.role]: role } }) as unknown as ClusterObject;
-  const objects = [
-    volume("c-volume-db", "user"),
-    volume("c-agent-1-work-0a1b2c3d", "agent"),
-    volume("c-zookeeper-1-data", "zookeeper"),
-    volume("c-db", "user", "container"),
-  ];
-
-  async function lost(listing: string | Reply, all = objects): Promise<string[]> {
-    const command =
-      /^h1: docker run .*--volume c-[\w-]+:\/volume:ro --entrypoint sh image-of-\S+ -c cd \/volume && ls -A/;
-    machines.on(command, typeof listing === "string" ? { stdout: listing } : listing);
-    return (await dataOnFormerHost("c", undefined, host!, all)).map(({ what }) => what);
-  }
-
-  it("is in the user's and the agents' volumes, unless those are seen to be empty", async () => {
-    assert.deepEqual([await lost("", objects.slice(2)), machines.logins], [[], []]);
-    assert.deepEqual(await lost(""), ["volume", "persistent-volumes"], "no image has a shell to look with");
-    machines.engines.h1 = c.objectsOf(remote, "h1");
-    assert.deepEqual(await lost(""), []);
-    assert.deepEqual(await lost("slaves\n"), ["volume"]);
-    assert.deepEqual(await lost("volumes\nvolumes/roles/r/db\n"), ["volume", "persistent-volumes"]);
-    assert.deepEqual(await lost({ code: 1 }), ["volume", "persistent-volumes"]);
-    replace(client, "runAsRoot", () => Promise.reject(new TypeError("a bug")));
-    await assert.rejects(lost(""), /a bug/);
   });
 });

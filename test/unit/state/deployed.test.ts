@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { withEnv } from "../../helpers/with-env";
 import { requireRestorable, restoreRefusal } from "../../../core/inventory/damaged-state";
@@ -8,8 +9,6 @@ import { recordedHosts, recordHosts } from "../../../core/records/host-record";
 import { wasCollected } from "../../../core/lifetime/planned-expiry";
 import { recordProgramPlan } from "../../../core/records/program-record";
 import { planDigest, reconcile, untrackedApps } from "../../../core/inventory/reconcile";
-import { checkState } from "../../../core/inventory/state-check";
-import { storedIdentity } from "../../../core/inventory/stored-identity";
 import { noteVariable } from "../../../core/engine/orphans";
 import { generatedType } from "../../../core/plan/generated";
 import { idVariable, ownershipIn } from "../../../core/model/identity";
@@ -33,6 +32,11 @@ const command = (name: string, outputs: Record<string, unknown>, parent = ""): S
   c.resource(`${parent}command:local:Command`, name, { outputs });
 
 describe("how a stack knows its cluster", () => {
+  afterEach(() => mock.reset());
+  function identityIn(state: StateResource[], plan?: ClusterPlan): ReturnType<typeof deployed.readIdentity> {
+    replace(programState, "ownState", () => state);
+    return deployed.readIdentity("c", plan);
+  }
   const withoutId = (ownership: object): StateResource[] => [
     ...c.stateOf(c.planOf({ id: undefined, creator: undefined, ...ownership })).resources,
   ];
@@ -77,22 +81,22 @@ describe("how a stack knows its cluster", () => {
     ],
   ];
   for (const [what, state, id, ownIds] of cases)
-    it(`is by ${what}`, () => {
-      const stored = storedIdentity(state, "c");
+    it(`is by ${what}`, async () => {
+      const stored = await identityIn(state);
       assert.deepEqual(
         [stored.identity !== undefined, stored.identity?.id, stored.ownIds],
         [true, id, ownIds],
       );
     });
 
-  it("is by its plan's labels, and never by another cluster's resources", () => {
+  it("is by its plan's labels, and never by another cluster's resources", async () => {
     const others = [
       ...c.stateOf(c.planOf({ id: c.theirId }, { ...c.onHostsSpec(), name: "b" })).resources,
       command("b/orphans", { environment: { [idVariable]: c.theirId } }),
       command("c/ready", {}),
     ];
-    assert.deepEqual(storedIdentity(others, "c"), { identity: undefined, ownIds: { identities: [] } });
-    assert.deepEqual(storedIdentity(others, "c", ours.labels), {
+    assert.deepEqual(await identityIn(others), { identity: undefined, ownIds: { identities: [] } });
+    assert.deepEqual(await identityIn(others, ours), {
       identity: { id: c.ourId, creator: "jane@laptop" },
       ownIds: { identities: [c.ourId] },
     });
@@ -140,22 +144,23 @@ describe("comparing a state with its plan", () => {
           : [
               `the last update or removal did not finish: the state differs from its plan in ${unknown.join(", ")}`,
             ];
-      assert.deepEqual(checkState(state, ours), { applied: ours, unknown, doubts, interrupted: false });
+      const found = reconcile(state, undefined);
+      assert.deepEqual([found.applied, found.unknown, found.doubts], [found.plan, unknown, doubts]);
     });
 
   it("leaves out of the applied plan what the state has lost", () => {
     const left = resources.filter(({ urn }) => !urn.endsWith("/agent-1") && !urn.endsWith(`/${volume}`));
-    const { applied, unknown, doubts } = checkState({ resources: left }, ours);
+    const { plan, applied, unknown, doubts } = reconcile({ resources: left }, undefined);
     assert.deepEqual(
       [applied?.containers, applied?.volumes, unknown],
-      [ours.containers.slice(0, -1), ours.volumes.slice(1), []],
+      [plan!.containers.slice(0, -1), plan!.volumes.slice(1), []],
     );
     assert.match(doubts.join(), new RegExp(`in container agent-1, volume ${volume}$`));
   });
 
   it("knows nothing of a state without a plan, and reports pending operations", () => {
     const pending = { resources: resources.slice(-3, -1), pending_operations: [{}, {}] };
-    const { applied, unknown, doubts, interrupted } = checkState(pending, undefined);
+    const { applied, unknown, doubts, interrupted } = reconcile(pending, undefined);
     assert.deepEqual(
       [applied, unknown, interrupted],
       [undefined, ["container agent-1", "container master-1"], true],
@@ -164,9 +169,9 @@ describe("comparing a state with its plan", () => {
       doubts.join("\n"),
       /^the stack keeps no plan.*\nan update was interrupted in the middle of 2 operations$/,
     );
-    assert.equal(checkState({ pending_operations: [{}] }, undefined).doubts.length, 2);
+    assert.equal(reconcile({ pending_operations: [{}] }, undefined).doubts.length, 2);
     assert.match(
-      checkState({ resources, pending_operations: [{}] }, ours).doubts.join("\n"),
+      reconcile({ resources, pending_operations: [{}] }, undefined).doubts.join("\n"),
       /^an update was interrupted.*$/,
     );
   });
@@ -480,7 +485,12 @@ describe("the copy of a damaged state", () => {
     file: string | undefined,
     record = c.recordOf(remote),
   ): StackOfCluster => {
-    const stored = { ...reconcile(state, undefined), ...storedIdentity(resources, "c"), backend: c.team };
+    const stored = {
+      ...reconcile(state, undefined),
+      identity: undefined,
+      ownIds: { identities: [c.ourId] },
+      backend: c.team,
+    };
     return { kind: "read", cluster: "c", state, copy: { file }, record, stored };
   };
 

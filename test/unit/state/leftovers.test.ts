@@ -9,7 +9,6 @@ import {
   reserveName,
 } from "../../../core/inventory/name-reservation";
 import type { ClusterChange } from "../../../core/model/cluster-change";
-import { reserverLabel, untilLabel } from "../../../core/inventory/name-decision";
 import { ownershipIn } from "../../../core/model/identity";
 import { LABEL } from "../../../core/model/labels";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -252,6 +251,8 @@ describe("a cluster as its labels describe it", () => {
 describe("reserving a cluster's name", () => {
   const machines = useFakeMachine();
   const remote = c.planOf({}, c.onHostsSpec([3, 2, 1]));
+  // Other releases read these labels.
+  const [reserverLabel, untilLabel] = ["mesos-matrix.reserved-by", "mesos-matrix.reserved-until"];
   const reservation = (process: string, until: string): FakeObject =>
     volume("c-reservation", { ...theirs.labels, [reserverLabel]: process, [untilLabel]: until });
   const reserve = async (plan: ClusterPlan, before?: object): Promise<string[]> =>
@@ -306,6 +307,15 @@ describe("reserving a cluster's name", () => {
     await requireFreeName("c", ownIds, ours.hosts);
     assert.deepEqual(await reserve(ours), ["local"]);
     assert.equal(machines.engines.local[0]?.labels[LABEL.id], c.ourId);
+  });
+
+  it("takes over the reservation of a process that has ended, unless its cluster has a volume", async () => {
+    const abandoned = reservation(ownProcess().replace(/\.\d+/, ".1"), c.future);
+    machines.engines.local = [abandoned, volume("c-data", theirs.labels)];
+    await assert.rejects(reserve(ours), /belongs to another stack/);
+    assert.deepEqual(machines.namesOn("local"), ["c-data", "c-reservation"]);
+    machines.engines.local = [abandoned];
+    assert.deepEqual(await reserve(ours), ["local"]);
   });
 
   it("asks this engine and the hosts together if it is given both", async () => {

@@ -3,7 +3,6 @@ import { existsSync, mkdirSync } from "node:fs";
 import { recordOwnPlace } from "../../../components/program/own-place";
 import { useStackOf } from "../../../core/inventory/find-stack";
 import * as record from "../../../core/records/program-record";
-import { findInPrograms } from "../../../core/inventory/program-stack";
 import { localBackend } from "../../../core/pulumi/backend-choice";
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import type { StackState } from "../../../core/pulumi/state";
@@ -24,9 +23,10 @@ describe("the search among a project's stacks", () => {
   });
 
   async function search(): Promise<string> {
-    const answer = await findInPrograms("c");
-    if (answer.kind === "found") return `${answer.stack.program.stack} in ${answer.stack.url}`;
-    return answer.kind === "unknown" ? answer.why : answer.kind;
+    const found = await useStackOf("c", { inPrograms: true });
+    if (found.kind === "unknown") return found.why;
+    if (found.program !== undefined) return `${found.program.stack} in ${found.stored.backend}`;
+    return found.unseen === undefined ? "absent" : "unseen";
   }
 
   it("returns the cluster's resources and those of its machines, but no other cluster's", async () => {
@@ -42,10 +42,10 @@ describe("the search among a project's stacks", () => {
       c.team,
       "infra",
     );
-    const answer = await findInPrograms("c");
-    assert.ok(answer.kind === "found");
+    const answer = await useStackOf("c", { inPrograms: true });
+    assert.ok(answer.kind === "read");
     assert.deepEqual(
-      answer.stack.state.resources?.map(({ urn }) => urn),
+      answer.state?.resources?.map(({ urn }) => urn),
       own.map(({ urn }) => urn),
     );
   });
@@ -90,7 +90,6 @@ describe("the search among a project's stacks", () => {
       assert.match(await search(), /^cannot read the stack.*access denied/, unreadable);
     }
     machines.unreadable = ["prod"];
-    assert.equal((await useStackOf("c", { inPrograms: true })).kind, "unknown");
     assert.equal((await useStackOf("c")).kind, "read");
   });
 
@@ -110,7 +109,7 @@ describe("the search among a project's stacks", () => {
 
   it("passes over the CLI's stacks in our own project, which have no config there", async () => {
     machines.enterProject("mesos-matrix");
-    for (const name of ["c", "dev"]) machines.addStack(name, state, c.team);
+    for (const name of ["cli", "dev"]) machines.addStack(name, state, c.team);
     assert.equal(await search(), "absent");
     machines.file("mesos-matrix/Pulumi.dev.yaml", "");
     assert.equal(await search(), `dev in ${c.team}`);

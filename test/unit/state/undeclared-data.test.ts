@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { undeclaredData } from "../../../core/inventory/undeclared-data";
+import { mock } from "node:test";
+import { readUndeclared } from "../../../core/inventory/deployed";
+import * as programState from "../../../core/pulumi/program-state";
+import { replace } from "../../helpers/replace";
 import { LABEL } from "../../../core/model/labels";
 import type { DeclaredData } from "../../../core/model/losses";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -27,6 +30,8 @@ const both = ["c-rows", "c-work"];
 const pools = new Set(["pool"]);
 
 describe("the data that a program no longer declares", () => {
+  afterEach(() => mock.reset());
+
   for (const [title, declared, expected] of [
     ["is none if it declares everything", { ...cluster(both), pools }, {}],
     ["has a cluster's volumes, without the machines of its target", { pools }, { c: both }],
@@ -39,14 +44,15 @@ describe("the data that a program no longer declares", () => {
     ["lacks a volume that the plan drops", { ...cluster(["c-work"]), pools }, {}],
     ["lacks a cluster whose renaming is confirmed", { confirmed: new Set(["c"]), pools }, {}],
   ] as [string, Partial<DeclaredData>, object][])
-    it(title, () => {
+    it(title, async () => {
+      replace(programState, "ownState", () => state);
       const nothing: DeclaredData = {
         plans: new Set(),
         volumes: new Map(),
         pools: new Set(),
         confirmed: new Set(),
       };
-      const found = [...undeclaredData(state, { ...nothing, ...declared })];
+      const found = [...(await readUndeclared({ ...nothing, ...declared }))];
       assert.deepEqual(
         Object.fromEntries(found.map(([name, all]) => [name, all.map(({ outputs }) => outputs?.name)])),
         expected,

@@ -13,11 +13,11 @@ import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
 import { planOf, specOf } from "../plan/edits";
 import { deployedWith, ownership } from "../plan/requests";
-import * as afterChange from "../../../core/change/after-change";
+import * as goneAgents from "../../../core/readiness/rollout/gone-agents";
 import * as appImages from "../../../core/change/app-images";
 import * as appReadiness from "../../../core/change/app-readiness";
 import * as apps from "../../../core/change/apps";
-import * as beforeChange from "../../../core/change/before-change";
+import * as resume from "../../../core/change/resume";
 import * as firewalls from "../../../core/hosts/restore-firewalls";
 import * as prove from "../../../core/readiness/prove";
 import * as retire from "../../../core/change/retire";
@@ -41,11 +41,11 @@ describe("the steps of an update", () => {
     };
     replace(firewalls, "restoreFirewalls", step("firewalls"));
     replace(appImages, "pullOnHosts", step("pull"));
-    replace(beforeChange, "prepareNodes", step("prepare"));
+    replace(resume, "resumeNodes", step("resume"));
     replace(retire, "stopSurplusNodes", step("stop"));
     replace(rollout, "rollOut", step("roll out"));
     replace(prove, "proveReady", () => (taken.push("check"), { ready: true }) as never);
-    replace(afterChange, "settleAgents", step("agents"));
+    replace(goneAgents, "dismissOldIds", step("agents"));
     replace(apps, "keepApps", step("restore apps"));
     replace(apps, "sendLostApps", step("lost apps"));
     replace(appImages, "restartOutdatedApps", step("restart apps"));
@@ -66,19 +66,19 @@ describe("the steps of an update", () => {
   for (const [title, before, options, expected] of [
     ["a new cluster", undefined, { restoresApps: true }, "services"],
     ["a new cluster with fresh images", undefined, { refreshesApps: true }, "pull, services"],
-    ["the CLI", deployed, { restoresApps: true }, "firewalls, prepare, stop, agents, restore apps, services"],
-    ["a program", deployed, {}, "firewalls, prepare, stop, agents, await apps"],
+    ["the CLI", deployed, { restoresApps: true }, "firewalls, resume, stop, agents, restore apps, services"],
+    ["a program", deployed, {}, "firewalls, resume, stop, agents, await apps"],
     [
       "a retry",
       deployed,
       { isRetry: true },
-      "firewalls, prepare, stop, roll out, check, agents, lost apps, await apps",
+      "firewalls, resume, stop, roll out, check, agents, lost apps, await apps",
     ],
     [
       "fresh images",
       deployed,
       { refreshesApps: true },
-      "firewalls, pull, prepare, stop, agents, restart apps, await apps",
+      "firewalls, pull, resume, stop, agents, restart apps, await apps",
     ],
   ] as const)
     it(`for ${title} are: ${expected}`, async () => {
@@ -86,9 +86,13 @@ describe("the steps of an update", () => {
     });
 
   it("let the check after a leader's restart start the user's containers", async () => {
-    const calls = replace(afterChange, "settleAgents", () => undefined);
+    replace(goneAgents, "dismissOldIds", () => true);
+    const calls = replace(prove, "proveReady", () => ({ ready: true }));
     const options = { isRetry: false, signal: new AbortController().signal, onProgress: () => undefined };
-    await settleNodes({ before: deployed, after } as unknown as ClusterChange, options);
+    await settleNodes(
+      { before: deployed, after, diff: diffWithStack(deployed, after) } as unknown as ClusterChange,
+      options,
+    );
     assert.equal(calls[0]?.[1].starts, "all");
   });
 

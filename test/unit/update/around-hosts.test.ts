@@ -1,9 +1,7 @@
 // The steps before Pulumi on a cluster that has several hosts. The nodes' answers, and the calls to them, are replaced.
 import assert from "node:assert/strict";
-import * as handOver from "../../../core/change/hand-over";
 import * as wait from "../../../core/base/wait";
 import { beginUpdate, repairCluster } from "../../../core/change/apply";
-import * as ensemble from "../../../core/change/ensemble";
 import * as resume from "../../../core/change/resume";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { sshHostsOf } from "../../../core/model/host-moves";
@@ -43,15 +41,16 @@ describe("on a cluster of three hosts,", () => {
     );
     replace(judge, "isVoting", ({ healthy }) => healthy);
     replace(members, "isServing", ({ healthy }) => healthy);
-    replace(members, "findVeteran", () => undefined);
+    replace(members, "findVeteran", () => Promise.resolve(undefined));
     replace(ask, "findLeader", () => undefined);
     replace(wait, "waitFor", async (read) => ({ value: (await read()).value }));
-    replace(handOver, "handOver", (_, going) => {
-      if (down === "master-1") return false;
-      note(`hand over from ${[...going].join()}`);
-      return true;
+    // The leader is master-2 until it restarts, and then the first master that is up.
+    replace(judge, "judge", () => {
+      const next = down === "master-1" ? "master-2" : "master-1";
+      const key = machine.changes.includes("h2: docker restart -t 1 test-master-2") ? next : "master-2";
+      return { missing: [], leader: { key } };
     });
-    replace(ensemble, "mendEnsemble", () => note("mend"));
+    replace(members, "dropMembers", () => note("mend"));
     replace(resume, "resumeNodes", () => undefined);
     replace(goneAgents, "markAgentsGone", (_, { addresses, ids = [] }) =>
       note(`gone [${[...new Set(addresses), ...ids].join()}]`),
@@ -91,16 +90,16 @@ describe("on a cluster of three hosts,", () => {
       /docker stop test-agent-3/,
     ],
     [
-      "masters hand over before they are removed",
+      "masters hand over before they are removed, the leader last",
       oneMaster,
       "",
-      /^hand over from master-2,master-3, .*h2: docker stop -t 10 test-master-2/,
+      /^h3: docker restart -t 1 test-master-3, h2: docker restart -t 1 test-master-2, .*h2: docker stop -t 10 test-master-2/,
     ],
     [
       "they stay if no other takes over",
       oneMaster,
       "master-1",
-      /^\w+: nothing changed: none of the remaining masters/,
+      /^(h\d: docker restart [^,]*, )+\w+: nothing changed: none of the remaining masters/,
     ],
     [
       "no server joins while one is down",

@@ -1,6 +1,5 @@
 // relocation.test.ts checks the decisions. This checks that the steps before and after Pulumi carry them out.
 import assert from "node:assert/strict";
-import { settleAgents } from "../../../core/change/after-change";
 import { beginUpdate, repairCluster, settleNodes } from "../../../core/change/apply";
 import { downWarning } from "../../../core/change/drift";
 import { removeOrphanedContainers } from "../../../core/change/forgotten-processes";
@@ -259,16 +258,18 @@ describe("on a cluster with a leading master,", () => {
   });
 
   describe("the end of an update", () => {
+    const settle = (change: ClusterChange): Promise<unknown> =>
+      settleNodes(change, { ...quiet, isRetry: false });
     const replaced = [{ kind: "container", operation: "replace", key: "agent-1" }];
 
     it("leaves a recreated agent alone if no old pid has misled it", async () => {
-      await settleAgents(changeWith({}, replaced), quiet);
+      await settle(changeWith({}, replaced));
       assert.deepEqual(machine.changes, []);
     });
 
     it("restarts Mesos on a recreated agent that was misled, and then requires the cluster to be ready", async () => {
       machine.add("c-agent-1", { log: ["Killing un-reregistered executor 'web'"] });
-      await assert.rejects(settleAgents(changeWith({}, replaced), quiet), /c is not ready/);
+      await assert.rejects(settle(changeWith({}, replaced)), /c is not ready/);
       assert.match(
         machine.changes.join(),
         /^docker exec c-agent-1 .*forked\.pid.*,docker exec c-agent-1 \S+ --use[^,]*$/,
@@ -281,7 +282,7 @@ describe("on a cluster with a leading master,", () => {
       );
       awaitAgent("old", "192.0.2.1");
       const change = changeWith({}, [], { ...plan, readiness: { ...plan.readiness, nodes } });
-      await assert.rejects(settleNodes(change, { ...quiet, isRetry: false }), /c is not ready/);
+      await assert.rejects(settle(change), /c is not ready/);
       assert.deepEqual([gone, machine.changes], [["old"], ["docker restart -t 1 c-master-1"]]);
     });
 
@@ -289,10 +290,10 @@ describe("on a cluster with a leading master,", () => {
       const old = { id: "old", hostname: agents[0]!.address, port: 5051 };
       const { slaves } = listed as { slaves: object[] };
       listed = { slaves: slaves.slice(1), recovered_slaves: [old] };
-      await settleAgents(changeWith(), quiet);
+      await settle(changeWith());
       assert.deepEqual(gone, []);
       listed = { slaves, recovered_slaves: [old] };
-      await assert.rejects(settleAgents(changeWith(), quiet), /c is not ready/);
+      await assert.rejects(settle(changeWith()), /c is not ready/);
       assert.deepEqual(gone, ["old"]);
     });
   });

@@ -1,17 +1,21 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
-import { mendEnsemble } from "../../../core/change/ensemble";
-import { withHosts } from "../../../core/connection/host-links";
+import { beginUpdate } from "../../../core/change/apply";
+import * as resume from "../../../core/change/resume";
+import type { ClusterChange } from "../../../core/model/cluster-change";
 import { planCluster } from "../../../core/plan/cluster";
 import { membersOf } from "../../../core/readiness/rollout/zookeeper-members";
 import { clusterSpec, planInputs } from "../fixtures";
 import { useFakeMachine } from "../fake/machine";
 import { lines } from "../fake/docker";
+import { replace } from "../../helpers/replace";
+import { deployedWith, ownership } from "../plan/requests";
 
-describe("a ZooKeeper ensemble before an update", () => {
+describe("a ZooKeeper ensemble before an update is tried again", () => {
   const zookeeper = { count: 3, version: "3.5", image: undefined };
-  const planned = planCluster(clusterSpec({ name: "c", zookeeper }), planInputs());
+  const spec = clusterSpec({ name: "c", zookeeper });
+  const planned = planCluster(spec, planInputs());
   const servers = membersOf(planned.readiness);
   const machine = useFakeMachine();
   let server: Server;
@@ -30,9 +34,14 @@ describe("a ZooKeeper ensemble before an update", () => {
     const { port } = server.address() as AddressInfo;
     const nodes = servers.map((node) => ({ ...node, address: "127.0.0.1", port }));
     const plan = { ...planned, readiness: { ...planned.readiness, nodes } };
-    await withHosts(plan.hosts, (links) =>
-      mendEnsemble({ plan, links, readdressed: [], onProgress: () => undefined }),
-    );
+    const change = {
+      before: deployedWith(plan),
+      after: { spec, plan, ownership },
+      diff: { operations: [], changes: [] },
+    };
+    const options = { isRetry: true, signal: new AbortController().signal, onProgress: () => undefined };
+    replace(resume, "resumeNodes", () => undefined);
+    await beginUpdate(change as unknown as ClusterChange, options);
     return machine.changes
       .filter((call) => !call.endsWith(" list"))
       .map((call) =>

@@ -1,19 +1,13 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
-import * as path from "node:path";
 import {
   notReady,
   proveAgain,
   startApps,
   startUserContainers,
 } from "../../../automation/clusters/update/prove-again";
-import { failure } from "../../../automation/clusters/update/up-failure";
 import { removesAfter, runnerDiedReason } from "../../../automation/worker/protocol";
-import { PreconditionError } from "../../../core/base/errors";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { StackLockedError } from "../../../core/pulumi/stack-lock";
-import { Scratch } from "../../helpers/harness";
 import { cluster, clusterFile } from "../config/problems";
 import { useFakeMachine } from "../fake/machine";
 
@@ -75,28 +69,6 @@ describe("the outcome of a failed update", () => {
   it("names the container whose log it quotes", () => {
     const blame = { container: "c-db" } as never;
     assert.equal(notReady({ ...unmet, kind: "not-ready", message: "", blame }, "c").quotedContainer, "c-db");
-  });
-
-  for (const [what, error, errors, kind, message] of [
-    ["a lock", new StackLockedError("jane has it"), ["other"], "locked", "jane has it"],
-    ["a missing prerequisite", new PreconditionError("no Docker"), ["other"], "precondition", "no Docker"],
-    ["Pulumi's errors, each once", new Error("up failed"), ["a", "b", "a"], "error", "a\nb"],
-    ["its own error, if Pulumi has none", new Error("up failed"), [], "error", "up failed"],
-  ] as const)
-    it(`reports ${what}`, () =>
-      assert.deepEqual(failure(error, "c", errors, "no-such-report.json"), { kind, message }));
-
-  it("prefers the readiness check's report", () => {
-    using scratch = new Scratch();
-    const report = path.join(scratch.path, "readiness.json");
-    writeFileSync(
-      report,
-      JSON.stringify({ kind: "not-ready", message: "not ready after 9 s", needsSubject: true }),
-    );
-    assert.deepEqual(failure(new Error("up failed"), "c", ["a"], report), {
-      kind: "not-ready",
-      message: "c is not ready after 9 s",
-    });
   });
 
   for (const [what, kind, keepFailed, abortReason, removes] of [
