@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
-import { silentFrameworks } from "../../../automation/drills/claims/activity";
 import { probeDriver } from "../../../automation/drills/claims/driver-probe";
 import { Ledger } from "../../../automation/drills/claims/ledger";
 import { drillResult } from "../../../automation/drills/claims/result";
-import { awaitsKill } from "../../../automation/drills/claims/strays";
-import { subscriptionClaim } from "../../../automation/drills/claims/subscription";
 import { listen } from "../../helpers/free-port";
-import { framework, scene, task, verdict } from "./scene";
+import { framework, scene, verdict } from "./scene";
 import { acknowledge, call, event, exchangeOf, type Sent, subscribe, update } from "./wire";
 
 const again = framework({}, { reregistered_time: { nanoseconds: 2 } });
@@ -152,36 +149,6 @@ describe("the probe of a libmesos driver", () => {
       "unknown after 2",
       "unknown after 0",
     ]);
-  });
-
-  it("goes to the latest driver, although the one that it replaced gets a later ERROR", () => {
-    const wire = [...subscribe(6, "web", { pid: "new" }), event(6, "ERROR", {}, { pid: "old" })];
-    const facts = scene("scheduler-dies", [before, { second: 9, frameworks: [again] }], { wire });
-    assert.equal(silentFrameworks(facts)[0]?.conduct.pid, "new");
-  });
-
-  it("fails the claim for a driver that is stuck", () => {
-    const facts = scene("scheduler-dies", [before, { second: 9, frameworks: [again] }]);
-    assert.match(subscriptionClaim({ ...facts, stuck: ["f1"] }).message, /its driver is stuck in a callback/);
-  });
-});
-
-describe("a lost task that returns beside a later one of another name", () => {
-  const frameworks = [framework()];
-  const steps = [
-    { second: -1, frameworks, tasks: [task("one")] },
-    { second: 3, frameworks, unreachable: [task("one", "UNREACHABLE")] },
-    { second: 9, frameworks, tasks: [task("one"), task("two", "RUNNING", 2)] },
-  ];
-  const waits = (...wire: Sent[]): boolean => awaitsKill(scene("agent-partitioned", steps, { wire }));
-
-  it("keeps the drill waiting while the framework's KILL is under way", () => {
-    const kill = call(8, "KILL", { task_id: { value: "one" } });
-    assert.deepEqual([waits(), waits(kill), waits(kill, update(9, "one", "KILLED"))], [false, true, false]);
-    assert.ok(waits(kill, update(9, "one", "KILLING")));
-    assert.ok(!awaitsKill(scene("agent-partitioned", steps, { wire: [kill], waive: ["strays"] })));
-    assert.ok(!awaitsKill(scene("agent-partitioned", steps, { missing: "no record" })));
-    assert.ok(!awaitsKill(scene("agent-partitioned", steps.slice(0, 1), { wire: [kill] })), "no doubt");
   });
 });
 

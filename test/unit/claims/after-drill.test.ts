@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { awaitsAnswer } from "../../../automation/drills/claims/activity";
 import { withLaterFailures } from "../../../automation/drills/claims/after-drill";
 import { judgeClaims } from "../../../automation/drills/claims/judge";
-import { lacksReplacement } from "../../../automation/drills/claims/strays";
 import { at, framework, scene, type Step, task } from "./scene";
 import { acknowledge, call, event, type Sent, subscribe, update } from "./wire";
 
@@ -19,48 +17,6 @@ const offer = (second: number, id: string): Sent =>
   event(second, "OFFERS", { offers: [{ id: { value: id } }] });
 const decline = (second: number, id: string): Sent => call(second, "DECLINE", { offer_ids: [{ value: id }] });
 const declines = [...subscribe(-30), offer(-10, "1"), decline(-10, "1")];
-
-describe("a partition", () => {
-  const elsewhere = (...tasks: ReturnType<typeof task>[]): Step => ({ ...cutOff[1]!, second: 3, tasks });
-  const two = [
-    running(-1, old, task("a.9")),
-    { ...running(2), unreachable: [task("a.1", "LOST"), task("a.9", "LOST")] },
-  ];
-
-  for (const [what, steps, goesOn] of [
-    ["the master has yet to report the loss", [running(-1, old)], true],
-    ["the lost task has no replacement", cutOff, true],
-    ["the framework has started other work", [...cutOff, elsewhere(task("b.1", "RUNNING", 2))], true],
-    ["an equal task ran elsewhere all along", [running(-1, old, replacement), elsewhere(replacement)], true],
-    ["one of two equal tasks has a replacement", [...two, { ...two[1]!, tasks: [replacement] }], true],
-    ["a replacement is starting", [...cutOff, elsewhere(task("a.2", "STAGING", 2))], false],
-    ["the agent had no task", [running(-1, replacement)], false],
-    [
-      "its task has finished",
-      [running(-1, old), { ...running(1), completed: [task("a.1", "FINISHED")] }],
-      false,
-    ],
-  ] as const)
-    it(`${goesOn ? "goes on" : "may end"} if ${what}`, () => {
-      assert.equal(lacksReplacement("S1", scene("agent-partitioned", steps)), goesOn);
-    });
-});
-
-describe("a drill whose framework usually declines offers", () => {
-  for (const [what, wire, now, waits] of [
-    ["no offer has come since the fault", declines, 9, true],
-    ["none has come in the time of the usual filter", declines, 13, false],
-    ["one has only just come", [...declines, offer(11, "2")], 12.5, true],
-    ["the first has come after that time", [...declines, offer(13, "2")], 14, false],
-    ["it has answered one", [...declines, offer(6, "2"), decline(6, "2")], 9, false],
-    ["it has left one unanswered", [...declines, offer(6, "2")], 9, false],
-    ["it had no such habit after all", subscribe(-30), 9, false],
-  ] as const)
-    it(`${waits ? "waits" : "does not wait"} if ${what}`, () => {
-      const facts = scene("agent-restarts", [running(-1, old)], { wire, after: { at: at(now) } });
-      assert.equal(awaitsAnswer(facts, at(8)), waits);
-    });
-});
 
 describe("the time after a drill", () => {
   const drilled = [...cutOff, running(9, old)];

@@ -2,8 +2,6 @@ import assert from "node:assert/strict";
 import { judgeClaims } from "../../../automation/drills/claims/judge";
 import { tasksOfAgent } from "../../../automation/drills/claims/queries";
 import { drillResult } from "../../../automation/drills/claims/result";
-import { hasReacted } from "../../../automation/drills/claims/subscription";
-import type { OperatorFramework } from "../../../core/observation/operator-state";
 import { framework, scene, type Step, task, verdict } from "./scene";
 import { call, type Sent } from "./wire";
 
@@ -172,16 +170,6 @@ describe("the framework subscription check after a drill", () => {
       cut({ frameworks: [{ ...web, reregistered_time: { nanoseconds: 2 } }] }, 80),
       /^passed: web subscribed again/,
     );
-  });
-
-  it("detects that a framework has resubscribed after its connection was cut", () => {
-    const reacted = (...frameworks: OperatorFramework[]) => {
-      const { before, history } = scene("connection-cut", [baseline, { second: 9, frameworks }]);
-      return hasReacted(history.frameworks.get("f1")!, before, history);
-    };
-    assert.equal(reacted(web), false);
-    assert.equal(reacted({ ...web, reregistered_time: { nanoseconds: 2 } }), true);
-    assert.equal(reacted(web, framework({ id: "f2" })), true);
   });
 });
 

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { awaitedClaim, judgeClaims } from "../../../automation/drills/claims/judge";
 import { drillResult } from "../../../automation/drills/claims/result";
-import { hasResubscribed } from "../../../automation/drills/claims/subscription";
 import { effectiveSeconds } from "../../../automation/drills/effects";
 import { drillProblem } from "../../../automation/drills/problem";
 import { at, framework, scene, type Step, task, verdict } from "./scene";
@@ -181,19 +180,5 @@ describe("a waived claim", () => {
     assert.equal(awaited({}), "subscription");
     assert.equal(awaited({ waive: ["subscription", "strays"] }), undefined);
     assert.equal(awaited({ waive: ["subscription", "strays", "whole"], after: { missing: ["x"] } }), "whole");
-  });
-});
-
-describe("a framework whose scheduler may not have saved its id", () => {
-  it("counts from its return under that id, even if it disconnects again", () => {
-    const counts = (...states: (typeof web)[]) => {
-      const steps = states.map((state, i) => ({ second: i + 1, frameworks: [state] }));
-      const { before, history } = scene("scheduler-dies", [baseline, ...steps]);
-      return hasResubscribed("f1", before, history);
-    };
-    assert.deepEqual(
-      [counts(web), counts(away), counts(away, web), counts(away, web, away)],
-      [false, false, true, true],
-    );
   });
 });

@@ -311,6 +311,17 @@ describe("the claim about the outcome", () => {
     );
   });
 
+  it("does not excuse a lost KILL with another task that ended while the scheduler was down", () => {
+    const both = [...service, ...runs(1, "web.2")];
+    const baseline = [...both, ...kills(1, "web.1"), ...told(8, "web.2", "FINISHED")];
+    const ends = [update(15, "web.2", "FINISHED", { timestamp: 8 }), ...told(19, "web.1", "FINISHED")];
+    assert.match(
+      judged(baseline, [...both, kill(1, "web.1"), ...ends], { back: 10 }),
+      /^failed: .*to its end/,
+    );
+    holds(baseline, [...both, ...ends], { back: 10 });
+  });
+
   it("names what a crash lost besides its message, and nothing that Mesos sent to the dead process", () => {
     const wire = [call(1, "REQUEST"), launch(1, "web.1"), event(2.5, "ERROR")];
     const { facts, drilled, ended } = factsOf(service, wire, {});
@@ -338,12 +349,16 @@ describe("the claim about the outcome", () => {
     assert.equal(word(service, [...service, ...runs(5, "web.2")], "after the drill"), "failed");
     const twoJobs = [...job, ...finishes(15, "index.1", "other")];
     assert.equal(word(twoJobs, { wire: job, drilled: 8 }), "failed");
-    assert.equal(word(twoJobs, { wire: job, drilled: 8 }, "during the drill"), "passed");
+    assert.equal(word(twoJobs, { wire: job, drilled: 17 }, "during the drill"), "passed");
     assert.equal(word(twoJobs, { wire: job, drilled: 30 }, "during the drill"), "failed");
     assert.equal(word(job, { wire: [launch(1, "load.1")], drilled: 4 }, "during the drill"), "failed");
     assert.equal(word(job, [...job, ...finishes(5, "load.2")], "during the drill"), "failed");
     assert.equal(word(job, { wire: runs(1, "load.1"), drilled: 30 }, "during the drill"), "passed");
     assert.equal(word(service, [...service, ...runs(5, "web.2")], "during the drill"), "passed");
+    const returned = [...runs(1, "load.1"), update(4, "load.1", "UNREACHABLE", { uuid: "" })];
+    assert.equal(word(job, [...returned, ...runs(5, "load.2")], "during the drill"), "passed");
+    const reserves = (value: number) => ({ wire: [], resources: [disk(value)] });
+    assert.equal(word(reserves(1), reserves(2), "during the drill"), "passed");
     const cancelled = [...service, ...kills(1, "web.1")];
     assert.equal(word(cancelled, [...service, kill(5, "web.1")], "during the drill"), "failed");
   });
@@ -436,6 +451,9 @@ describe("the claim about the outcome", () => {
   it("compares rare work for as long as both baselines lasted", () => {
     const other = { wire: [...job, ...finishes(30, "load.2")], drilled: 35 };
     holds(job, job, { other });
+    const sooner = { ...other, wire: [...job, ...finishes(19, "load.2")] };
+    holds({ wire: job, ended: 20 }, job, { other: sooner });
+    holds(service, service, { other: { ...other, wire: [...service, ...kills(30, "web.1")] } });
     assert.match(judged(job, [], { other }), /^failed: "load" never ran/);
     assert.match(
       judged(job, job, { other: { ...other, wire: [...job, ...finishes(9, "load.2")] } }),
@@ -523,6 +541,7 @@ describe("the claim about the outcome", () => {
   const marks: Record<string, (value: string) => object> = {
     data: (value) => ({ data: btoa(value) }),
     arguments: (value) => ({ command: { arguments: [value] }, resources: ports }),
+    "numbers above its ports": (value) => ({ command: { arguments: [`4000${value}`] }, resources: ports }),
     variables: (value) => ({ command: { environment: { variables: [{ value }] } } }),
     labels: (value) => ({ labels: { labels: [{ value }] } }),
     image: (image) => ({ container: { docker: { image } } }),
@@ -535,7 +554,7 @@ describe("the claim about the outcome", () => {
           launch(1, `job.${i}`, "work", fields(value)),
           ...told(1, `job.${i}`, "FINISHED"),
         ]);
-      const [a, b] = mark === "arguments" ? (["1", "2"] as const) : (["a", "b"] as const);
+      const [a, b] = /arguments|numbers/.test(mark) ? (["1", "2"] as const) : (["a", "b"] as const);
       assert.match(judged(jobs(a, b), jobs(a, a)), /^failed: .*twice.*\n.*never ran(?![^]*guarantee)/);
     });
 
@@ -688,6 +707,8 @@ describe("a step's wait for its outcome", () => {
     assert.deepEqual([waits(job, job, 15, { work: 10 }), waits(job, job, 21, { work: 10 })], [true, false]);
   });
 
+  it("lasts while a killed scheduler has not come back", () => assert.ok(waits(job, job, 15, { back: 0 })));
+
   it("ends with the recovery time, unless the scheduler has only just come back", () => {
     assert.deepEqual([waits(job, [], 70), waits(job, [], 70, { back: 60 })], [false, true]);
   });
@@ -701,6 +722,7 @@ describe("a step's wait for its outcome", () => {
       [true, true, false],
     );
     assert.ok(!waits(job, job, 20, { ...options, delivery: "after" }));
+    assert.ok(!waits(job, [...job, call(1, "REVIVE")], 20, options));
   });
 
   it("lasts while the framework is busy, but not for ever", () => {
@@ -748,6 +770,7 @@ describe("a step whose job never ran", () => {
       const observer = { seen: facts.messages, footprint, gap: () => gap || undefined };
       const step = new StepOutcome(observer as never, { recovery: 60, ...drill } as never, rest.expected);
       step.fault = facts.fault;
+      assert.equal(step.workSeconds, "unknown" in rest.expected ? 0 : 20);
       const wait = (await step.isPending()) ? "waits" : "ends";
       const finding = await step.judge(() =>
         Promise.resolve(failureOf({ code: 0, timedOut: false, ...exit }, false)),

@@ -88,7 +88,7 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
   const on = (agent: number) => (last?.tasks ?? []).filter(({ agent_id }) => agent_id?.value === `S${agent}`);
   const node = (role: "master" | "agent", n: number): ReadinessNode => ({
     key: `${role}-${n}`,
-    container: "",
+    container: `${role}-${n}`,
     host: "local",
     role,
     version,
@@ -134,24 +134,27 @@ export function verdict(id: Claim["id"], ...args: Parameters<typeof scene>) {
 }
 
 function play(history: History, step: Step): History {
-  const {
-    master = "master-1",
-    frameworks = [],
-    removed = [],
-    tasks = [],
-    unreachable = [],
-    completed = [],
-  } = step;
+  const { master = "master-1" } = step;
   if (step.silent) return withNoResponse(history, master, at(step.second));
+  return withObservation(history, {
+    at: at(step.second),
+    master,
+    term: `id of ${master}`,
+    state: stateIn(step),
+  });
+}
+
+/** Returns the leader's answer to GET_STATE. */
+export function stateIn(step: Omit<Step, "second">): OperatorState {
+  const { frameworks = [], removed = [], tasks = [], unreachable = [], completed = [] } = step;
   const agents = [1, 2].map((n) => ({
     agent_info: { id: { value: `S${n}` } },
     pid: `slave(1)@10.0.1.${n}:5051`,
   }));
-  const state = {
+  return {
     get_frameworks: { frameworks, completed_frameworks: removed },
     get_tasks: { tasks, unreachable_tasks: unreachable, completed_tasks: completed },
     get_agents: { agents },
     get_executors: { executors: step.executors ?? [] },
   };
-  return withObservation(history, { at: at(step.second), master, term: `id of ${master}`, state });
 }

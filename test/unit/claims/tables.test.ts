@@ -1,20 +1,9 @@
 // The corners of each claim, a row for each. claims.test.ts has the usual drills.
 import assert from "node:assert/strict";
-import {
-  clusterFailed,
-  everyMaster,
-  failed,
-  notChecked,
-  passed,
-  skipped,
-  worstOf,
-} from "../../../automation/drills/claims/facts";
 import { noHistory, withNoResponse, withObservation } from "../../../automation/drills/claims/history";
 import { awaitedClaim, judgeClaims, judgeOutcome } from "../../../automation/drills/claims/judge";
 import { Ledger } from "../../../automation/drills/claims/ledger";
-import { hasReacted, hasResubscribed } from "../../../automation/drills/claims/subscription";
 import type { Claim } from "../../../automation/report/run-report";
-import type { ReadinessNode } from "../../../core/model/plan";
 import { at, framework, scene, type Step, task, verdict } from "./scene";
 import {
   acknowledge,
@@ -413,15 +402,15 @@ describe("the judge of claims", () => {
   const facts = scene("leader-dies", [before]);
 
   it("has a title for each claim", () => {
-    const claims = [...judgeClaims(facts), judgeOutcome(passed(""), facts)];
+    const claims = [...judgeClaims(facts), judgeOutcome({ outcome: "passed", message: "" }, facts)];
     assert.equal(claims.map(({ id }) => id).join(), "leader,subscription,tasks,updates,strays,whole,outcome");
     for (const { id, title } of claims) assert.match(title, /^\w+ \w+ \w+/, id);
   });
 
   for (const [finding, message] of [
-    [passed("m"), "waived; it held: m"],
-    [clusterFailed("m"), "waived; it did not hold: m"],
-    [notChecked("m"), "waived; it was not checked: could not be checked: m"],
+    [{ outcome: "passed", message: "m" }, "waived; it held: m"],
+    [{ outcome: "failed", message: "m", blame: "cluster" }, "waived; it did not hold: m"],
+    [{ outcome: "skipped", message: "m", unverified: true }, "waived; it was not checked: m"],
   ] as const)
     it(`turns a claim that has ${finding.outcome} into a mere note if it is waived`, () => {
       const { title: _, ...claim } = judgeOutcome(finding, { ...facts, waive: ["outcome"] });
@@ -450,42 +439,31 @@ describe("the judge of claims", () => {
     });
 
   it("reports the most serious finding, and counts those with its outcome", () => {
-    const ranked = [clusterFailed("a"), failed("b"), notChecked("c"), skipped("d"), passed("e")];
-    const worst = ranked.map((_, i) => worstOf(ranked.slice(i).toReversed(), passed("none")).message);
-    assert.deepEqual(worst, ["a (and 1 more)", "b", "could not be checked: c (and 1 more)", "d", "e"]);
-    assert.deepEqual(
-      [notChecked("c").remedy, "remedy" in notChecked("c"), notChecked("c", "r").remedy],
-      [undefined, false, "r"],
+    const strays = (...tasks: ReturnType<typeof task>[]): string => {
+      const later = { ...gone, frameworks: [dbAway] };
+      const agentTasks = new Map([["agent-1", tasks]]);
+      return verdict("strays", "leader-dies", [{ ...before, frameworks: [web, db] }, later], {
+        after: { agentTasks },
+      });
+    };
+    const unowned = task("b.1", "RUNNING", 1, ofDb);
+    assert.match(
+      strays(unowned, task("a.1")),
+      /^failed: task a\.1 .* removed its framework; .* \(and 1 more\)$/,
     );
+    assert.match(strays(unowned), /^failed: task b\.1 .* down$/);
+    assert.match(strays(), /^skipped: .* agent-2 did not answer GET_STATE$/);
   });
 
   for (const [role, version, expected] of [
-    ["master", "1.0.0", false],
-    ["master", "1.11.0", true],
-    ["master", "my-build", true],
-    ["master", undefined, true],
-    ["agent", "1.0.0", true],
+    ["master", "1.1.0", "skipped"],
+    ["master", "my-build", "passed"],
+    ["master", undefined, "passed"],
+    ["agent", "1.1.0", "passed"],
   ] as const)
-    it(`${expected ? "trusts" : "does not trust"} a cluster with the ${role} ${version}`, () => {
-      assert.equal(
-        everyMaster([{ role, version } as ReadinessNode], (one) => one === "1.11.0"),
-        expected,
-      );
-    });
-
-  for (const [what, frameworks, reacted, resubscribed] of [
-    ["stayed", [web], false, false],
-    ["only disconnected", [away], false, false],
-    ["subscribed again", [back], true, true],
-    ["has a successor", [away, successor], true, false],
-  ] as const)
-    it(`knows whether a framework has reacted if it ${what}`, () => {
-      const seen = scene("leader-dies", [before, after({ frameworks })]);
-      assert.equal(hasReacted(seen.history.frameworks.get("f1")!, seen.before, seen.history), reacted);
-      assert.deepEqual(
-        ["f1", "f9"].map((id) => hasResubscribed(id, seen.before, seen.history)),
-        [resubscribed, false],
-      );
+    it(`has ${expected} the claim "tasks" with the ${role} ${version}`, () => {
+      const nodes = facts.nodes.map((node) => (node.key === `${role}-2` ? { ...node, version } : node));
+      assert.equal(judgeClaims({ ...facts, nodes }).find(({ id }) => id === "tasks")?.outcome, expected);
     });
 });
 

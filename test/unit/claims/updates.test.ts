@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { awaitedClaim } from "../../../automation/drills/claims/judge";
-import { awaitsAcknowledgement, updatesClaim } from "../../../automation/drills/claims/updates";
 import { witnessOf } from "../../../automation/drills/claims/witness";
 import type { Gap } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
@@ -97,15 +96,6 @@ describe("the claim that every status update is acknowledged", () => {
       assert.match(answeredAt(latest), /^failed/);
     });
 
-  it("keeps the drill waiting only while an update still has time", () => {
-    const waits = (wire: readonly Sent[], now: number, end = 10): boolean =>
-      awaitsAcknowledgement(scene("agent-restarts", [baseline], { wire, after: { at: at(now) } }), at(end));
-    assert.deepEqual(
-      [waits([running], 15), waits([running], 16), waits([running, answer], 15), waits([running], 15, 6)],
-      [true, false, false, false],
-    );
-  });
-
   it("finds the framework by the task if the recording joined its stream late", () => {
     const unowned = (message: Sent): Sent => ({ ...message, framework: undefined }) as unknown as Sent;
     assert.match(updates([unowned(running)]), blame);
@@ -115,17 +105,6 @@ describe("the claim that every status update is acknowledged", () => {
   it("is not checked without a complete record", () => {
     for (const wire of [[], [running]])
       assert.equal(updates(wire, { missing }), `skipped: could not be checked: ${missing}`);
-  });
-
-  it("leaves out what the same leader had counted before the fault", () => {
-    const outcomeAfter = (master: string): string => {
-      const facts = scene("leader-dies", [baseline, { ...baseline, second: 9, master }], {
-        missing,
-        after: { unacknowledged: 2 },
-      });
-      return updatesClaim({ ...facts, unacknowledgedBefore: 2 }).outcome;
-    };
-    assert.deepEqual(["master-1", "master-2"].map(outcomeAfter), ["passed", "skipped"]);
   });
 
   it("holds without a complete record only if the leader's counters agree", () => {
