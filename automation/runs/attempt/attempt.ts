@@ -205,7 +205,7 @@ async function runAgainInTurn(attempt: Attempt, first: Ended): Promise<Ended | L
 }
 
 /** Lists a cell's images, and marks those that contain the simulator instead of Mesos. */
-export function cellImages({ spec, plan }: PreparedCluster): CellResult["images"] {
+function cellImages({ spec, plan }: PreparedCluster): CellResult["images"] {
   const parts: Readonly<
     Record<string, { readonly image: { readonly kind: string }; readonly version: string } | undefined>
   > = {
@@ -231,7 +231,7 @@ export function cellImages({ spec, plan }: PreparedCluster): CellResult["images"
  * @param attempt counts from 1
  * @returns a function to call after the attempt, which moves the earlier ones into subfolders named `attempt-N`
  */
-export function clearForAttempt(folder: string, attempt: number): () => void {
+function clearForAttempt(folder: string, attempt: number): () => void {
   const earlier = Array.from({ length: attempt - 1 }, (_, i) => ({
     inside: path.join(folder, `attempt-${i + 1}`),
     aside: `${folder}.attempt-${i + 1}`,

@@ -95,7 +95,7 @@ export function planCells(
 }
 
 /** Gives a cell what its baseline has shown, and turns a sweep into one cell for each step. */
-export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
+function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
   const { drill } = cell;
   if (drill === undefined) return [cell];
   const { evidence } = baseline;

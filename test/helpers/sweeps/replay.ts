@@ -21,12 +21,13 @@ import { witnessOf } from "../../../automation/drills/claims/witness";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
 import type { CellResult, Claim } from "../../../automation/report/run-report";
-import { cellsAfter } from "../../../automation/runs/baselines/cells";
-import { baselineOf, type BaselineRun } from "../../../automation/drills/baselines/learn";
+import { familyOf, planCells } from "../../../automation/runs/baselines/cells";
+import { type Baseline, baselineOf, type BaselineRun } from "../../../automation/drills/baselines/learn";
 import { aboutMessage } from "../../../automation/runs/cell/companions/drill";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import type { VerdictPolicy } from "../../../automation/worker/protocol";
 import type { DrillSpec } from "../../../core/model/spec/drill-spec";
+import type { CellSpec } from "../../../core/model/spec/spec";
 import { parseAny } from "../../../core/config/files/load";
 import type { ReadinessPlan } from "../../../core/model/plan";
 import { root } from "../harness";
@@ -70,6 +71,12 @@ export async function judgeRecorded(
     ...aboutMessage({ expected }, drill),
   };
   return { claims, judged: judgeAttempt({ ...step.attempt, drill: outcome }, policy) };
+}
+
+/** Returns the cells that a run plans for a matrix of this one cell. */
+export function cellsAfter(cell: CellSpec, baseline: Baseline) {
+  const baselines = new Map([[familyOf(cell), baseline]]);
+  return planCells({ cells: [cell] }, [{ cell, index: 0 }], baselines, {}).cells.map((one) => one.cell);
 }
 
 async function baselineRun(

@@ -75,6 +75,7 @@ export class FakeMachine extends Folder {
   private answers: [RegExp, Reply | Answer][] = [];
   private stacks: { url: string; project: string; name: string; state: StackState }[] = [];
   private login = "";
+  private links: { host: string; end: () => void }[] = [];
   private cleanUp: (() => unknown)[] = [];
 
   constructor(private readonly cluster: string) {
@@ -143,6 +144,11 @@ ${instead}`),
 
   fail(command: RegExp, stderr: string): void {
     this.on(command, { code: 1, stderr });
+  }
+
+  /** Ends the ssh connections to a host. */
+  disconnect(host: string): void {
+    for (const link of this.links) if (link.host === host) link.end();
   }
 
   /** Runs mesos-matrix on this machine, in a process of its own. */
@@ -346,12 +352,13 @@ ${instead}`),
       host,
       engine: `tcp://${key}.invalid`,
       engineSocket: this.at("ping"),
+      sockets: { folder: this.path, control: this.at("control") },
       shell: (line) => run(line),
       try: run,
       run: async (...args) => (await run(...args)).stdout,
       forward: (address, port) => Promise.resolve(this.at(`${address}-${port}`)),
       log: () => Promise.resolve(""),
-      ended: new Promise(() => undefined),
+      ended: new Promise((end) => this.links.push({ host: key, end: () => end() })),
       close: () => Promise.resolve(),
     });
   }

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { cellImages } from "../../../automation/runs/attempt/attempt";
 import { packageRoot } from "../../../core/system/paths";
 import * as registry from "../../../core/images/registry/pull";
 import * as tagLists from "../../../core/images/registry/tags";
 import { vendorsImage } from "../../../core/images/sources/vendor";
-import { remarks } from "../../../automation/report/summary";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { loadMatrixFile } from "../../../core/config/files/load";
@@ -19,7 +17,6 @@ import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
-import { cellResult, runReport } from "../report/fixtures";
 
 const candidates = allVersions().flatMap(({ tag, kind }) => (kind === "candidate" ? [tag] : []));
 const pairs = candidates.flatMap((candidate) => {
@@ -82,16 +79,6 @@ describe("handling of Mesos tags that point to the same commit", () => {
       assert.deepEqual(outcome(candidate), outcome(release), candidate);
     const flags = { agent_removal_rate_limit: "1/10mins" };
     assert.throws(() => cluster({ mesos: "1.6.1-rc2", masters: { flags } }), /agent_removal_rate_limit/);
-  });
-
-  it("notes in the report that a cell used the image of another version with the same commit", () => {
-    const spec = cluster({ mesos: "1.11.0-rc1" });
-    const inputs = unresolvedInputs(spec);
-    const images = { ...inputs.images, masters: { ...inputs.images.masters!, sameCommitAs: "1.11.0" } };
-    const cell = cellResult({ images: cellImages(preparedCluster(spec, { ...inputs, images })) });
-    assert.ok(
-      remarks(runReport([cell])).some((line) => line.includes("1.11.0-rc1, the same commit as 1.11.0")),
-    );
   });
 });
 

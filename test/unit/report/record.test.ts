@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
+import { readFileSync, rmSync } from "node:fs";
 import { CellTimeline } from "../../../automation/runs/results/timeline";
-import { PreconditionError } from "../../../core/base/errors";
 import { readRunReport } from "../../../automation/runs/results/run-folder";
-import { RunRecord } from "../../../automation/runs/results/run-record";
-import { cellResult } from "./fixtures";
-import { useScratch } from "../../helpers/scratch";
+import * as children from "../../../core/system/child-process";
+import { replace } from "../../helpers/replace";
+import { passed, type Script, useScriptedRun } from "../runs/scripted-run";
 
 const noon = Date.UTC(2026, 0, 31, 12);
 
@@ -78,68 +76,49 @@ describe("CellTimeline", () => {
   });
 });
 
-describe("RunRecord", () => {
-  const scratch = useScratch();
-  const cells = [0, 1].map((index) => cellResult({ index, name: `cell-${index}`, images: [] }));
-  const begin = (out = scratch.path): RunRecord =>
-    new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length }, manualClock().read);
+describe("a run's reports", () => {
+  const { machines, run } = useScriptedRun();
+  let out = "";
+  const twoCells = { versions: ["1.11.0", "1.10.0"], onFolder: (folder: string) => (out = folder) };
+  const read = (file: string): string => readFileSync(`${out}/${file}`, "utf8");
+  const saved = (): string => {
+    const { cells, exitCode } = readRunReport(out);
+    return [...cells.map(({ verdict }) => verdict), exitCode].join(" ");
+  };
 
-  it("keeps a valid report on disk throughout the run, marking unfinished cells as skipped", () => {
-    const record = begin();
-    const verdicts = (): string[] => readRunReport(scratch.path).cells.map(({ verdict }) => verdict);
-    assert.deepEqual(verdicts(), ["skipped", "skipped"]);
-    assert.equal(readRunReport(scratch.path).exitCode, 130);
-    record.add(cellResult({ index: 1, name: "cell-1" }));
-    assert.deepEqual(verdicts(), ["skipped", "passed"]);
-    record.add(cellResult({ index: 0, name: "cell-0" }));
-    assert.equal(record.end().exitCode, 0);
-    assert.match(readFileSync(scratch.at("report.html"), "utf8"), /2 of 2 cells passed/);
+  it("are valid throughout the run, with the unfinished cells as skipped", async () => {
+    const seen: string[] = [];
+    const looks: Script = () => (seen.push(saved()), passed);
+    const report = await run([looks, looks], twoCells);
+    assert.deepEqual([...seen, saved()], ["skipped skipped 130", "passed skipped 130", "passed passed 0"]);
+    assert.deepEqual(report, readRunReport(out));
+    assert.match(read("report.html"), /2 of 2 cells passed/);
   });
 
-  it("still writes the reports, including the reason, if no cell could start", () => {
-    begin().abandon("not started: image mesosphere/mesos:1.7.1 is not on the Docker engine", 3);
-    const report = readRunReport(scratch.path);
-    assert.equal(report.exitCode, 3);
-    assert.deepEqual(
-      report.cells.map(({ verdict, reason }) => [verdict, reason.slice(0, 18)]),
-      Array.from({ length: 2 }, () => ["skipped", "not started: image"]),
-    );
-    assert.match(readFileSync(scratch.at("junit.xml"), "utf8"), /skipped="2"/);
+  it("have the reason if no cell could start, as after a failed build", async () => {
+    const test = { build: ["sh", "-c", "echo no compiler; exit 7"] };
+    await assert.rejects(run([], { ...twoCells, test }), /exit code 7: no compiler/);
+    assert.deepEqual([saved(), read("build.log")], ["skipped skipped 3", "no compiler\n"]);
+    assert.match(read("junit.xml"), /skipped="2"[^]*not started: the build of the test/);
   });
 
-  it("returns the same report that it writes to report.json", () => {
-    let now = noon;
-    const record = new RunRecord(
-      { run: "r", matrix: "m", out: scratch.path, cells, total: cells.length },
-      () => (now += 7),
-    );
-    for (const cell of cells) record.add(cell);
-    assert.deepEqual(record.end(), readRunReport(scratch.path));
+  it("have the cells' verdicts after a build, which may take longer than a quick test", async () => {
+    const builds = replace(children, "runChild", () => ({ code: 0, timedOut: false }));
+    const { exitCode } = await run([() => passed], { test: { build: ["sh"] } });
+    assert.deepEqual([exitCode, builds[0]?.[0].timeout], [0, 600]);
   });
 
-  it("fails early and suggests a fix if its folder is not writable", () => {
-    const file = scratch.at("file");
-    writeFileSync(file, "");
-    assert.throws(
-      () => begin(path.join(file, "run")),
-      (error: unknown) =>
-        error instanceof PreconditionError &&
-        /^reports cannot be written to .*file\/run \(ENOTDIR.*\)\nmake it writable, or name another folder with --out$/.test(
-          error.message,
-        ),
-    );
-  });
+  it("are tried before any cell starts", () =>
+    assert.rejects(run([], { out: machines.file("file", "") }), {
+      name: "PreconditionError",
+      message:
+        /^reports cannot be written to .*\(ENOTDIR.*\)\nmake it writable, or name another folder with --out$/,
+    }));
 
-  it("keeps the verdicts but sets exit code 1 if the reports cannot be written", () => {
-    const record = begin();
-    rmSync(scratch.path, { recursive: true });
-    for (const cell of cells) record.add(cell);
-    const report = record.end();
-    assert.deepEqual(
-      report.cells.map(({ verdict }) => verdict),
-      ["passed", "passed"],
-    );
-    assert.equal(report.exitCode, 1);
-    assert.match(report.warnings.join(), /the reports in .* are not complete: ENOENT/);
+  it("fail the run if they cannot be written later, but the verdicts stay", async () => {
+    const removes: Script = () => (rmSync(out, { recursive: true }), passed);
+    const { cells, exitCode, warnings } = await run([() => passed, removes], twoCells);
+    assert.deepEqual([cells.map(({ verdict }) => verdict), exitCode], [["passed", "passed"], 1]);
+    assert.match(warnings.join(), /the reports in .* are not complete: ENOENT/);
   });
 });

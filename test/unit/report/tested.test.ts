@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
-import { projectCommit } from "../../../automation/runs/run-context";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import type { Build, CellResult } from "../../../automation/report/run-report";
-import { testedLines } from "../../../automation/report/tested";
 import { placedCell, runReport } from "./fixtures";
 import { assertValidJunit } from "./junit-schema";
-import { useScratch } from "../../helpers/scratch";
 
 const build = (role: Build["role"], change: Partial<Build> = {}): Build => ({
   role,
@@ -49,10 +46,11 @@ describe("what a report says was tested", () => {
       build("agents", { version: "1.4.3" }),
       build("agents", { upgraded: true }),
     ];
-    assert.deepEqual(
-      testedLines(cell(1, builds)).flatMap((line) => /^.*: Mesos [\d.]+/.exec(line) ?? []),
-      ["masters: Mesos 1.12.0", "agents: Mesos 1.4.3", "agents after the upgrade: Mesos 1.12.0"],
-    );
+    assert.deepEqual(markdownReport(runReport([cell(1, builds)])).match(/^.*: Mesos [\d.]+/gm), [
+      "masters: Mesos 1.12.0",
+      "agents: Mesos 1.4.3",
+      "agents after the upgrade: Mesos 1.12.0",
+    ]);
   });
 
   it("appears once for the cells that share it", () => {
@@ -77,27 +75,5 @@ describe("what a report says was tested", () => {
     const [, fence = "", block = ""] = /^(`{3,})text\n([^]*?)\n\1$/m.exec(markdownReport(report)) ?? [];
     assert.deepEqual([fence, block.match(/@all/g)?.length, block.includes("\u001b")], ["````", 3, false]);
     await assertValidJunit(junitReport(report));
-  });
-});
-
-describe("projectCommit", () => {
-  const scratch = useScratch();
-
-  it("is unknown outside a repository, and before its first commit", async () => {
-    assert.equal(await projectCommit(scratch.path), undefined);
-    scratch.git("init");
-    assert.equal(await projectCommit(scratch.path), undefined);
-  });
-
-  it("is marked only if a tracked file has changed", async () => {
-    scratch.git("init");
-    scratch.file("main.py", "1");
-    scratch.git("add", ".");
-    scratch.git("commit", "-m", "first");
-    scratch.file("untracked.txt", "");
-    const commit = scratch.git("rev-parse", "HEAD").trim();
-    assert.deepEqual(await projectCommit(scratch.path), { commit, changed: false });
-    scratch.file("main.py", "22");
-    assert.deepEqual(await projectCommit(scratch.path), { commit, changed: true });
   });
 });

@@ -1,97 +1,65 @@
-// The runner's side of an attempt: the entry in the report, and a worker that dies.
+// A cell's entry in the report, and its folder.
 import assert from "node:assert/strict";
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { mock } from "node:test";
-import * as removal from "../../../automation/clusters/removal/remove-cluster";
-import * as engineStops from "../../../automation/runs/machines/engine-stop";
-import * as keep from "../../../automation/observation/evidence/keep";
-import { noFramework } from "../../../automation/report/summary";
-import { clusterFields, resultOf } from "../../../automation/runs/attempt/attempt-result";
-import type { Attempt } from "../../../automation/runs/attempt/context";
-import { finishForWorker } from "../../../automation/runs/attempt/dead-worker";
+import type { CellResult } from "../../../automation/report/run-report";
+import { noFramework, remarks } from "../../../automation/report/summary";
 import { outcomeOf } from "../../../automation/runs/cell/judge";
-import { redactResult } from "../../../automation/runs/results/redact-results";
-import { filterOf } from "../../../core/redaction/redact";
-import * as processes from "../../../core/system/leftover-processes";
+import { SharedClusters } from "../../../automation/clusters/warm/shared-clusters";
+import * as images from "../../../core/images/resolve";
+import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { keyedFilter } from "../../../core/redaction/redact";
+import { useScratch } from "../../helpers/scratch";
+import { replace } from "../../helpers/replace";
 import { casesWith, factsOf, plain } from "./attempt-facts";
-import { bare, callsOf, cellWith, jobWith, useCells } from "./cell-scene";
+import { bare } from "./cell-scene";
+import { failed, passed, type Script, type Setting, useScriptedRun } from "./scripted-run";
 
 const eventAt = (second: number, source: string) => ({
   at: `2026-01-31T12:00:0${second}.000Z`,
   source,
   text: source,
 });
-const evidence = { cause: { id: "oom", text: "no memory" }, story: [eventAt(4, "story")], warnings: [] };
+const evidence = { cause: { id: "oom", text: "no memory" }, story: [eventAt(2, "story")], warnings: [] };
 
-describe("an attempt's entry in the report", () => {
-  useCells();
-  const times = {
-    started: "2026-01-31T12:00:00.000Z",
-    seconds: 9,
-    phases: [],
-    events: [eventAt(2, "create")],
-  };
+describe("a cell's entry in the report", () => {
+  const { machines, run } = useScriptedRun();
+  const scratch = useScratch();
+  const only = async (script: Script, setting?: Setting): Promise<CellResult> =>
+    (await run([script], setting)).cells[0]!;
+  const entry = (facts: object, outcome: object = {}, setting?: Setting): Promise<CellResult> =>
+    only(() => ({ ...outcomeOf({ ...factsOf(), ...facts }, plain), ...outcome }), setting);
+
   const usual = {
-    name: "c",
-    images: [],
     verdict: "passed",
     reason: "",
     exitCode: 0,
     cause: null,
     kept: false,
     attempts: [],
-    ...times,
+    events: [],
     testTail: [],
     tests: null,
     logs: [],
     evidence: [],
     warnings: [],
     warningIds: [],
-    reached: true,
   };
-
-  function entry(facts: object, outcome: object = {}, ended: object = {}, attempt: object = {}) {
-    const cell = { warnings: [], omittedSteps: undefined };
-    const context = {
-      cell,
-      run: {},
-      about: { name: "c" },
-      folder: jobWith().out,
-      timeline: { soFar: () => times },
-      ...attempt,
-    };
-    const whole = { ...outcomeOf({ ...factsOf(), ...facts }, plain), ...outcome };
-    return resultOf(context as unknown as Attempt, {
-      outcome: whole,
-      images: [],
-      checkout: undefined,
-      ...ended,
-    });
-  }
-
   const tests = casesWith();
   const unread = [{ file: "a.xml", reason: "is empty" }];
   const agents = [{ name: "agent-1", tasks: 1 }];
-  const failedTasks = [{ id: "t" }];
-  const result = { claims: [] };
-  const judged = { verdict: "passed", reason: "", exitCode: 0 };
+  const builds = [{ role: "masters", version: "1", image: "i" }];
+  const failedTasks = [{ id: "t", name: "t", state: "TASK_FAILED", count: 1 }];
+  const { judged } = passed;
+  const reached = true;
   for (const [what, facts, outcome, fields] of [
-    ["has no optional field after a plain pass", {}, {}, {}],
+    ["has few fields after a plain pass", {}, {}, { reached }],
     [
-      "has the test's contact and results",
-      factsOf({ contact: "framework", tests }),
-      {},
-      { contact: "framework", tests },
+      "has what the worker found",
+      { ...factsOf({ contact: "framework", tests, unread }), agents },
+      { judged, builds, kept: true },
+      { contact: "framework", tests, unreadJunit: unread, agents, builds, kept: true, reached },
     ],
-    ["lists the JUnit files that were not read", factsOf({ unread }), { judged }, { unreadJunit: unread }],
-    [
-      "has the builds and agents",
-      { agents },
-      { builds: [{ version: "1" }] },
-      { agents, builds: [{ version: "1" }] },
-    ],
-    ["says that its cluster was kept", {}, { kept: true }, { kept: true }],
     [
       "has the judge's mark",
       factsOf({ reach: { seen: false } }),
@@ -105,172 +73,216 @@ describe("an attempt's entry in the report", () => {
       },
     ],
     [
+      "omits `reached` if the capture has a gap",
+      factsOf({ reach: { seen: false, gap: "g" } }),
+      { judged },
+      {},
+    ],
+    [
       "is an error if something was left",
       {},
       { left: ["x"] },
-      { verdict: "error", exitCode: 1, reason: "could not be removed: x" },
+      { verdict: "error", exitCode: 1, reason: "could not be removed: x", reached },
     ],
     [
       "has the evidence, with all events in order",
-      { upgrade: { steps: [eventAt(3, "upgrade")] }, drill: { result, steps: [eventAt(1, "drill")] } },
+      {
+        test: undefined,
+        upgrade: { steps: [eventAt(3, "upgrade")] },
+        drill: { steps: [eventAt(1, "drill")] },
+      },
       { judged, evidence: { ...evidence, failedTasks } },
       {
         cause: evidence.cause,
         failedTasks,
-        drill: result,
-        events: [eventAt(1, "drill"), eventAt(2, "create"), eventAt(3, "upgrade"), eventAt(4, "story")],
+        events: [eventAt(1, "drill"), eventAt(2, "story"), eventAt(3, "upgrade")],
       },
     ],
     [
       "names no cause if it was interrupted",
       {},
       { interrupted: true, evidence: { ...evidence, story: [], failedTasks } },
-      { verdict: "interrupted", reason: "interrupted", exitCode: 130 },
+      { verdict: "interrupted", reason: "interrupted", exitCode: 130, reached },
     ],
   ] as const)
-    it(what, () => assert.deepEqual(entry(facts, outcome), { ...usual, ...fields }));
+    it(what, async () => {
+      const varying =
+        /^(?:index|\w*[nN]ame|coordinates|fingerprint|simulated|images|setup|started|seconds|phases|answers)$/;
+      const found = Object.entries(await entry(facts, outcome)).filter(([key]) => !varying.test(key));
+      assert.deepEqual(Object.fromEntries(found), { ...usual, ...fields });
+    });
 
-  for (const [what, facts] of [
-    ["the capture has a gap", factsOf({ reach: { seen: false, gap: "lost packets" } })],
-    ["no test ran", { test: undefined }],
-  ] as const)
-    it(`does not say whether the cluster was reached if ${what}`, () =>
-      assert.equal("reached" in entry(facts), false));
-
-  it("says what was tested", () => {
-    const tested = { images: [{ role: "masters" }], setup: { command: "make" } };
-    const about = { name: "c", project: { commit: "abc" } };
-    assert.deepEqual(entry({}, {}, tested, { about }), { ...usual, ...tested, ...about });
+  it("marks the simulator's images, and one of another version with the same commit", async () => {
+    replace(images, "resolveImages", (spec) => {
+      const found = unresolvedInputs(spec).images;
+      return Promise.resolve({ ...found, masters: { ...found.masters!, sameCommitAs: "1.11.0" } });
+    });
+    const cluster = { mesos: { image: "simulator" } };
+    const report = await run([() => passed], { versions: ["1.11.0-rc1"], cluster });
+    const { images: used, setup } = report.cells[0]!;
+    assert.deepEqual(
+      used.flatMap(({ role, simulated }) => (simulated ? role : [])),
+      ["masters", "agents[0]"],
+    );
+    assert.deepEqual(
+      used.flatMap(({ role, sameCommit }) => (sameCommit ? role : [])),
+      ["masters"],
+    );
+    assert.match(remarks(report).join("\n"), /1\.11\.0-rc1, the same commit as 1\.11\.0/);
+    assert.ok(setup);
   });
 
-  it("gathers the warnings of the rules, the test, the sweep, the worker and the evidence", () => {
-    const note = (rule: string, allowed: boolean) => ({
-      rule,
-      message: rule,
+  it("has the project's commit, which is marked only if a tracked file has changed", async () => {
+    const project = async () => (await only(() => passed)).project;
+    process.chdir(scratch.path);
+    scratch.git("init");
+    assert.equal(await project(), undefined);
+    scratch.file("main.py", "1");
+    scratch.git("add", ".");
+    scratch.git("commit", "-m", "first");
+    scratch.file("untracked.txt", "");
+    const commit = scratch.git("rev-parse", "HEAD").trim();
+    assert.deepEqual(await project(), { commit, changed: false });
+    scratch.file("main.py", "22");
+    assert.deepEqual(await project(), { commit, changed: true });
+  });
 
-      cure: "c",
-      allowed,
-    });
-    const cell = { warnings: [note("a", false), note("b", true)], omittedSteps: "omitted" };
+  it("gathers the warnings of the rules, the test, the worker and the evidence", async () => {
     const facts = factsOf({ contact: "none", warnings: [{ id: "unanswered-node", text: "silent" }] });
     const outcome = {
       warnings: [{ id: "unfiltered-file", text: "raw" }],
       evidence: { ...evidence, warnings: ["no log"] },
     };
-    const { warnings, warningIds } = entry(facts, outcome, {}, { cell });
-    assert.deepEqual(warnings.slice(2), ["silent", noFramework, "omitted", "raw", "no log"]);
-    assert.equal(
-      warningIds?.join(" "),
-      "rule allowed-rule unanswered-node no-framework omitted-steps unfiltered-file incomplete-evidence",
-    );
-  });
-
-  const at = (file: string): string => path.join(jobWith().out, file);
-  const failed = () => entry(factsOf({ code: 1 }));
-
-  it("lists the cell's files, and quotes the end of the test's output, and of other logs after a failure", () => {
-    writeFileSync(at("test.log"), Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join(""));
-    writeFileSync(at("agent-1.log"), "started\nKilled\n");
-    mkdirSync(at("shots"));
-    writeFileSync(at("shots/a.txt"), "");
-    symlinkSync(at("agent-1.log"), at("link.log"));
-    const files = ["agent-1.log", "shots/a.txt", "test.log"].map(
-      (file) => `${path.basename(at(""))}/${file}`,
-    );
-    for (const { evidence, testTail } of [entry({}), failed()])
-      assert.deepEqual([evidence, testTail.length, testTail.at(-1)], [files, 60, "line 99"]);
-    assert.deepEqual(
-      [entry({}).logs, failed().logs],
-      [[], [{ file: files[0], tail: ["started", "Killed"] }]],
-    );
-  });
-
-  it("hides a secret even if only the end of a long line is read", () => {
-    const secret = "planted-0123456789";
-    const quoted = (log: string): string | undefined => {
-      writeFileSync(at("own.log"), log);
-      return redactResult(failed(), filterOf([secret])).logs[0]?.tail.join("\n");
+    const cluster = {
+      masters: { env: { MESOS_NO_SUCH_FLAG: "1" } },
+      agents: [{ version: "1.11.0" }],
+      allow: ["agent-newer-than-master"],
     };
-    assert.equal(quoted(`token ${secret} sent\n`), "token [secret] sent");
-    for (let more = -secret.length; more <= secret.length; more++) {
-      const line = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;
-      assert.doesNotMatch(quoted(line)!, /[0-9]/, `a log that exceeds the read limit by ${more} bytes`);
-    }
-  });
-
-  it("handles an 8 MB line, binary data and a missing folder", () => {
-    writeFileSync(at("test.log"), `${"x".repeat(8 << 20)}\nlast\n`);
-    assert.equal(failed().testTail.at(-1), "last");
-    assert.ok(JSON.stringify(failed()).length < 100_000);
-    writeFileSync(at("test.log"), Buffer.from([0xc3, 0x28, 0xff, 0x0a]));
-    assert.deepEqual(failed().testTail, ["\ufffd(\ufffd"]);
-    rmSync(at(""), { recursive: true });
-    const { testTail, logs, evidence } = failed();
-    assert.deepEqual([testTail, logs, evidence], [[], [], []]);
+    const { warnings, warningIds } = await entry(facts, outcome, { versions: ["1.10.0"], cluster });
+    assert.deepEqual(warnings.slice(2), ["silent", noFramework, "raw", "no log"]);
+    assert.equal(
+      warningIds?.toSorted().join(" "),
+      "allowed-rule incomplete-evidence no-framework rule unanswered-node unfiltered-file",
+    );
   });
 
   const cluster = bare.spec.name;
   for (const [what, checkout, fields] of [
-    ["a new warm cluster", { leader: undefined }, { cluster, reused: false }],
-    ["a warm cluster that existed", { leader: "master-1" }, { cluster, reused: true }],
-    ["a shared cluster", { leader: "master-1", isShared: true }, { cluster }],
+    ["a new warm cluster", { leader: undefined }, [cluster, false]],
+    ["a warm cluster that existed", { leader: "master-1" }, [cluster, true]],
+    ["a shared cluster", { leader: "master-1", isShared: true }, [cluster, undefined]],
   ] as const)
-    it(`names ${what}`, () =>
+    it(`names ${what}, and gives it back`, async () => {
+      const returned: unknown[] = [];
+      const lent = {
+        ...checkout,
+        change: { after: bare },
+        end: (outcome: unknown) => returned.push(outcome),
+      };
+      replace(SharedClusters.prototype, "checkOut", () => lent as never);
+      const cell = await only(() => passed);
+      assert.deepEqual([cell.cluster, cell.reused, returned], [...fields, [passed]]);
+    });
+
+  /** A worker that writes these files into the cell's folder. */
+  const writes =
+    (files: Record<string, string | Buffer>, outcome = failed): Script =>
+    ({ job }) => {
+      for (const [name, content] of Object.entries(files)) {
+        mkdirSync(path.dirname(path.join(job.out, name)), { recursive: true });
+        writeFileSync(path.join(job.out, name), content);
+      }
+      return outcome;
+    };
+  const filesOf = ({ name, evidence: files }: CellResult): string[] =>
+    files.map((file) => path.relative(name, file));
+
+  for (const outcome of [passed, failed])
+    it(`lists the files of a cell that ${outcome.judged.verdict}, and quotes the ends of its logs`, async () => {
+      const log = Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join("");
+      const files = { "agent-1.log": "started\nKilled\n", "shots/a.txt": "", "test.log": log };
+      const cell = await only((worker) => {
+        symlinkSync("agent-1.log", path.join(worker.job.out, "link.log"));
+        return writes(files, outcome)(worker);
+      });
+      const quoted = outcome === failed ? [{ file: cell.evidence[0], tail: ["started", "Killed"] }] : [];
+      assert.deepEqual([filesOf(cell), cell.logs], [Object.keys(files), quoted]);
+      assert.deepEqual([cell.testTail.length, cell.testTail.at(-1)], [60, "line 99"]);
+    });
+
+  it("hides a secret that the worker has learned, even if only the end of a long line is read", async () => {
+    const secret = "planted-0123456789";
+    const files: Record<string, string> = { "a.log": `token ${secret} sent\n` };
+    for (let more = -secret.length; more <= secret.length; more++)
+      files[`long${more}.log`] = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;
+    const { logs } = await only((worker) => {
+      worker.onLearned(keyedFilter(worker.job.key).declare([secret]).takeLearned()!);
+      return writes(files)(worker);
+    });
+    assert.equal(logs.length, Object.keys(files).length);
+    assert.match(logs[0]!.tail.join(), /^token \[secret:\w+\] sent$/);
+    for (const { file, tail } of logs.slice(1))
+      assert.doesNotMatch(tail.join().replace(/\[secret:\w+\]/, ""), /[0-9]/, file);
+  });
+
+  it("handles an 8 MB line, binary data and a missing folder", async () => {
+    const binary = Buffer.from([0xc3, 0x28, 0xff, 0x0a]);
+    const cell = await only(writes({ "test.log": `${"x".repeat(8 << 20)}\nlast\n`, "a.log": binary }));
+    assert.deepEqual([cell.testTail.at(-1), cell.logs[0]?.tail], ["last", ["\ufffd(\ufffd"]]);
+    assert.ok(JSON.stringify(cell).length < 100_000);
+    const gone = await only(({ job }) => (rmSync(job.out, { recursive: true }), failed));
+    assert.deepEqual([gone.testTail, gone.logs, gone.evidence], [[], [], []]);
+  });
+
+  describe("after retries", () => {
+    /** Returns the files that remain after attempts that each begin in an empty folder, and write these. */
+    async function filesAfter(...attempts: (string[] | Script)[]): Promise<string[]> {
+      const scripts = attempts.map((one): Script => (worker) => {
+        assert.deepEqual(readdirSync(worker.job.out), []);
+        return (Array.isArray(one) ? writes(Object.fromEntries(one.map((file) => [file, ""]))) : one)(worker);
+      });
+      const { out, cells } = await run(scripts, { retries: attempts.length - 1 });
+      const files = readdirSync(out, { recursive: true, encoding: "utf8" });
+      return files
+        .flatMap((file) => (/[ab]\.txt$/.test(file) ? file.replace(cells[0]!.name, "") : []))
+        .sort();
+    }
+
+    it("has the last attempt's files at the top, and the others in attempt-N", async () =>
       assert.deepEqual(
-        clusterFields({} as never, { checkout: { ...checkout, change: { after: bare } } as never }),
-        fields,
+        await filesAfter(["a.txt", "attempt-1/b.txt"], ["a.txt", "attempt-2/b.txt"], ["a.txt"]),
+        [
+          "/a.txt",
+          "/attempt-1/a.txt",
+          "/attempt-1/attempt-1/b.txt",
+          "/attempt-2/a.txt",
+          "/attempt-2/attempt-2/b.txt",
+        ],
       ));
-});
 
-describe("a cell whose worker has died", () => {
-  useCells();
-  const { cluster } = bare.plan;
-  const passed = outcomeOf(factsOf(), plain);
-  const died = "the cell's process ended unexpectedly (SIGKILL)\nsee cell.log";
+    it("loses nothing if the test creates the folder of an earlier attempt", async () =>
+      assert.deepEqual(await filesAfter(["a.txt"], ["attempt-1/b.txt"]), [
+        ".attempt-1/a.txt",
+        "/attempt-1/b.txt",
+      ]));
 
-  for (const [what, death, engineStop, left, expected] of [
-    ["is an error with evidence", {}, undefined, [], { judged: { exitCode: 1, reason: died }, evidence }],
-    ["blames an engine that stopped", {}, { kind: "stopped" }, [], { judged: { exitCode: 3 } }],
-    [
-      "keeps its verdict if only the removal remained",
-      { beforeRemoval: passed },
-      undefined,
-      ["volume v"],
-      passed.judged,
-    ],
-  ] as const)
-    it(`${what}, and its cluster is removed`, async () => {
-      mock.method(engineStops, "findEngineStop", () => Promise.resolve(engineStop));
-      const remove = mock.method(removal, "removeCluster", () => Promise.resolve(left));
-      const outcome = await finish(death);
-      assert.partialDeepStrictEqual(outcome, "judged" in expected ? expected : { judged: expected });
-      assert.deepEqual([outcome.left, outcome.kept, outcome.engineStop], [left, false, engineStop]);
-      assert.deepEqual(callsOf(remove), [[cluster]]);
+    it("has the folders that the runner cannot write to", async () => {
+      const isRoot = process.geteuid?.() === 0;
+      const open = (): void =>
+        ["", ...readdirSync(machines.path, { recursive: true, encoding: "utf8" })].forEach((file) =>
+          chmodSync(machines.at(file), 0o777),
+        );
+      // Linux checks the same permission before it moves a read-only folder as before it moves one of root.
+      const first: Script = ({ job }) => {
+        machines.file(`${job.out}/shots/a.txt`, "");
+        open();
+        chmodSync(`${job.out}/shots`, 0o555);
+        if (isRoot) process.seteuid?.("nobody");
+        return failed;
+      };
+      const files = await filesAfter(first, []).finally(() => isRoot && process.seteuid?.(0));
+      open();
+      assert.deepEqual(files, ["/attempt-1/shots/a.txt"]);
     });
-
-  it("reports a removal that fails", async () => {
-    mock.method(engineStops, "findEngineStop", () => Promise.resolve(undefined));
-    mock.method(removal, "removeCluster", () => Promise.reject(new Error("busy")));
-    assert.match((await finish({})).left.join(), new RegExp(`^all of ${cluster} \\(busy;`));
   });
-
-  it("is interrupted if the user had it killed, and only its processes are ended", async () => {
-    const end = mock.method(processes, "endLeftoverProcesses", () => undefined);
-    const remove = mock.method(removal, "removeCluster", () => Promise.resolve([]));
-    assert.equal((await finish({ killed: true })).judged.verdict, "interrupted");
-    assert.deepEqual([callsOf(end), callsOf(remove)], [[[cluster]], []]);
-  });
-
-  function finish(death: object) {
-    mock.method(keep, "keepEvidence", () => Promise.resolve(evidence));
-    const { secrets: filter, job } = cellWith();
-    const attempt = { run: { filter }, timeline: { progress: () => undefined } } as unknown as Attempt;
-    return finishForWorker(attempt, job, {
-      died: "SIGKILL",
-      killed: false,
-      log: "cell.log",
-      beforeRemoval: undefined,
-      ...death,
-    });
-  }
 });

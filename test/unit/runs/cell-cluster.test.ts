@@ -1,137 +1,109 @@
 import assert from "node:assert/strict";
-import { mock } from "node:test";
 import * as proofs from "../../../automation/clusters/update/prove-again";
 import * as updates from "../../../automation/clusters/update/up";
-import * as blueprints from "../../../automation/clusters/warm/blueprint";
 import * as signatures from "../../../automation/clusters/warm/signature";
-import { getCluster } from "../../../automation/runs/cell/cluster";
-import { waitForTurn } from "../../../automation/runs/cell/wait-for-turn";
 import * as apps from "../../../core/change/apps";
-import { bare, cellWith, interrupted, useCells, withContainer } from "./cell-scene";
+import * as copying from "../../../core/images/copies/cluster-copy";
+import * as mounts from "../../../core/images/copies/mounts";
+import * as taskImages from "../../../core/images/task-images";
+import * as records from "../../../core/records/cluster-record";
+import { replace } from "../../helpers/replace";
+import { bare, prepared, withContainer } from "./cell-scene";
+import { interrupted, type Scene, useWholeCell } from "./whole-cell";
 
-const ready = { kind: "ready" } as const;
-const notReady = (message: string) => ({ kind: "not-ready", message }) as const;
+const broken = { kind: "not-ready", message: "no leader" } as const;
+const warm = { warm: { leader: "master-1" } };
 const inTurn = { turn: AbortSignal.abort() };
+const withApp = prepared('marathon: { version: "1.7.216", image: simulator }\napps: [{ id: /a, cmd: run }]');
 
 describe("a cell's cluster", () => {
-  useCells();
-  const broken = notReady("no leader");
+  const cell = useWholeCell();
+  const steps = /^(?:create|apps|blueprint|record|test|copy|pin|remove copies)$/;
 
-  for (const [what, more, job, up, expected, calls] of [
-    ["is tested once it is ready", {}, {}, ready, "testable", "create, record"],
-    ["is not tested if it is not ready", {}, {}, broken, "", "create"],
-    ["is not tested after an interruption", interrupted, {}, ready, "", "create"],
-    ["is tested if it started ahead", inTurn, { isAhead: true }, ready, "testable", "create, record"],
-    ["is unused if it started ahead, and failed", inTurn, { isAhead: true }, broken, "unused", "create"],
-    [
-      "gets a blueprint if it is to stay warm",
-      {},
-      { warm: {} },
-      ready,
-      "testable",
-      "create, blueprint, record",
-    ],
-    ["gets none if it is not ready", {}, { warm: {} }, broken, "", "create"],
-    [
-      "only starts its apps if it is warm",
-      {},
-      { warm: { leader: "master-1" } },
-      ready,
-      "testable",
-      "apps, record",
-    ],
-    ["is not tested if those fail", {}, { warm: { leader: "master-1" } }, broken, "", "apps"],
-  ] as const)
-    it(what, async () => {
-      const done: string[] = [];
-      const step = (name: string) => () => {
-        done.push(name);
-        return Promise.resolve(up);
-      };
-      mock.method(updates, "bringUp", step("create"));
-      mock.method(proofs, "startApps", step("apps"));
-      mock.method(blueprints, "saveBlueprint", step("blueprint"));
-      mock.method(signatures, "awaitSignature", () => Promise.resolve({}));
-      const context = cellWith(more, job);
-      const hiding = { filter: context.secrets, context };
-      const cell = await getCluster(context.job, hiding as never, { attach: step("record") } as never);
-      const state = `${cell.isTestable ? "testable" : ""}${cell.isUnused ? "unused" : ""}`;
-      assert.deepEqual([cell.up, state, done.join(", ")], [up, expected, calls]);
+  const rows: Record<string, readonly [Scene, string]> = {
+    "is tested once it is ready": [{}, "create, record, test"],
+    "is not tested if it is not ready": [{ up: broken }, "create"],
+    "is not tested after an interruption": [interrupted, "create"],
+    "is tested if it started ahead": [{ worker: inTurn, job: { isAhead: true } }, "create, record, test"],
+    "gets a blueprint if it is to stay warm": [{ job: { warm: {} } }, "create, blueprint, record, test"],
+    "gets none if it is not ready": [{ job: { warm: {} }, up: broken }, "create"],
+    "only starts its apps if it is warm": [{ job: warm }, "apps, record, test"],
+    "is not tested if those fail": [{ job: warm, up: broken }, "apps"],
+    "is recorded before an app can subscribe": [{ job: warm, cluster: withApp, up: broken }, "record, apps"],
+  };
+  for (const [title, [scene, expected]] of Object.entries(rows))
+    it(title, async () => {
+      await cell.run(scene);
+      assert.equal(cell.did(steps), expected);
     });
 
   it("is recorded while it gets ready, and has the plan that its creation ended with", async () => {
-    const done: string[] = [];
-    mock.method(updates, "bringUp", (_: unknown, options: Record<string, (...args: unknown[]) => void>) => {
-      assert.equal(options.startsContainers, true);
-      options.onReplanned!({ after: withContainer });
-      for (const phase of ["images", "ready"]) options.onProgress!(phase, "");
+    replace(updates, "bringUp", (_, { startsContainers, refreshesApps, onReplanned, onProgress }) => {
+      assert.deepEqual([startsContainers, refreshesApps], [true, false]);
+      onReplanned?.({ after: withContainer } as never);
+      for (const phase of ["images", "ready"] as const) onProgress(phase, "");
       return Promise.resolve(broken);
     });
-    const context = cellWith({ progress: (phase: string) => done.push(phase) });
-    const recorder = {
-      attach: (plan: object) => done.push(plan === withContainer.plan ? "record" : "record the old plan"),
-    };
-    const cell = await getCluster(
-      context.job,
-      { filter: context.secrets, context } as never,
-      recorder as never,
-    );
-    assert.equal(cell.plan, withContainer.plan);
-    assert.deepEqual(done, ["create", "images", "record", "ready"]);
+    await cell.run({ worker: { progress: (phase) => cell.done.push(phase) } });
+    assert.match(cell.did(), /^create, images, record, ready, .*stop containers/);
   });
-});
 
-describe("a cluster that waits for its turn", () => {
-  useCells();
-  const unchanged = { signature: "new", leader: "master-1" };
-  const expiringIn = (seconds: number) => ({
-    ...bare,
-    ownership: { ...bare.ownership, expires: new Date(Date.now() + seconds * 1000).toISOString() },
-  });
-  const checked = { kind: "ready", isChecked: true };
-
-  for (const [what, world, expected] of [
-    ["is checked again when that has come", {}, checked],
-    ["is not used if it is no longer ready", { now: undefined }, notReady("it was no longer ready")],
-    [
-      "is not used if anything has happened to it",
-      { now: { signature: "used" } },
-      notReady("a container restarted, a framework contacted it, or a mounted file changed"),
-    ],
-    ["is not used if an app has a problem", { problem: "web is down" }, notReady("web is down")],
-    [
-      "is not used if it is warm and about to expire",
-      { warm: {}, seconds: 30 },
-      notReady("it could have expired during the test"),
-    ],
-    ["is used if it is warm and outlasts the test", { warm: {}, seconds: 600 }, checked],
-    ["may be about to expire if it is the run's own", { seconds: 30 }, checked],
-    ["stays as it was if the run is interrupted", { ends: "signal" }, ready],
-    ["needs no check if its turn came during its start", inTurn, ready],
-    ["does not wait if it is not ready", { up: notReady("no leader") }, notReady("no leader")],
+  for (const [what, isCopied, hasRecord, exitCode, expected] of [
+    ["gets its files and images first", true, true, 0, "copy, pin, create, record, test"],
+    ["is not created without its files, whose copies are removed", false, false, 1, "copy, remove copies"],
   ] as const)
-    it(what, async () => {
-      const defaults = {
-        now: unchanged,
-        problem: undefined,
-        warm: undefined,
-        seconds: 600,
-        ends: "turn",
-        up: ready,
-      };
-      const { now, problem, warm, seconds, ends, up } = { ...defaults, ...world };
-      mock.method(signatures, "awaitSignature", () => Promise.resolve(unchanged));
-      mock.method(signatures, "signatureOf", () => Promise.resolve(now));
-      mock.method(apps, "keepApps", () => Promise.resolve(problem));
-      mock.method(proofs, "readyWithApps", () => Promise.resolve(checked));
-      const wait = new AbortController();
-      const cell = cellWith(
-        { [ends]: wait.signal, ...("turn" in world && inTurn) },
-        { warm },
-        expiringIn(seconds),
-      );
-      const outcome = waitForTurn(cell.job, up, cell);
-      wait.abort();
-      assert.deepEqual(await outcome, expected);
+    it(`on another machine ${what}`, async () => {
+      replace(copying, "fillCopy", () => cell.note("copy", undefined).then(() => assert.ok(isCopied)));
+      replace(taskImages, "pinTaskImages", () => cell.note("pin", undefined));
+      replace(taskImages, "otherImages", () => []);
+      replace(records, "readRecord", () => (hasRecord ? {} : undefined));
+      replace(mounts, "removeCopiedMounts", () => cell.note("remove copies", undefined as never));
+      const { judged } = await cell.run({ job: { copies: [{}], taskImages: [] }, test: { image: "node" } });
+      assert.deepEqual([judged.exitCode, cell.did(steps)], [exitCode, expected]);
     });
+
+  describe("that waits for its turn", () => {
+    const unchanged = { signature: "new", leader: "master-1" };
+    for (const [what, world, expected] of [
+      ["is checked again when that has come", {}, /^passed: $/],
+      ["is not used if it is no longer ready", { now: undefined }, /^not-ready: it was no longer ready/],
+      [
+        "is not used if anything has happened to it",
+        { now: { signature: "used" } },
+        /^not-ready: a container/,
+      ],
+      ["is not used if an app has a problem", { problem: "web is down" }, /^not-ready: web is down/],
+      ["is not used if an app is not ready", { again: broken }, /^not-ready: no leader/],
+      ["is not used if it is warm and about to expire", { ...warm, seconds: 30 }, /^not-ready: .* expired/],
+      ["is used if it is warm and outlasts the test", warm, /^passed/],
+      ["may be about to expire if it is the run's own", { seconds: 30 }, /^passed/],
+      [
+        "stays warm if the run is interrupted",
+        { ...warm, ends: "signal" },
+        /^interrupted: interrupted, warm$/,
+      ],
+    ] as const)
+      it(what, async () => {
+        const usual = {
+          now: unchanged,
+          problem: undefined,
+          again: { kind: "ready" },
+          seconds: 600,
+          ends: "turn",
+        };
+        const { now, problem, again, seconds, ends, ...job } = { ...usual, ...world };
+        replace(signatures, "signatureOf", () => now);
+        replace(apps, "keepApps", () => problem);
+        replace(proofs, "readyWithApps", () => again as never);
+        const wait = new AbortController();
+        const expires = new Date(Date.now() + seconds * 1000).toISOString();
+        const { judged, warm: isWarm } = await cell.run({
+          cluster: { ...bare, ownership: { ...bare.ownership, expires } as never },
+          job: { ...job, isAhead: true },
+          worker: { [ends]: wait.signal, progress: (phase) => phase === "turn" && wait.abort() },
+        });
+        assert.match(`${judged.verdict}: ${judged.reason}${isWarm ? ", warm" : ""}`, expected);
+        assert.equal(cell.did(/test/), judged.verdict === "passed" ? "test" : "");
+      });
+  });
 });

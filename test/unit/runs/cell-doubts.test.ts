@@ -1,21 +1,15 @@
 // Whole cells on the fake machine: what Mesos and the engine show after a test decides whether its exit code counts.
 import assert from "node:assert/strict";
-import * as removal from "../../../automation/clusters/removal/remove-cluster";
-import type { TestOutcome } from "../../../automation/observation/evidence/facts";
-import * as evidence from "../../../automation/observation/evidence/keep";
+import * as earlier from "../../../automation/drills/earlier";
 import { standingOf } from "../../../automation/report/summary";
-import * as clusters from "../../../automation/runs/cell/cluster";
-import { runCell } from "../../../automation/runs/cell/run";
-import * as tests from "../../../automation/runs/test/test";
-import * as testStart from "../../../automation/runs/test/test-start";
-import * as containers from "../../../automation/runs/test/user-containers";
 import * as copying from "../../../core/images/copies/cluster-copy";
 import { namesBelow, readManifest } from "../../../core/images/copies/manifest";
 import * as watching from "../../../core/images/copies/watch";
 import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
-import { factsOf, lenient } from "./attempt-facts";
-import { cellWith, prepared } from "./cell-scene";
+import { lenient } from "./attempt-facts";
+import { prepared } from "./cell-scene";
+import { type Scene, useWholeCell } from "./whole-cell";
 
 const simple = prepared("");
 const withMarathon = prepared('marathon: { version: "1.7.216", image: simulator }');
@@ -23,41 +17,26 @@ const withScheduler = prepared("containers: { scheduler: { image: x } }");
 
 describe("a cell", () => {
   const machine = useFakeMachine();
+  const cell = useWholeCell({ hasMachine: true });
   const nodeOf = (key: string) => machine.engines.local!.find(({ name }) => name.endsWith(key))!;
   const logs = (key: string, line: string) => (): void => void (nodeOf(key).log = ["started", line]);
-  let calls: { launch_tasks: number; kill_task: number };
-
-  interface Scene {
-    readonly cluster?: typeof simple;
-    readonly job?: object;
-    /** Called while the test runs. */
-    readonly during?: () => unknown;
-    readonly test?: Partial<TestOutcome>;
-  }
+  let calls: { launch_tasks: number; kill_task: number; register_framework: number };
 
   /** Returns the cell's standing with `untested: warn`, and its reason. */
-  async function judged({ cluster = simple, job, during, test }: Scene): Promise<string> {
+  async function judged({ cluster = simple, job, ...scene }: Scene): Promise<string> {
     const { plan } = cluster;
-    const cell = cellWith({}, { out: machine.at("out"), policy: lenient, ...job }, cluster);
-    calls = { launch_tasks: 3, kill_task: 2 };
-    const metrics = () => Object.entries(calls).map(([name, count]) => [`master/messages_${name}`, count]);
+    calls = { launch_tasks: 3, kill_task: 2, register_framework: 1 };
+    const metrics = () => ({
+      ...Object.fromEntries(Object.entries(calls).map(([name, count]) => [`master/messages_${name}`, count])),
+      "master/uptime_secs": 600,
+      "master/frameworks_active": 2,
+    });
+    replace(earlier, "recordEarlier", () => ({ [Symbol.dispose]: () => undefined }));
     machine.deploy(plan);
     machine.dockerInfo = { SystemTime: "2026-01-31T12:00:00Z" };
     for (const node of plan.readiness.nodes.filter(({ role }) => role === "master"))
-      await machine.serve(node, (url) => (url === "/metrics/snapshot" ? Object.fromEntries(metrics()) : {}));
-    replace(clusters, "getCluster", async (_job, _filter, _recorder, copies) => {
-      await copies?.provide(cell.signal);
-      return cell;
-    });
-    replace(tests, "runTest", async (_, { onStart, onEnd }) => {
-      onStart();
-      during?.();
-      await onEnd();
-      return factsOf(test).test!;
-    });
-    replace(evidence, "keepEvidence", () => ({}));
-    replace(removal, "removeCluster", () => []);
-    const outcome = await runCell(cell.job, cell);
+      await machine.serve(node, (url) => (url === "/metrics/snapshot" ? metrics() : {}));
+    const outcome = await cell.run({ ...scene, cluster, job: { policy: lenient, ...job } });
     return `${standingOf(outcome.judged)}: ${outcome.judged.reason}`;
   }
 
@@ -67,8 +46,9 @@ describe("a cell", () => {
   }
 
   describe("whose requests could not be captured", () => {
-    const unseen = { reach: { seen: false, gap: "no capture" } };
-    const subscribed = { ...unseen, contact: "framework" } as const;
+    const captured = (reach: object): Scene => ({ recording: { reach: () => Promise.resolve(reach) } });
+    const unseen = captured({ seen: false, gap: "no capture" });
+    const subscribes = () => calls.register_framework++;
     const request = `I0108 9 http.cpp:1436] HTTP GET for /state from ${simple.plan.network!.gateway}:40112`;
     const noTrace = /^unverified: .*\nno capture\nMesos shows no trace of it/;
     const launches = () => calls.launch_tasks++;
@@ -85,32 +65,28 @@ describe("a cell", () => {
           /^passed/,
         ],
         "is unverified if it has done so only before the test": [{ cluster: withMarathon }, noTrace],
-        "passes if Mesos has a new framework": [{ test: subscribed }, /^passed/],
-        "is unverified if that may be a container's": [{ cluster: withScheduler, test: subscribed }, noTrace],
+        "passes if Mesos has a new framework": [{ during: subscribes }, /^passed/],
+        "is unverified if that may be a container's": [
+          { cluster: withScheduler, during: subscribes },
+          noTrace,
+        ],
         "passes if that container has launched a task": [
-          { cluster: withScheduler, test: subscribed, during: launches },
+          { cluster: withScheduler, during: () => [subscribes(), launches()] },
           /^passed/,
         ],
         "is untested if the capture did work, whatever the logs say": [
-          { test: { reach: { seen: false } }, during: logs("master-1", request) },
+          { ...captured({ seen: false }), during: logs("master-1", request) },
           /^untested/,
         ],
       },
-      () => {
-        replace(testStart, "startTest", () => ({
-          contact: () => Promise.resolve("framework"),
-          [Symbol.dispose]: () => undefined,
-        }));
-        replace(containers, "observeAfterTest", () => ({ restarts: [] }));
-        return { test: unseen };
-      },
+      () => unseen,
     );
 
     it("reads only what was logged since its command began, by the engine's clock", async () => {
       let since = "";
       machine.on(/docker logs/, ({ args }) => void (since = args[args.indexOf("--since") + 1]!));
       const start = performance.now();
-      await judged({ test: unseen });
+      await judged(unseen);
       const age = Date.parse(machine.dockerInfo.SystemTime!) - Date.parse(since);
       assert.ok(age >= 0 && age <= performance.now() - start + 1, since);
     });
@@ -122,7 +98,7 @@ describe("a cell", () => {
       {
         "passes if its tasks ran no other image": [{}, /^passed/],
         "does not count a failure if its tasks lacked this machine's image": [
-          { test: { code: 1 }, during: unpulled },
+          { code: 1, during: unpulled },
           /^failed: .*\nDocker tasks could not get this machine's job:dev/,
         ],
         "passes without that image if the test does": [{ during: unpulled }, /^passed/],
@@ -138,7 +114,7 @@ describe("a cell", () => {
   describe("with a copy of a mounted folder", () => {
     let use: string | Error;
     const edit = () => machine.file("conf/a.yaml", "new");
-    const withCopy = async (test?: object): Promise<Scene> => {
+    const withCopy = async (test: object = {}): Promise<Scene> => {
       const top = machine.at("conf");
       machine.file("conf/a.yaml", "old");
       const sent = { top, manifest: [...(await readManifest(top, await namesBelow(top)))] };
@@ -147,7 +123,7 @@ describe("a cell", () => {
       replace(watching, "watchCopy", () => () => {
         return use instanceof Error ? Promise.reject(use) : Promise.resolve(watching.parseUse(use));
       });
-      return { job: { copies: [{ top, sent, path: "/copy" }], ...(test && { test: { env: {}, ...test } }) } };
+      return { job: { copies: [{ top, sent, path: "/copy" }] }, test };
     };
     table(
       {
@@ -158,7 +134,7 @@ describe("a cell", () => {
           /^unverified: the cluster wrote to conf\/done /,
         ],
         "does not count a failure if the copy lacked a new file": [
-          { test: { code: 1 }, during: () => machine.file("conf/b.yaml", "") },
+          { code: 1, during: () => machine.file("conf/b.yaml", "") },
           /^failed: .*\nconf\/b\.yaml changed/,
         ],
         "is unverified if the copy could not be watched": [

@@ -1,4 +1,4 @@
-// The companions that change a cluster while its test runs, and the outcomes that they give the judge.
+// Cells whose cluster is upgraded, or gets a fault, while their test runs.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
@@ -7,345 +7,307 @@ import { setTimeout as pause } from "node:timers/promises";
 import * as stages from "../../../automation/clusters/update/in-stages";
 import * as updates from "../../../automation/clusters/update/up";
 import * as baselines from "../../../automation/drills/baseline";
+import * as observers from "../../../automation/drills/claims/outcome/observer";
+import { StepOutcome } from "../../../automation/drills/claims/outcome/step-outcome";
+import * as deliveries from "../../../automation/drills/deliveries";
 import * as gates from "../../../automation/drills/gate/open";
-import { clusterNotReady } from "../../../automation/drills/moment";
 import * as drills from "../../../automation/drills/perform";
 import * as sites from "../../../automation/drills/running-cluster";
-import * as sightings from "../../../automation/drills/moment";
-import * as steps from "../../../automation/drills/claims/outcome/step-outcome";
-import * as observers from "../../../automation/drills/claims/outcome/observer";
-import * as witnesses from "../../../automation/drills/claims/witness";
-import { aboutMessage, drillDuringTest } from "../../../automation/runs/cell/companions/drill";
-import { TestStatus } from "../../../automation/runs/cell/companions/status";
-import { upgradeDuringTest } from "../../../automation/runs/cell/companions/upgrade";
+import * as testStart from "../../../automation/runs/test/test-start";
+import * as containers from "../../../automation/runs/test/user-containers";
+import type { CellOutcome } from "../../../automation/worker/protocol";
 import { aborted } from "../../../core/base/wait";
 import * as planner from "../../../core/change/change";
-import type { DrillSpec } from "../../../core/model/spec/drill-spec";
-import * as hosts from "../../../core/connection/host-links";
-import * as records from "../../../core/records/cluster-record";
 import * as deployed from "../../../core/inventory/deployed";
 import * as ask from "../../../core/observation/ask";
-import * as observations from "../../../core/observation/observe";
 import * as rollout from "../../../core/readiness/rollout/rollout";
-import { factsOf } from "./attempt-facts";
-import { bare, callsOf, cellWith, interrupted, prepared, useCells } from "./cell-scene";
+import * as records from "../../../core/records/cluster-record";
+import * as faultLog from "../../../core/records/fault-log";
+import { replace } from "../../helpers/replace";
+import { bare, prepared, withContainer } from "./cell-scene";
+import { type Scene, useWholeCell } from "./whole-cell";
 
 /** Lets all the work finish that does not wait for the test. At most, it waits for an earlier timer of 0 s. */
 const settle = () => pause(0);
-
 const filesIn = (folder: string): string[] =>
   readdirSync(folder).map((file) => `${file}: ${readFileSync(path.join(folder, file), "utf8").trim()}`);
+const line = ({ judged }: CellOutcome): string => `${judged.exitCode} ${judged.reason}`;
 
 describe("an upgrade during a test", () => {
-  useCells();
+  const cell = useWholeCell();
   const to = "1.9.0";
   const recreated = prepared("masters: { count: 3 }\nagents: [{ count: 2, attributes: { rack: a } }]");
-  const ready = { kind: "ready" };
-  const done = { to, over: true, failure: undefined };
 
-  interface World {
+  interface World extends Scene {
     /** The planned cluster, and the one that runs if that is not the cell's. */
     readonly after?: typeof bare;
     readonly applied?: typeof bare;
     readonly stageCount?: number;
     readonly change?: (signal: AbortSignal) => Promise<object | undefined>;
-    /** The version that the nodes report in the end. */
-    readonly version?: string;
     readonly delay?: number;
   }
 
-  async function upgrade(world: World) {
-    const {
-      after = bare,
-      applied,
-      stageCount = 0,
-      change = () => Promise.resolve(undefined),
-      version = "1.11.0",
-    } = world;
-    const calls: string[] = [];
+  /** The cluster is warm, so it is removed only if it cannot be reset. */
+  function upgrade({ after = bare, applied, stageCount = 0, change, delay = 0, ...scene }: World) {
     const apply =
       (name: string, otherwise?: object) =>
-      async (...args: unknown[]) => {
-        calls.push(name);
-        return (await change((args.at(-1) as { signal: AbortSignal }).signal)) ?? otherwise;
+      async (...args: unknown[]): Promise<never> => {
+        cell.done.push(name);
+        return ((await change?.((args.at(-1) as { signal: AbortSignal }).signal)) ?? otherwise) as never;
       };
-    mock.method(deployed, "readDeployed", () => Promise.resolve(undefined));
-    mock.method(planner, "planChange", () =>
-      Promise.resolve({ after, before: applied && { applied: applied.plan } }),
-    );
-    mock.method(rollout, "rollOut", apply("in place"));
-    mock.method(stages, "findStages", () => Promise.resolve(Array.from({ length: stageCount })));
-    mock.method(stages, "applyInStages", apply("in stages", ready));
-    mock.method(updates, "bringUp", apply("at once", ready));
-    mock.method(records, "recordCluster", () => calls.push("record"));
-    mock.method(hosts, "withHosts", (_: unknown, work: () => unknown) => work());
-    const agents = bare.plan.readiness.nodes.filter(({ role }) => role === "agent");
-    mock.method(observations, "observe", () => Promise.resolve(agents.map((node) => ({ node, version }))));
-
-    const cell = cellWith();
-    const spec = { to, spec: after.spec, images: {}, after: world.delay ?? 0 };
-    const companion = upgradeDuringTest(cell, spec, new TestStatus(cell));
-    companion.onCommand?.();
-    await settle();
-    const { steps: events, ...outcome } = (await companion.end(factsOf())).upgrade!;
-    return { outcome, calls: calls.join(", "), files: filesIn(cell.job.out), events };
+    replace(deployed, "readDeployed", () => undefined);
+    const planned = { ...after };
+    replace(planner, "planChange", () => ({ after: planned, before: applied && { applied: applied.plan } }));
+    replace(rollout, "rollOut", apply("in place"));
+    replace(stages, "findStages", () => Array.from({ length: stageCount }, () => ({})));
+    replace(stages, "applyInStages", apply("in stages", { kind: "ready" }));
+    replace(updates, "bringUp", apply("at once", { kind: "ready" }));
+    replace(records, "recordCluster", (one) => void cell.done.push(one === planned ? "save" : "restore"));
+    replace(records, "changeRecord", (_, fields) => void cell.done.push(`as ${Object.keys(fields).join()}`));
+    const images = { masters: { id: "new-master" }, "agents[0]": { id: "new-agent" } };
+    const job = { warm: { leader: "master-1" }, upgrade: { to, spec: after.spec, images, after: delay } };
+    return cell.run({ job, during: settle, answer: () => ({ version: "1.11.0" }), ...scene });
   }
 
-  const stopped = (failure: string | undefined) => ({ to, over: false, failure });
-  const replaced = { replaced: true };
-  for (const [what, world, outcome, calls] of [
-    ["is over once Mesos has changed in place", {}, done, "in place, record"],
-    ["replaces nodes at once without stages", { after: recreated }, { ...done, ...replaced }, "at once"],
-    ["replaces them in stages", { after: recreated, stageCount: 2 }, { ...done, ...replaced }, "in stages"],
-    ["starts from the plan that was applied", { applied: recreated }, { ...done, ...replaced }, "at once"],
-    [
-      "stops with the rollout",
-      { change: () => Promise.resolve({ message: "no leader" }) },
-      stopped("no leader"),
-      "in place",
+  const passes = /^0 /;
+  const tooEarly = /^5 the test ended before the upgrade to 1\.9\.0 finished/;
+  const ends = (result: object) => () => Promise.resolve(result);
+  const restored = "restore, as applied";
+  const rows: Record<string, readonly [World, RegExp, string]> = {
+    "is over once Mesos has changed in place": [{}, passes, `in place, save, ${restored}`],
+    "replaces nodes at once without stages": [{ after: recreated }, /^0 also while/, "at once, remove"],
+    "replaces them in stages": [{ after: recreated, stageCount: 2 }, passes, "in stages, remove"],
+    "starts from the plan that was applied": [{ applied: recreated }, passes, "at once, remove"],
+    "stops with the rollout": [
+      { change: ends({ message: "no leader" }) },
+      /^4 .* stopped: no leader$/,
+      `in place, ${restored}`,
     ],
-    [
-      "stops with a failed update",
-      { after: recreated, change: () => Promise.resolve({ kind: "error", message: "no image" }) },
-      { ...stopped("no image"), ...replaced },
-      "at once",
+    "stops with a failed update": [
+      { after: recreated, change: ends({ kind: "error", message: "no image" }) },
+      /^4 .* stopped: no image$/,
+      "at once, remove",
     ],
-    [
-      "names three tasks whose own executors did not survive",
-      {
-        change: () => Promise.resolve({ message: "m", missing: ["a", "b", "c", "d"], byOwnExecutors: true }),
-      },
-      { ...stopped("a\nb\nc"), byOwnExecutors: true },
-      "in place",
+    "stops with an error, after which containers may have been replaced": [
+      { after: recreated, change: () => Promise.reject(new Error("oops")) },
+      /^4 .* stopped: .*oops/,
+      "at once, remove",
     ],
-    [
-      "fails if nodes were left behind",
-      { version: "1.4.3" },
-      stopped("agent-1 still runs 1.4.3, agent-2 still runs 1.4.3"),
-      "in place",
+    "names three tasks whose own executors did not survive": [
+      { change: ends({ message: "m", missing: ["a", "b", "c", "d"], byOwnExecutors: true }) },
+      /^5 .* own executor did not survive .*\na\nb\nc\n(?!d\n)/,
+      `in place, ${restored}`,
     ],
-    ["has not failed if the test ends before it begins", { delay: 60 }, stopped(undefined), ""],
-    [
-      "has not failed if the test ends first",
-      { change: (signal: AbortSignal) => aborted(signal).then(() => Promise.reject(new Error("aborted"))) },
-      stopped(undefined),
-      "in place",
+    "fails if nodes were left behind": [
+      { agents: "1.4.3" },
+      /^4 .*: agent-1 still runs 1\.4\.3, agent-2 still runs 1\.4\.3$/,
+      `in place, ${restored}`,
     ],
-  ] as const)
-    it(what, async () => {
-      const found = await upgrade(world);
-      assert.equal(
-        found.events.some(({ text }) => text.startsWith("all nodes become")),
-        calls === "at once",
+    "blames a test that ends before it begins": [{ delay: 60 }, tooEarly, restored],
+    "blames one that ends first": [
+      { change: (signal) => aborted(signal).then(() => Promise.reject(new Error("aborted"))) },
+      tooEarly,
+      `in place, ${restored}`,
+    ],
+  };
+  for (const [title, [world, expected, steps]] of Object.entries(rows))
+    it(title, async () => {
+      const outcome = await upgrade(world);
+      assert.match(line(outcome), expected);
+      assert.equal(cell.did(/^(?:in |at once|save|restore|as |remove)/), steps);
+      assert.deepEqual(
+        [filesIn(cell.out()), outcome.builds.flatMap(({ upgraded, image }) => (upgraded ? image : []))],
+        outcome.judged.exitCode === 0 ? [[`upgraded: ${to}`], ["new-master", "new-agent"]] : [[], []],
       );
-      assert.deepEqual([found.outcome, found.calls], [outcome, calls]);
-      assert.deepEqual(found.files, outcome.over ? [`upgraded: ${to}`] : []);
-      if (outcome.over)
-        assert.partialDeepStrictEqual(found.events.at(-1), {
-          source: "upgrade",
-          text: `every node is Mesos ${to}`,
-        });
     });
 
-  it("reports an error, and that containers may have been replaced", async () => {
-    const { outcome } = await upgrade({ after: recreated, change: () => Promise.reject(new Error("oops")) });
-    assert.deepEqual([outcome.over, outcome.replaced], [false, true]);
-    assert.match(outcome.failure ?? "", /oops/);
-  });
-
-  it("has no outcome if the test never started", async () => {
-    const cell = cellWith();
-    const companion = upgradeDuringTest(
-      cell,
-      { to, spec: bare.spec, images: {}, after: 0 },
-      new TestStatus(cell),
-    );
-    assert.deepEqual(await companion.end(factsOf()), { upgrade: undefined });
+  it("waits for a restarted agent's values, and so has no warning that they may not be hidden", async () => {
+    let asked = 0;
+    const answer: Scene["answer"] = (key, request) =>
+      key === "agent-1" && request !== "/version" && ++asked <= 2 ? undefined : {};
+    const warningsAfter = async (outcome: Promise<CellOutcome>) =>
+      (await outcome).facts.test?.warnings.length;
+    assert.equal(await warningsAfter(cell.run({ answer, recording: false })), 1);
+    asked = 0;
+    assert.equal(await warningsAfter(upgrade({ answer, recording: false })), 0);
   });
 });
 
 describe("a drill during a test", () => {
-  useCells();
+  const cell = useWholeCell();
   const name = "leader-dies";
-  const timed = { name, when: "task-running", recovery: 30 } as unknown as DrillSpec;
-  const atMessage = {
-    ...timed,
-    when: { kind: "call", type: "KILL", occurrence: 1, delivery: "before" },
-  } as unknown as DrillSpec;
-  const result = { claims: [{ id: "leader" }] };
-  const recorded = { recording: {} };
-  const disposable = { [Symbol.dispose]: () => undefined };
+  const atMessage = { when: { kind: "call", type: "KILL", occurrence: 1, delivery: "before" } };
+  const result = { claims: [{ id: "leader", outcome: "passed", message: "" }], lanes: [] };
+  type Options = Parameters<typeof drills.performDrill>[3];
 
-  interface World {
-    readonly drill?: DrillSpec;
-    readonly cell?: object;
-    readonly job?: object;
+  interface World extends Scene {
+    readonly drill?: object;
     readonly hasLeader?: boolean;
     readonly setUp?: () => Promise<object>;
-    readonly perform?: () => Promise<object>;
+    readonly perform?: (options: Options) => Promise<object>;
   }
 
-  async function accompany({
-    drill = timed,
-    hasLeader = true,
-    setUp = () => Promise.resolve({}),
-    perform = () => Promise.resolve({ name, result }),
-    ...world
-  }: World) {
-    const calls: string[] = [];
-    mock.method(observers, "observerOf", () => disposable);
-    mock.method(witnesses, "witnessOf", () => disposable);
-    mock.method(sightings, "momentsIn", () => disposable);
-    mock.method(ask, "findLeader", () => Promise.resolve(hasLeader ? {} : undefined));
-    mock.method(sites, "withSite", async (...args: unknown[]) =>
-      (args[3] as (site: object) => unknown)(await setUp()),
+  function drilled({ drill, hasLeader = true, setUp, perform, job, ...scene }: World): Promise<CellOutcome> {
+    replace(observers, "observerOf", () => ({ [Symbol.dispose]: () => undefined }));
+    replace(deliveries, "correctDeliveries", () => void cell.done.push("mark"));
+    replace(ask, "findLeader", () => (hasLeader ? {} : undefined));
+    replace(sites, "withSite", async (_plan, _drill, _options, work) =>
+      work({ ...(await setUp?.()) } as never, { release: () => cell.done.push("unlock") }),
     );
-    mock.method(gates, "openGate", () =>
-      Promise.resolve({
-        gate: { release: () => calls.push("release") },
-        [Symbol.asyncDispose]: () => calls.push("close"),
-      }),
-    );
-    const performed = mock.method(drills, "performDrill", () => {
-      calls.push("fault");
-      return perform();
+    replace(gates, "openGate", () => ({
+      gate: { release: () => cell.note("release", undefined) },
+      [Symbol.asyncDispose]: () => cell.note("close", undefined),
+    }));
+    replace(drills, "performDrill", async (_plan, _drill, _site, options) => {
+      cell.done.push("fault");
+      return { name, ...(await (perform?.(options) ?? { result })) } as never;
     });
-    mock.method(
-      baselines,
-      "observeBaseline",
-      async (_: unknown, __: unknown, how: { isSecond: boolean; finish: () => unknown }) => {
-        calls.push("baseline");
-        await how.finish();
-        return { isSecond: how.isSecond };
-      },
-    );
-    mock.method(steps, "StepOutcome", function () {
-      return {
-        judge: (finish: () => Promise<void>) =>
-          finish().then(() => ({ outcome: "failed", message: "differs" })),
-      };
+    replace(baselines, "observeBaseline", async (_observer, _drill, { isSecond, finish }) => {
+      cell.done.push(isSecond ? "second baseline" : "baseline");
+      await finish();
+      return {};
     });
-
-    const cell = cellWith(world.cell, world.job);
-    const companion = drillDuringTest(cell, drill, new TestStatus(cell));
-    await companion.start?.();
-    await settle();
-    calls.push("command");
-    companion.onCommand?.();
-    await settle();
-    const { steps: _, when: __, ...outcome } = (await companion.end(factsOf())).drill!;
-    await companion[Symbol.asyncDispose]?.();
-    return { outcome, calls: calls.join(", "), files: filesIn(cell.job.out), performed, companion };
+    mock.method(StepOutcome.prototype, "judge", async (finish: () => Promise<string | undefined>) => ({
+      outcome: "failed",
+      message: `differs, ${(await finish()) ?? "but passed"}`,
+    }));
+    const spec = { name, when: "task-running", recovery: 30, ...drill };
+    return cell.run({ during: settle, job: { drill: spec, ...job }, ...scene });
   }
 
-  const expected = { expected: { outcome: {}, seconds: 10, isSwept: true } };
-  for (const [what, world, outcome, calls] of [
-    ["waits for the test's command", { cell: recorded }, { result }, "command, fault"],
-    [
-      "at a message is armed before the command",
-      { drill: atMessage },
-      { result },
-      "fault, release, command, close",
-    ],
-    [
-      "at a message is missed without a leader",
+  const job = { expected: { outcome: {}, seconds: 10, isSwept: true } };
+  const partial = { drill: atMessage, job: { expected: { isPartial: true } }, recording: false } as const;
+  const lenient = { test: { framework: false } };
+  const performs = (outcome: object) => () => Promise.resolve(outcome);
+  const breaks = () => Promise.reject(new Error("no iptables"));
+  const usual = "test, fault, mark";
+  const gated = "fault, release, test";
+  const rows: Record<string, readonly [World, RegExp, string]> = {
+    "waits for the test's command": [{}, /^0 $/, usual],
+    "at a message is armed before the command": [{ drill: atMessage }, /^0 $/, `${gated}, mark, close`],
+    "at a message is missed without a leader": [
       { drill: atMessage, hasLeader: false },
-      { missed: clusterNotReady },
-      "command",
+      /^4 .*never began/,
+      "test",
     ],
-    [
-      "has no fault in a baseline",
-      { cell: recorded, job: { isBaseline: true } },
-      { baseline: { isSecond: false } },
-      "command, baseline",
+    "says how to repeat a failure at a message": [
+      { drill: atMessage, code: 1 },
+      /\nto repeat leader-dies here, write when: .*KILL/,
+      `${gated}, mark, evidence, close`,
     ],
-    [
-      "knows the second baseline",
-      { cell: recorded, job: { isBaseline: true, isSecondBaseline: true } },
-      { baseline: { isSecond: true } },
-      "command, baseline",
+    "has no fault in a baseline": [{ drill: atMessage, job: { isBaseline: true } }, /^0 $/, "test, baseline"],
+    "knows the second baseline": [
+      { job: { isBaseline: true, isSecondBaseline: true } },
+      /^0/,
+      "test, second baseline",
     ],
-    [
-      "observes no baseline without a record",
-      { job: { isBaseline: true } },
-      { baseline: undefined },
-      "command",
+    "observes no baseline without a record": [
+      { job: { isBaseline: true }, recording: false },
+      /^0 $/,
+      "test",
     ],
-    ["compares nothing without a record", { job: expected }, { result }, "command, fault"],
-    [
-      "compares nothing without a fault",
-      { cell: recorded, job: expected, perform: () => Promise.resolve({ name, missed: "m" }) },
-      { missed: "m" },
-      "command, fault",
+    "compares a step with its baselines": [{ job }, /^5 differs, but passed$/, usual],
+    "does so with a test that fails": [{ job, code: 1 }, /code 1\ndiffers, after the drill$/, usual],
+    "does so with one that fails too early": [
+      { job, code: 1, perform: performs({ result, cutShort: true }) },
+      /code 1\ndiffers, during the drill\n/,
+      usual,
     ],
-  ] as const)
-    it(what, async () => {
-      const found = await accompany(world);
-      assert.deepEqual([found.outcome, found.calls], [{ name, ...outcome }, calls]);
-      assert.deepEqual(found.files, [`drilled: ${name}`]);
-    });
-
-  for (const [waive, claim] of [
-    [undefined, "outcome failed"],
-    [["outcome"], "outcome skipped"],
-  ] as const)
-    it(`adds the claim about a step's outcome${waive ? ", which may be waived" : ""}`, async () => {
-      const { outcome } = await accompany({
-        drill: { ...timed, ...(waive && { waive }) },
-        cell: recorded,
-        job: expected,
-      });
-      const [own, added] = outcome.result?.claims ?? [];
-      assert.deepEqual([own, `${added?.id} ${added?.outcome}`], [result.claims[0], claim]);
+    "compares only once, after it has left the cluster to the test": [
+      { job, perform: ({ cell: own }) => own!.awaitTest({ name, result } as never) },
+      /^5 differs, but passed$/,
+      "test, fault, unlock, mark",
+    ],
+    "may waive that comparison": [{ job, drill: { waive: ["outcome"] } }, /^0 $/, usual],
+    "compares nothing without a record": [{ job, recording: false }, /^0 $/, "test, fault"],
+    "compares nothing without a fault": [
+      { job, perform: performs({ missed: "m" }) },
+      /^5 .*began: m$/,
+      "test, fault",
+    ],
+    "fails a step of a partial sweep": [
+      { ...partial, ...lenient },
+      /^5 the sweep leaves out/,
+      `${gated}, close`,
+    ],
+    "passes it if the user accepts that": [
+      { ...partial, drill: { ...atMessage, waivesCoverage: true } },
+      /^0 $/,
+      `${gated}, close`,
+    ],
+    "lets the test run to its end if its set-up fails": [{ setUp: breaks }, /^3 .*no iptables/, "test"],
+    "does so if its fault fails": [{ perform: breaks }, /^3 .*no iptables/, "test, fault"],
+  };
+  for (const [title, [world, expected, steps]] of Object.entries(rows))
+    it(title, async () => {
+      assert.match(line(await drilled(world)), expected);
+      const done = cell.did(/^(?:test|fault|release|close|unlock|mark|evidence|.*baseline)$/);
+      assert.equal(steps.includes("evidence") ? done : done.replace(", evidence", ""), steps);
+      assert.deepEqual(filesIn(cell.out()), [`drilled: ${name}`]);
     });
 
   it("neither compares nor signals the test if the run is interrupted", async () => {
-    const { outcome, files } = await accompany({ cell: { ...recorded, ...interrupted }, job: expected });
-    assert.deepEqual([outcome, files], [{ name, result }, []]);
+    const stop = new AbortController();
+    const perform = () => (stop.abort(), Promise.resolve({ result }));
+    const { facts } = await drilled({ job, perform, worker: { signal: stop.signal } });
+    assert.deepEqual([facts.drill?.result, filesIn(cell.out())], [result, []]);
   });
 
-  for (const step of ["setUp", "perform"])
-    it(`reports an error in its step "${step}", and still lets the test run to its end`, async () => {
-      const { outcome, files } = await accompany({ [step]: () => Promise.reject(new Error("no iptables")) });
-      assert.match(outcome.error ?? "", /no iptables/);
-      assert.equal(files.length, 1);
-    });
+  it("gives the evidence its steps and claims", async () => {
+    const perform = ({ onStep }: Options) => (onStep("killed"), Promise.resolve({ result }));
+    await drilled({ perform, code: 1 });
+    const [, , test, , steps, claims] = cell.evidence[0]!;
+    assert.partialDeepStrictEqual(steps, [{ source: "drill", text: "killed" }]);
+    assert.deepEqual([test?.drill, claims], [result, result.claims]);
+  });
 
-  for (const [what, job, options] of [
+  for (const [what, world, expected] of [
     [
       "as long as the test runs",
       {},
       { needsFramework: true, momentSeconds: Infinity, cell: { isSwept: false } },
     ],
-    ["as long as the baseline took", expected, { momentSeconds: 40, cell: { isSwept: true } }],
-    ["without a framework if the test has none", { test: { framework: false } }, { needsFramework: false }],
+    ["as long as the baseline took", { job }, { momentSeconds: 40, cell: { isSwept: true } }],
+    ["without a framework if the test has none", lenient, { needsFramework: false }],
   ] as const)
     it(`waits for its moment ${what}`, async () => {
-      assert.partialDeepStrictEqual(callsOf((await accompany({ job })).performed)[0]![3], options);
+      let options: unknown;
+      await drilled({ ...world, perform: (given) => Promise.resolve({ result, _: (options = given) }) });
+      assert.partialDeepStrictEqual(options, expected);
     });
+
+  it("knows when the test first caused a fault of its own", async () => {
+    const at = (second: number): string => `2999-01-31T12:00:0${second}.000Z`;
+    replace(faultLog, "intendedFaults", () =>
+      [1, 5, 3].map((second) => ({ started: at(second), nodes: [] })),
+    );
+    let found: unknown;
+    const perform = ({ cell: own }: Options): Promise<object> => {
+      found = [1, 5].map((second) => own?.faultAfter(at(second)));
+      return Promise.resolve({ result });
+    };
+    await drilled({ perform });
+    assert.deepEqual(found, [Date.parse(at(3)), Infinity]);
+  });
 
   for (const [what, undone, expected] of [
     ["no fault has begun", undefined, false],
     ["the fault has been undone", () => Promise.resolve(undefined), true],
-    ["undoing it failed", () => Promise.reject(new Error("no iptables")), false],
+    ["undoing it failed", breaks, false],
   ] as const)
     it(`${expected ? "lets" : "does not let"} the user's containers blame its fault if ${what}`, async () => {
-      const { companion, performed } = await accompany({});
-      const { cell } = callsOf(performed)[0]![3] as { cell: { onFault: (undone: Promise<unknown>) => void } };
-      if (undone !== undefined) cell.onFault(undone());
-      assert.equal(await companion.afterFault(), expected);
-    });
-
-  const partial = { expected: { isPartial: true } };
-  for (const [what, job, drill, fields] of [
-    ["nothing if it has no message", partial, timed, ""],
-    ["nothing in a baseline", { isBaseline: true }, atMessage, ""],
-    ["its moment", {}, atMessage, "when"],
-    ["that its sweep is partial", partial, atMessage, "when partial"],
-    ["that the user accepts that", partial, { ...atMessage, waivesCoverage: true }, "when waived"],
-  ] as const)
-    it(`tells the judge ${what}`, () => {
-      const { when, coverage = "" } = aboutMessage(job as never, drill);
-      assert.equal(`${when === undefined ? "" : "when"} ${coverage}`.trim(), fields);
+      replace(testStart, "startTest", async (_, { afterFault }) => {
+        cell.done.push(`blame ${await settle().then(afterFault)}`);
+        return { [Symbol.dispose]: () => undefined };
+      });
+      replace(containers, "observeAfterTest", () => cell.note("inspect", { restarts: [] }));
+      const perform = ({ cell: own, testEnded }: Options): Promise<object> => {
+        if (undone !== undefined) own?.onFault(undone());
+        return aborted(testEnded)
+          .then(settle)
+          .then(() => cell.note("undo", { result }));
+      };
+      await drilled({ cluster: withContainer, drill: atMessage, perform });
+      assert.equal(cell.did(/blame|undo|inspect/), `blame ${expected}, undo, inspect`);
     });
 });

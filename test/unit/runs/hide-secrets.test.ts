@@ -226,6 +226,16 @@ describe("a declared secret in the test's own files", () => {
       assert.deepEqual(readdirSync(scratch.at("cell")), left);
     });
 
+  it("has no warning for a file that has gone meanwhile", () => {
+    const gone = Object.assign(new Error("gone"), { code: "ENOENT" });
+    try {
+      mock.method(fs, "openSync", () => assert.fail(gone));
+      assert.deepEqual(filtered({ "a.log": secret }), []);
+    } finally {
+      mock.reset();
+    }
+  });
+
   it("cannot be ruled out in compressed data that goes on past the first block", () => {
     const filter = new SecretFilter().declare([secret]);
     assert.throws(() => inBinaryFile(gzipSync("a"), filter, true), /too large to search its gzip data/);

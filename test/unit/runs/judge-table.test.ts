@@ -3,7 +3,6 @@ import { clusterNotReady } from "../../../automation/drills/moment";
 import { otherMasterLines, ranOwnMaster } from "../../../automation/observation/evidence/causes/other-master";
 import { standingOf } from "../../../automation/report/summary";
 import { judgeAttempt, outcomeOf, withCleanup } from "../../../automation/runs/cell/judge";
-import { testFailure } from "../../../automation/runs/cell/test-failure";
 import { casesWith, factsOf, lenient, plain, strict } from "./attempt-facts";
 
 /** The standings by default, with `--strict`, with `untested: warn`, and with both. */
@@ -500,5 +499,8 @@ describe("the description of a test's failure", () => {
       `${exited}: a: no`,
     ],
   ] as const)
-    it(what, () => assert.equal(testFailure(test && factsOf(test).test, 9), expected));
+    it(what, () => {
+      const facts = { ...factsOf(), test: test && factsOf(test).test };
+      assert.equal(judgeAttempt(facts, { ...plain, timeout: 9 }).reason, expected);
+    });
 });

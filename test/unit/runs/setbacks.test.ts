@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import timers, { setImmediate as tick } from "node:timers/promises";
-import * as removal from "../../../automation/runs/attempt/removal";
 import { settleLease } from "../../../automation/runs/attempt/setback";
 import type { PoolMachine } from "../../../automation/runs/machines/machine";
+import * as delegation from "../../../automation/worker/delegate-removal";
 import * as hostsOfStack from "../../../core/hosts/hosts-of-stack";
 import type { ClusterSpec, SshTarget } from "../../../core/model/spec/spec";
 import { readRecord } from "../../../core/records/cluster-record";
@@ -30,9 +30,9 @@ describe("an attempt on other machines", () => {
   beforeEach(() => {
     removals = [];
     unremoved = [];
-    replace(removal, "removeInWorker", (_, ...args) => {
-      removals.push(args);
-      return Promise.resolve(unremoved);
+    replace(delegation, "delegateRemoval", (name, how) => {
+      removals.push([name, how]);
+      return { left: unremoved };
     });
     machines.on(/docker create/, { stdout: "id\n" });
     machines.on(/docker (?:start|rm) .*mesos-matrix-probe/, {});

@@ -1,26 +1,29 @@
 import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
-import { foldersTakenInTurn } from "../../../automation/runs/scheduling/shared-folders";
 import { plannedRun } from "../../../automation/runs/selection/dry-run";
 import type { MatrixSpec } from "../../../core/model/spec/spec";
 import { useScratch } from "../../helpers/scratch";
 import { matrix, matrixFile } from "../config/problems";
 
 /** A matrix with a cell for each list of volumes. */
-function withVolumes(lists: readonly string[], test = ""): MatrixSpec {
+function withVolumes(lists: readonly string[], test = "", more = ""): MatrixSpec {
   const specs = lists.map((volumes) =>
     matrix(
       matrixFile(
         `mesos: "1.11.0"\ncontainers: { db: { image: a, volumes: [${volumes}] } }`,
-        `axes: { ${test.includes("drill") ? "drill: [message-lost]" : "masters.count: [1]"} }\ntest: { command: [x], ${test} }`,
+        `axes: { ${test.includes("drill") ? "drill: [message-lost]" : "masters.count: [1]"} }\ntest: { command: [x], ${test} }\n${more}`,
       ),
     ),
   );
   return { ...specs[0]!, cells: specs.flatMap(({ cells }) => cells) };
 }
 
-function shared({ cells, test }: MatrixSpec, hasCopies = false): string[] {
-  return foldersTakenInTurn({ cells: cells.map((cell, index) => ({ cell, index })), test, hasCopies });
+/** Returns the folders that a dry run names, because of which it runs one cell at a time. */
+async function shared(spec: MatrixSpec): Promise<string[]> {
+  const { slots, notes } = await plannedRun(spec, { concurrency: 2 });
+  const folders = notes.flatMap((note) => /take turns, because they can write to (.*)/.exec(note)?.[1] ?? []);
+  if (folders.length > 0) assert.equal(slots, 1);
+  return folders;
 }
 
 describe("the folders for which cells take turns", () => {
@@ -41,23 +44,18 @@ describe("the folders for which cells take turns", () => {
     ["none whose names only start alike", ["/a:/x:rw", "/ab:/x:rw"], "", []],
     ["none of the kernel", ["/sys/fs:/x:rw", "/sys/fs:/x:rw"], "", []],
   ] as const)
-    it(`include ${what}`, () => assert.deepEqual(shared(withVolumes(lists, test)), expected));
+    it(`include ${what}`, async () => assert.deepEqual(await shared(withVolumes(lists, test)), expected));
 
-  it("include one that another cell reaches through a link", () => {
+  it("include one that another cell reaches through a link", async () => {
     mkdirSync(scratch.at("real"));
     symlinkSync("real", scratch.at("link"));
     const lists = ["real", "link"].map((name) => `"${scratch.at(name)}:/x:rw"`);
-    assert.deepEqual(shared(withVolumes(lists)), [scratch.at("real")]);
+    assert.deepEqual(await shared(withVolumes(lists)), [scratch.at("real")]);
   });
 
-  it("include on other machines only those that are not copied", () => {
+  it("include on other machines only those that are not copied", async () => {
     const volumes = "/a:/x:rw, /run/a:/y:rw";
-    assert.deepEqual(shared(withVolumes([volumes, volumes]), true), ["/run/a"]);
-  });
-
-  it("limit a planned run to one cell at a time", async () => {
-    const { slots, notes } = await plannedRun(withVolumes(["/a:/x:rw", "/a:/x:rw"]), { concurrency: 2 });
-    assert.equal(slots, 1);
-    assert.match(notes.join(), /take turns, because they can write to \/a\n/);
+    const spec = withVolumes([volumes, volumes], "", "runOn: { kind: gcp, region: europe-west1 }");
+    assert.deepEqual(await shared(spec), ["/run/a"]);
   });
 });
