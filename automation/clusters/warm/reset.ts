@@ -126,7 +126,7 @@ async function removeUsed(
 }
 
 /** Returns the server that a reset may empty instead of replacing it. A drill may also have run since the test. */
-export function zookeeperToEmpty(
+function zookeeperToEmpty(
   plan: ClusterPlan,
   last: LastTest,
   faults: readonly { readonly nodes: readonly string[] }[],
@@ -145,7 +145,7 @@ function standbyNetworks({ containers }: ClusterPlan, blueprint: Blueprint, isWa
 }
 
 /** A cluster that is reset while it is `ready` was changed when no test was being watched. */
-export function lastTestOf(record: WarmRecord | undefined): LastTest {
+function lastTestOf(record: WarmRecord | undefined): LastTest {
   const isZookeeperUntouched = record?.state === "used" && record.zookeeperUntouched === record.lastUsed;
   return { recorder: record?.recorder, isZookeeperUntouched };
 }

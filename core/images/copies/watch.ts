@@ -58,7 +58,7 @@ export async function watchCopy({ volume }: Copy, options: PullOptions): Promise
   };
 }
 
-export function parseUse(output: string): CopyUse {
+function parseUse(output: string): CopyUse {
   const records = Map.groupBy(output.split("\0"), (record) => record[0]);
   const all = (kind: string): string[] => (records.get(kind) ?? []).map((record) => record.slice(1));
   return {

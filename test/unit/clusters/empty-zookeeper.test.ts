@@ -3,9 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import * as session from "../../../core/connection/zookeeper-session";
 import * as routes from "../../../core/system/routes";
-import type { WarmRecord } from "../../../core/records/warm-record";
 import { emptyZookeeper } from "../../../automation/clusters/warm/empty-zookeeper";
-import { lastTestOf, zookeeperToEmpty } from "../../../automation/clusters/warm/reset";
 import { planCluster } from "../../../core/plan/cluster";
 import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
@@ -66,15 +64,5 @@ describe("the ZooKeeper of a warm cluster", () => {
   it("is replaced if a client is connected, or it has served many requests", async () => {
     for (const status of ["Received: 40\nConnections: 2\n", "Received: 1500\nConnections: 1\n", ""])
       assert.equal(await reset(clean, status), false, status);
-  });
-
-  it("is replaced unless its last test was watched, and no drill has hit it", () => {
-    const kept = (record: object, ...nodes: string[]): string | undefined =>
-      zookeeperToEmpty(plan, lastTestOf(record as WarmRecord), [{ nodes }])?.key;
-    const watched = { state: "used", lastUsed: "noon", zookeeperUntouched: "noon" };
-    assert.equal(kept(watched, "agent-1"), "zookeeper-1");
-    assert.equal(kept(watched, "zookeeper-1"), undefined);
-    assert.equal(kept({ ...watched, zookeeperUntouched: "dawn" }), undefined);
-    assert.equal(kept({ ...watched, state: "ready" }), undefined);
   });
 });

@@ -20,6 +20,9 @@ import * as certificates from "../../../core/security/certificates";
 import { json } from "../fake/docker";
 import { dangerIds } from "../plan/in-stack";
 import * as health from "../../../core/checks/stopped-nodes";
+import { keptImages } from "../../../core/update/keep/withheld-features";
+import * as copies from "../../../core/images/copies/mounts";
+import * as selection from "../../../core/system/machine-selection";
 
 describe("planChange", () => {
   const machine = useFakeMachine("test");
@@ -372,6 +375,15 @@ describe("planChange", () => {
       assert.equal(said.join().includes("need a new Docker proxy"), dangers.length > 0);
     });
 
+  it("gets new Mesos images for a cluster that turns TLS on, because those of an earlier release lack it", () => {
+    const kept = (settings: object, running: ClusterPlan): string[] =>
+      Object.keys(keptImages(specOf(settings), running)!).sort();
+    const all = ["agents[0]", "masters", "zookeeper"];
+    assert.deepEqual([kept({}, before), kept({ tls: true }, planOf({ tls: true }))], [all, all]);
+    assert.deepEqual(kept({ tls: true }, before), ["zookeeper"]);
+    assert.deepEqual(kept({ tls: true, mesos: { version: "1.11.0", image: "mine:1" } }, before), all);
+  });
+
   it("gives a cluster that logs its TLS keys its own libraries, and any other the caller's", async () => {
     const logging = (library: string) => ({
       resolving: true,
@@ -394,6 +406,25 @@ describe("planChange", () => {
     );
     assert.deepEqual(setups, three.setups);
   });
+
+  for (const [what, options, isRecorded, removes] of [
+    ["a new cluster", {}, false, true],
+    ["a deployed cluster", { deployed }, false, false],
+    ["a warm cluster", {}, true, false],
+  ] as const)
+    it(`${removes ? "removes" : "keeps"} the copies of ${what} on another machine if it is refused`, async () => {
+      if (isRecorded) machine.addRecord("test");
+      const removed = replace(copies, "removeCopiedMounts", () => Promise.resolve());
+      const onReview = (): never => {
+        replace(selection, "selectedMachine", () => ({ name: "far" }));
+        throw new PreconditionError("refused");
+      };
+      await assert.rejects(plan({}, { ...options, onReview }), /refused/);
+      assert.deepEqual(
+        removed.map(([name]) => name),
+        removes ? ["test"] : [],
+      );
+    });
 
   it("plans a cluster on Google Cloud without asking any host", async () => {
     const spec = { ...specOf({}), target: gcpTarget({ count: 2 }) };

@@ -166,9 +166,10 @@ describe("a program's part in an update", () => {
       refreshesApps: true,
     });
     const unchanged = await updating(withApp, { marathon, apps: [app] });
+    const withoutApps = await updating(deployed, {}, finished, undefined, { refreshesApps: true });
     assert.deepEqual(
-      [edited, refreshed, unchanged].map(({ update }) => update.number),
-      [5, 5, 4],
+      [edited, refreshed, unchanged, withoutApps].map(({ update }) => update.number),
+      [5, 5, 4, 4],
     );
   });
 
@@ -189,18 +190,25 @@ describe("a program's part in an update", () => {
     assert.deepEqual(steps(), ["volume create test-reservation"]);
   });
 
-  for (const [title, settings, updates, down, expected] of [
-    ["Pulumi has just done so", { agents: [{ count: 2 }] }, finished, [], 0],
-    ["one was stopped", {}, finished, [{ node: { key: "db" }, state: "stopped" }], 1],
-  ] as const)
+  const stopped = [{ node: { key: "db" }, state: "stopped" }];
+  for (const [title, settings, more, expected] of [
+    ["Pulumi has just done so", { agents: [{ count: 2 }] }, {}, 0],
+    ["one was stopped", { agents: [{ count: 2 }] }, { down: stopped }, 1],
+    ["Pulumi has had no reason to", {}, { dangers: [{ id: "data-deleted" }] }, 1],
+  ] as [string, object, object, number][])
     it(`${expected === 0 ? "does not check" : "checks"} the nodes if ${title}`, async () => {
-      const { update, plan, outcome, checks } = await updating(deployed, settings, updates, undefined, {
-        down: [...down],
-      });
+      const { update, plan, outcome, checks } = await updating(deployed, settings, finished, undefined, more);
       await update.begin!();
       await update.applied(plan, outcome);
       assert.equal(checks.length, expected);
     });
+
+  it("stores no update after which a node does not come back", async () => {
+    const { update, plan, outcome } = await updating(deployed, {}, unfinished);
+    replace(apply, "settleNodes", () => ({ message: "agent-1 is silent" }));
+    await update.begin!();
+    await assert.rejects(update.applied(plan, outcome), /agent-1 is silent/);
+  });
 
   it("checks the apps only once Pulumi has deployed them", async () => {
     const { update } = await updating(deployed, {}, unfinished);
@@ -232,7 +240,8 @@ describe("a program's part in an update", () => {
 
   it("records the plan on this machine once Pulumi has stored it", async () => {
     const { update, said } = await updating(deployed, {});
-    update.stored(undefined);
+    update.stored({ id: pulumi.output("all-apps") } as never);
+    await nextTurn();
     assert.deepEqual([programPlan("test")?.cluster, steps(), said], ["test", [], []]);
   });
 

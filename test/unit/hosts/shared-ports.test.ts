@@ -162,4 +162,20 @@ describe("the service ports that a load balancer could not bind", () => {
       /bind port 81 for \/named, port 10000 for \/any, which/,
     );
   });
+
+  it("do not count if they become free by its next sync", async () => {
+    const spec = onHosts("c", 1, withBalancer({ port: 81 }));
+    const plan = planCluster(spec, unresolvedInputs(spec));
+    const statuses = [
+      { services: [{ app: "/other", port: 81 }], refused: [{ app: "/bad", why: "no" }] },
+      { services: [], refused: [{ app: "/web", why: "port 81 is in use" }] },
+      { services: [{ app: "/web", port: 81 }], refused: [] },
+    ];
+    await machines.serve(
+      plan.readiness.nodes.find(({ role }) => role === "load-balancer")!,
+      () => statuses.shift(),
+    );
+    const options = { onProgress: () => undefined, signal: new AbortController().signal };
+    assert.deepEqual([await servicePortProblem(plan, options), statuses], [undefined, []]);
+  });
 });

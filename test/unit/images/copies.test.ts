@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync } from "node:fs";
+import fs, { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync, truncateSync } from "node:fs";
+import { mock } from "node:test";
 import os from "node:os";
 import { entries } from "tar";
 import { RunSources } from "../../../automation/runs/prepare/run-sources";
@@ -7,16 +8,8 @@ import { needsCopy } from "../../../core/config/containers/shared-folders";
 import { MachineConnection } from "../../../core/hosts/machines/connect";
 import { outermost, pathInCopies, planCopies } from "../../../core/images/copies/cluster-copy";
 import { type Differences, differencesOf } from "../../../core/images/copies/differences";
-import {
-  type Manifest,
-  manifestText,
-  namesBelow,
-  openEntry,
-  parseManifest,
-  readManifest,
-} from "../../../core/images/copies/manifest";
-import { packSnapshot } from "../../../core/images/copies/snapshot";
-import { parseUse } from "../../../core/images/copies/watch";
+import { type FolderSnapshot, packSnapshot, takeSnapshot } from "../../../core/images/copies/snapshot";
+import { watchCopy } from "../../../core/images/copies/watch";
 import { SshLink } from "../../../core/ssh/link";
 import { onMachine } from "../../../core/system/machine-selection";
 import { machineRanges } from "../../../core/system/routes";
@@ -24,15 +17,27 @@ import { useScratch, useStateFolder } from "../../helpers/scratch";
 import { useFakeMachine } from "../fake/machine";
 import { sshTarget } from "../fixtures";
 import { replace } from "../../helpers/replace";
+import { quietOptions } from "../../helpers/harness";
 
-const manifestOf = async (top: string): Promise<Manifest> => readManifest(top, await namesBelow(top));
+async function manifestOf(top: string, needed: string[] = []): Promise<FolderSnapshot["manifest"]> {
+  using snapshot = await takeSnapshot(top, needed, undefined);
+  return snapshot.manifest;
+}
+
+/** Returns the contents of the archive that is sent, by path. */
+async function packed(snapshot: FolderSnapshot): Promise<Record<string, string>> {
+  const all: Record<string, string> = {};
+  for await (const entry of entries(packSnapshot(snapshot, [...snapshot.manifest.keys()])))
+    all[entry.path] = Buffer.from(await entry.bytes()).toString();
+  return all;
+}
 
 describe("a copy on another machine", () => {
   const project = useScratch();
   useStateFolder();
 
   it("changes with a file's content or mode, but not with its time or a run's output", async () => {
-    const digest = async (): Promise<string> => manifestText(await manifestOf(project.path));
+    const digest = async (): Promise<string> => JSON.stringify([...(await manifestOf(project.path))]);
     const file = project.file("a", "one");
     const first = await digest();
     project.file("a", "one");
@@ -47,7 +52,7 @@ describe("a copy on another machine", () => {
   it("has the output of runs if that is mounted", async () => {
     project.file(".mesos-matrix/data/a", "");
     assert.ok(
-      (await namesBelow(project.path, [project.at(".mesos-matrix/data")])).includes(".mesos-matrix/data/a"),
+      (await manifestOf(project.path, [project.at(".mesos-matrix/data")])).has(".mesos-matrix/data/a"),
     );
   });
 
@@ -61,32 +66,31 @@ describe("a copy on another machine", () => {
     project.file("new", "");
     rmSync(project.at("folder"), { recursive: true });
 
-    const snapshot = await sources.folder(project.path, []);
-    const packed: Record<string, string> = {};
-    for await (const entry of entries(packSnapshot(snapshot, [...snapshot.manifest.keys()])))
-      packed[entry.path] = Buffer.from(await entry.bytes()).toString();
-    const { manifest, ...files } = packed;
+    const { manifest, ...files } = await packed(await sources.folder(project.path, []));
     assert.deepEqual(files, {
       ...{ "copy/": "", "copy/edited": "edited", "copy/link": "" },
       ...{ "copy/folder/": "", "copy/folder/gone": "folder/gone" },
     });
-    assert.deepEqual(parseManifest(manifest!), before);
+    assert.deepEqual(new Map(JSON.parse(manifest!) as []), before);
   });
 
-  it("leaves out a file that vanishes before it is read", () =>
-    assert.equal(openEntry(project.at("gone/file")), undefined));
-
-  for (const [what, change, content] of [
-    ["grows", (file: string) => appendFileSync(file, "more"), "four"],
-    ["shrinks", (file: string) => truncateSync(file, 2), "fo\0\0"],
+  for (const [what, change, expected] of [
+    ["keeps the size of a file that grows", (file: string) => appendFileSync(file, "more"), ["four", "next"]],
+    ["keeps the size of a file that shrinks", (file: string) => truncateSync(file, 2), ["fo\0\0", "next"]],
+    ["leaves out a file that vanishes", () => rmSync(project.at("b")), ["four", undefined]],
   ] as const)
-    it(`keeps the size of a file that ${what} while it is read`, async () => {
-      const file = project.file("log", "four");
-      using entry = openEntry(file)!;
-      change(file);
-      assert.equal(Buffer.concat([...entry.content()]).toString(), content);
-      project.file("log", content);
-      assert.equal(entry.fingerprint(), (await manifestOf(file)).get(""));
+    it(`${what} while the folder is read`, async () => {
+      const file = project.file("a", "four");
+      project.file("b", "next");
+      const { fstatSync } = fs;
+      mock.method(fs, "fstatSync", (descriptor: number) => [fstatSync(descriptor), change(file)][0], {
+        times: 1,
+      });
+      using snapshot = await takeSnapshot(project.path, [], undefined);
+      const files = await packed(snapshot);
+      assert.deepEqual([files["copy/a"], files["copy/b"]], expected);
+      project.file("a", expected[0]);
+      assert.deepEqual(snapshot.manifest, await manifestOf(project.path));
     });
 
   it("is not made of the kernel's files, unless they are a secret or in the project", () => {
@@ -137,6 +141,10 @@ describe("a copy on another machine", () => {
 
 describe("the differences between a test's files and its cluster's copy", () => {
   const project = useScratch();
+  const machine = useFakeMachine();
+  beforeEach(() => (machine.hasImages = true));
+  const watch = (): ReturnType<typeof watchCopy> =>
+    watchCopy({ top: "", volume: "v", path: "" }, quietOptions);
   const edit =
     (...names: string[]) =>
     (): void =>
@@ -160,6 +168,7 @@ describe("the differences between a test's files and its cluster's copy", () => 
     ["a new folder elsewhere as merely unsent", edit("dist/b.sh"), "Ljobs", { unsent: ["dist"] }],
     ["a link with another target", relink, "", { outdated: ["current"] }],
     ["any edit if events were lost", edit("test.log"), "?", { outdated: ["test.log"] }],
+    ["any new file if events were lost", edit("b.sh"), "?", { outdated: ["b.sh"], unsent: ["b.sh"] }],
     ["a file that the cluster wrote", nothing, "F Wtest.log Wnew", { unseen: ["new", "test.log"] }],
     ["a folder that it created", nothing, "F Fnew", { unseen: ["new"] }],
     ["a file that it deleted", nothing, "Djobs/a.sh Dtemporary", { unseen: ["jobs/a.sh"] }],
@@ -171,10 +180,22 @@ describe("the differences between a test's files and its cluster's copy", () => 
     ],
     ["no log that only the test wrote", edit("test.log"), "Rjobs/a.sh L", {}],
     ["no new cache", edit(".pytest_cache/a"), "L", {}],
-    ["no new log", edit("jobs/run.log"), "Ljobs", {}],
+    ["no new log or report", edit("run.log", "log/a", "my_cache_dir/a", "my-coverage.info"), "L", {}],
+    ["no log that was deleted", remove("test.log"), "L", {}],
+    [
+      "files whose names only resemble those",
+      edit("a.login", "catalog", "logic"),
+      "",
+      { unsent: ["a.login", "catalog", "logic"] },
+    ],
     ["no bytecode", edit("__pycache__/a.pyc"), "R__pycache__/a.pyc W__pycache__/b.pyc", {}],
     ["no JUnit file of the test", edit("jobs/a.xml"), "Ljobs", {}],
-    ["no new folder of JUnit files and other reports", edit("out/junit/a.xml", "out/junit/a.txt"), "L", {}],
+    [
+      "no new folder of JUnit files and other reports",
+      edit("out/junit/a.xml", "out/junit/a.txt", "out/it/b.xml"),
+      "L",
+      {},
+    ],
     [
       "a build beside such a folder",
       edit("out/junit/a.xml", "out/app.jar"),
@@ -192,7 +213,10 @@ describe("the differences between a test's files and its cluster's copy", () => 
       symlinkSync("jobs", project.at("current"));
       const sent = { top: project.path, manifest: [...(await manifestOf(project.path))] };
       change();
-      const use = parseUse(`ready ${records} `.replaceAll(" ", "\0"));
+      machine.on(/^docker run .*--volume v:\/from:ro .*perl/s, {
+        stdout: `ready ${records} `.replaceAll(" ", "\0"),
+      });
+      const use = await (await watch())();
       assert.deepEqual(
         await differencesOf(sent, use, ["vendor/modules", "key"], (name) => name.endsWith(".xml")),
         {
@@ -201,6 +225,13 @@ describe("the differences between a test's files and its cluster's copy", () => 
         },
       );
     });
+
+  it("are unknown if the watch cannot start, or fails later", async () => {
+    machine.fail(/^docker run /, "no perl");
+    await assert.rejects(watch(), /no perl/);
+    machine.on(/^docker run /, { code: 137, stdout: "ready\0", stderr: "killed" });
+    await assert.rejects(await watch(), /killed/);
+  });
 });
 
 describe("what we read from another machine", () => {

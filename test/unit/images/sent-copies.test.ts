@@ -4,12 +4,18 @@ import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { mock } from "node:test";
 import { setTimeout } from "node:timers/promises";
+import { RunSources } from "../../../automation/runs/prepare/run-sources";
+import { fetchResults, sendFiles } from "../../../automation/runs/test/test-copies";
 import * as dockerApi from "../../../core/engine/docker-api";
 import { fillCopy, planCopies, restoreCopies } from "../../../core/images/copies/cluster-copy";
 import { removeCopiedMounts, withCopiedMounts } from "../../../core/images/copies/mounts";
 import { removeSent, senderFor, sendFolder } from "../../../core/images/copies/send";
 import { takeSnapshot } from "../../../core/images/copies/snapshot";
+import { leftCopies } from "../../../core/lifetime/left-copies";
+import { LABEL } from "../../../core/model/labels";
+import type { TestSpec } from "../../../core/model/spec/spec";
 import { quietOptions } from "../../helpers/harness";
 import { needsLinux } from "../../helpers/needs";
 import { replace } from "../../helpers/replace";
@@ -41,6 +47,7 @@ needsLinux.describe("the files that are sent to another machine", () => {
 
   /** Runs the script of a `docker run` in a folder that has a link for each of its mounts. */
   function runScript({ args, input }: Call): Reply {
+    assert.match(args.join(" "), /^run --rm --interactive --network none .* sh -ec /s);
     const root = fs.mkdtempSync(machine.at("container-"));
     for (const mount of args.filter((_, i) => args[i - 1] === "--volume")) {
       const [source = "", target = ""] = mount.split(":");
@@ -104,6 +111,91 @@ needsLinux.describe("the files that are sent to another machine", () => {
     assert.equal(machine.namesOn("local").length, 1);
   });
 
+  for (const [test, expected] of [
+    [{}, ["a", "a b"]],
+    [{ image: "node", mounts: [{ source: "../b" }, { source: "/sys/fs" }] }, ["a b", "a b"]],
+    [{ image: "node", mounts: [{ source: ".." }] }, ["", ""]],
+  ] as const)
+    it(`are the outermost folders that a cell mounts, if its test has ${JSON.stringify(test)}`, async () => {
+      for (const name of ["a/inner/file", "a/.mesos-matrix/file", "b/file"]) write(name, name);
+      process.chdir(`${project}/a`);
+      const cells = [
+        ["a", "a/.mesos-matrix"],
+        ["a/inner", "b", "a"],
+      ].map((folders, index) => {
+        const mounts = folders.map((name) => ({
+          source: `${project}/${name}`,
+          target: "/m",
+          readOnly: true,
+        }));
+        return { index, cell: { cluster: clusterSpec({ agents: [agentGroup({ mounts })] }) } };
+      });
+      await using sources = new RunSources();
+      const sent = await sendFiles(
+        cells as never,
+        test as never,
+        { owner: senderFor("r"), sources },
+        quietOptions,
+      );
+      const tops = [0, 1].map((index) =>
+        sent
+          .get(index)!
+          .map(({ top }) => path.relative(project, top))
+          .join(" "),
+      );
+      assert.deepEqual(tops, expected);
+      for (const { top, mountpoint } of sent.get(1)!)
+        assert.equal(listing(`${mountpoint}/copy`), listing(top));
+    });
+
+  it("stay for a day on a machine that cannot see their run, and gc takes no other volume for them", async () => {
+    const { labels } = senderFor("r");
+    const elsewhere = { [LABEL.owner]: "1.1@elsewhere" };
+    createVolume("sent", { ...labels, ...elsewhere });
+    createVolume("c-data", { ...elsewhere, [LABEL.expires]: "2001-01-01T00:00:00Z" });
+    for (const [hours, removed] of [
+      [23, ""],
+      [25, "sent"],
+    ] as const) {
+      mock.timers.enable({ apis: ["Date"], now: Date.now() + hours * 3_600_000 });
+      assert.equal((await leftCopies()).flatMap(({ name, remove }) => (remove ? name : [])).join(), removed);
+      mock.timers.reset();
+    }
+  });
+
+  it("are removed with an interrupted script's container, as soon as the engine has let go of them", async () => {
+    createVolume("sent", senderFor("r").labels);
+    machine.add("script", { mounts: [{ Name: "sent", Destination: "/to" }] });
+    machine.on(/^docker rm --force script$/, () => void machine.engines.local!.pop());
+    const replies = [{ code: 1, stderr: "volume is in use" }];
+    machine.on(/^docker volume rm/, () => replies.pop());
+    await removeSent("r");
+    assert.deepEqual(machine.namesOn("local"), []);
+  });
+
+  it("give back only the JUnit files that a cell has written, if the cells take turns", async () => {
+    write("old.xml");
+    const copy = await provide();
+    const [{ name: volume } = assert.fail()] = machine.engines.local!;
+    const fetch = (parallel: boolean): Promise<void> =>
+      fetchResults(
+        [{ top: project, volume, path: copy }],
+        { junit: "project/{old,out/**/*}.xml", parallel } as TestSpec,
+        new AbortController().signal,
+      );
+    fs.rmSync(`${project}/old.xml`);
+    await setTimeout(20);
+    for (const name of ["out/a/1.xml", "out/2.xml", "out/3.txt", "pom.xml"])
+      machine.file(`${copy}/${name}`, name);
+    await fetch(true);
+    assert.deepEqual(fs.readdirSync(project), []);
+    await fetch(false);
+    assert.deepEqual(fs.globSync("**/*.*", { cwd: project }).sort(), ["out/2.xml", "out/a/1.xml"]);
+    assert.equal(fs.readFileSync(`${project}/out/2.xml`, "utf8"), "out/2.xml");
+    machine.fail(/^docker run /, "no such volume");
+    await assert.rejects(fetch(false), /JUnit files in .* could not be fetched: no such volume/);
+  });
+
   it("are left alone by a reset if the cluster is not warm", async () => {
     write("a");
     const copy = await provide(false);
@@ -157,7 +249,10 @@ needsLinux.describe("the files that are sent to another machine", () => {
     assert.deepEqual(moved.containers![0]!.mounts, [mount(`${folder}/conf`)]);
     write("etc/conf", "edited");
     assert.deepEqual(await withCopiedMounts(spec, ownership, quietOptions), moved);
-    assert.equal(fs.readFileSync(`${folder}/conf`, "utf8"), "ours");
+    assert.deepEqual(
+      [fs.readFileSync(`${folder}/conf`, "utf8"), machine.namesOn("local").length],
+      ["ours", 1],
+    );
 
     const other = await withCopiedMounts({ ...spec, name: "other" }, ownership, quietOptions);
     assert.equal(listing(other.agents[0]!.mounts![0]!.source), listing(`${project}/etc`));

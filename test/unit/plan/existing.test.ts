@@ -74,6 +74,47 @@ describe("the losses after a failed update", () => {
       });
     });
 
+  const withAgentOn = (host: number): object => ({
+    target: {
+      kind: "ssh",
+      hosts: [1, 2].map((n) => ({
+        address: `192.0.2.${n}`,
+        roles: ["zookeeper", "master", ...(n === host ? ["agent"] : [])],
+      })),
+    },
+  });
+  const disk = {
+    name: "disk",
+    type: "SCALAR",
+    scalar: { value: 9 },
+    disk: { source: { type: "PATH", path: { root: "/mnt/a" } } },
+  };
+  for (const [what, from, failed] of [
+    ["added agents with a disk", {}, { agents: [{}, { count: 2, resources: JSON.stringify([disk]) }] }],
+    ["added masters and servers", {}, { masters: { count: 3 }, zookeeper: { count: 3 } }],
+    ["moved an agent to another of its hosts", withAgentOn(1), withAgentOn(2)],
+    ["moved nodes to a new host", onHosts(1, 2, 3), onHosts(1, 2, 4)],
+  ] as const)
+    it(`name exactly its volumes if it ${what}, and the same data without its plan`, () => {
+      const [withPlan, without] = [true, false].map((hasRecord) => {
+        const change = after(from, failed, from, hasRecord);
+        const losses = change.diff.changes
+          .flatMap((one) => one.losses)
+          .filter((one) => !/tasks|registry/.test(one.what));
+        return {
+          volumes: deletionsOf(change).volumes.toSorted(),
+          losses: losses.map((one) => [one.what, one.node, one.host, one.disk].join()).sort(),
+        };
+      });
+      const applied = planOf(from);
+      const created = [...snapshotOf(planAfter(applied, failed)).volumes.keys()];
+      assert.deepEqual(
+        withPlan!.volumes,
+        created.filter((name) => !snapshotOf(applied).volumes.has(name)).sort(),
+      );
+      assert.deepEqual(without, withPlan);
+    });
+
   it("include the restart of an agent whose flags it may have changed in place", () => {
     const flagged = { agents: [{ flags: { gc_delay: "1weeks" } }] };
     for (const to of [{}, flagged])

@@ -55,6 +55,30 @@ describe("on a cluster whose hosts answer,", () => {
       );
     });
 
+  for (const [what, forget, arrange] of [
+    ["is forgotten", ["h2"], () => (machine.silent = ["h2"])],
+    [
+      "also has a namesake, whose volumes have the same names",
+      [],
+      () => machine.add("their-agent", { labels: theirs.containers.at(-1)!.labels }, "h2"),
+    ],
+  ] as const)
+    it(`a removal keeps Pulumi away from a host that ${what}`, async () => {
+      deploy();
+      arrange();
+      let destroyed = "";
+      machine.on(
+        /^pulumi destroy/,
+        () =>
+          void (destroyed = machine
+            .stateOf()
+            .resources!.map(({ urn }) => urn)
+            .join()),
+      );
+      assert.deepEqual(await removeCluster(name, { forget }), []);
+      assert.deepEqual([destroyed.includes("@192.0.2.1"), destroyed.includes("@192.0.2.2")], [true, false]);
+    });
+
   describe("down --without-state", () => {
     it("finds the hosts in the user's file, skips one that is gone, and leaves this machine's engine alone", async () => {
       machine.add("local-master");

@@ -1,9 +1,15 @@
 // plan-removal.test.ts checks the decisions. This checks that they get the right facts, and that each step does its work.
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { down, type DownOptions, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
+import { HostError } from "../../../core/base/errors";
+import * as connect from "../../../core/hosts/machines/connect";
 import { LABEL } from "../../../core/model/labels";
 import { type WarmRecord, warmStatus, writeWarm } from "../../../core/records/warm-record";
+import { stackFolder } from "../../../core/pulumi/stack-folder";
+import * as processes from "../../../core/system/leftover-processes";
+import { replace } from "../../helpers/replace";
 import { otherId, ownId, resource } from "./fixtures";
 import { localEngine, useFakeMachine } from "../fake/machine";
 
@@ -53,6 +59,13 @@ describe("on a machine with a lasting cluster,", () => {
         /^all of doomed: Pulumi protects container/,
       );
       assert.deepEqual([verbs(), machine.remains()], [[], everything]);
+    });
+
+    it("leaves no trace on a colleague's machine if it fails", async () => {
+      machine.addStack("d", { resources: [master] });
+      failing("destroy", "the engine is busy");
+      assert.match((await removeCluster("d")).join(), /the engine is busy/);
+      assert.equal(existsSync(stackFolder("d")), false);
     });
 
     for (const [reason, remedy] of [
@@ -164,6 +177,14 @@ describe("on a machine with a lasting cluster,", () => {
         [[], [], ["stack", "record"]],
       );
     });
+
+    it("reports such a cluster if its stack is protected", async () => {
+      machine.addRecord(name, { target: "gcp", plan: undefined });
+      machine.addRecord("guest", { hostsFrom: name });
+      machine.addStack("guest", { resources: [{ ...master, protect: true }] });
+      assert.match((await removeCluster(name)).join(), /^the stack guest .*Pulumi protects/);
+      assert.deepEqual(machine.remains("guest"), ["stack", "record"]);
+    });
   });
 
   describe("down", () => {
@@ -188,6 +209,26 @@ describe("on a machine with a lasting cluster,", () => {
         down(name, asked(), () => assert.fail("a worker started")),
         /doomed was not removed: Pulumi protects/,
       );
+    });
+
+    it("refuses a cluster that a worker with another state folder uses", async () => {
+      replace(processes, "workerOf", () => 7);
+      await assert.rejects(downHere(name), /doomed is in use by process 7/);
+      assert.deepEqual(machine.remains(), everything);
+    });
+
+    it("gives up a cluster on a machine that does not answer only on request", async () => {
+      const far = { name: "far", login: { address: "192.0.2.1", port: 22, user: "root" } };
+      machine.addRecord(name, {
+        machine: far,
+        engine: "ssh://root@192.0.2.1:22",
+        ownership: { run: otherId },
+      });
+      replace(connect, "reconnect", () => Promise.reject(new HostError("far does not answer")));
+      await assert.rejects(downHere(name), /far does not answer\n.*--forget-host local/);
+      assert.deepEqual(machine.remains(), everything);
+      const { forgotten } = await downHere(name, asked({ forgetHosts: ["local"] }));
+      assert.deepEqual([forgotten, machine.remains()], [true, ["c-master-1"]]);
     });
 
     it("refuses a cluster whose stack has gone", async () => {

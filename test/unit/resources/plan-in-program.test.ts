@@ -35,6 +35,8 @@ interface Program extends MockStack {
   /** The resource name of the component. */
   readonly component?: string;
   readonly first?: () => void;
+  /** The outputs of the containers, by node. */
+  readonly containers?: () => object;
 }
 
 interface Created {
@@ -51,7 +53,7 @@ const logs: string[] = [];
 /** Plans in a program, and returns the result and the log. */
 async function inProgram(
   settings: object,
-  { configured = {}, hasComponent, component: name = "mesos", first, ...stack }: Program = {},
+  { configured = {}, hasComponent, component: name = "mesos", first, containers, ...stack }: Program = {},
 ) {
   logs.length = 0;
   let args!: clusterArgs.ResourceArgs;
@@ -61,7 +63,7 @@ async function inProgram(
     cluster = new pulumi.ComponentResource(clusterType, name);
     const component = hasComponent === false ? undefined : { name, cluster };
     args = await planInProgram(specOf(settings), configured, component);
-    await args.warnOfDrift?.({}, pulumi.output("master-1"));
+    await args.warnOfDrift?.({ ...containers?.() }, pulumi.output("master-1"));
   };
   await graphOf(program, {}, undefined, stack);
   return { args, cluster, log: logs.join("\n") };
@@ -167,6 +169,22 @@ describe("planning in a Pulumi program", () => {
     );
   });
 
+  it("warns of a missing node and of moved ports, unless Pulumi is about to create that container", async () => {
+    const stack = { ...(await create({})), isPreview: true };
+    const warning = async (id: string | undefined, external: number): Promise<string> => {
+      const containers = () => ({
+        "master-1": { id: pulumi.output(id), ports: pulumi.output([{ external }]) },
+      });
+      return (await inProgram({}, { ...stack, containers })).log;
+    };
+    const master = machine.engines.local!.find(({ name }) => name === "test-master-1")!;
+    master.ports = { 5050: 4000 };
+    assert.match(await warning("id", 3000), /^warn: master-1 of test restarted, so .* old ports/);
+    machine.engines.local = machine.engines.local!.filter((one) => one !== master);
+    assert.match(await warning("id", 4000), /^warn: master-1 of test is down/m);
+    assert.doesNotMatch(await warning(undefined, 4000), /is down/);
+  });
+
   const withRows = { containers: { db: { image: "postgres:16", volumes: ["rows:/data"] } } };
   const confirming = (code: string) => () => pulumi.runtime.setAllConfig({ "mesos-matrix:confirm": code });
 
@@ -232,6 +250,11 @@ describe("planning in a Pulumi program", () => {
         consentIn(preview.log),
       );
       assert.match(later.log, /no longer declares/, "the code fits no later cluster of that name");
+    });
+
+    it("is not refused the volume of an agent that its plan removes", async () => {
+      const { failure, log } = await finish(true, { ...(await create(twoAgents)), isPreview: true });
+      assert.deepEqual([failure, log.includes("no longer declares")], [undefined, false]);
     });
 
     it("cannot delete the guards, which come before every volume, without consent or a destroy", async () => {

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import * as earlier from "../../../automation/drills/earlier";
 import { standingOf } from "../../../automation/report/summary";
 import * as copying from "../../../core/images/copies/cluster-copy";
-import { namesBelow, readManifest } from "../../../core/images/copies/manifest";
+import { takeSnapshot } from "../../../core/images/copies/snapshot";
 import * as watching from "../../../core/images/copies/watch";
 import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
 import { lenient } from "./attempt-facts";
 import { prepared } from "./cell-scene";
 import { type Scene, useWholeCell } from "./whole-cell";
+import { withAll } from "../plan/edits";
 
 const simple = prepared("");
 const withMarathon = prepared('marathon: { version: "1.7.216", image: simulator }');
@@ -112,26 +113,50 @@ describe("a cell", () => {
   });
 
   describe("with a copy of a mounted folder", () => {
-    let use: string | Error;
+    let use: Partial<watching.CopyUse> | Error;
+    const seen = { read: new Set(["a.yaml"]), listed: new Set<string>() };
     const edit = () => machine.file("conf/a.yaml", "new");
+    const hostMounts = Object.entries({ "/copy": "/app", "/key": "/app/keys/key", "/srv": "/srv" }).map(
+      ([source, path]) => ({ source, path }),
+    );
+    const mounts = ["/app/rows", "/srv/other"].map((path) => ({ volume: "v", path }));
+    const withMounts = { ...simple, plan: withAll(simple.plan, "agent", { hostMounts, mounts }) };
     const withCopy = async (test: object = {}): Promise<Scene> => {
       const top = machine.at("conf");
       machine.file("conf/a.yaml", "old");
-      const sent = { top, manifest: [...(await readManifest(top, await namesBelow(top)))] };
-      use = "Ra.yaml";
+      using snapshot = await takeSnapshot(top, [], undefined);
+      const sent = { top, manifest: [...snapshot.manifest] };
+      use = {};
       replace(copying, "fillCopy", () => undefined);
       replace(watching, "watchCopy", () => () => {
-        return use instanceof Error ? Promise.reject(use) : Promise.resolve(watching.parseUse(use));
+        return use instanceof Error
+          ? Promise.reject(use)
+          : Promise.resolve({ seen, written: [], changedFolders: [], deleted: [], ...use });
       });
-      return { job: { copies: [{ top, sent, path: "/copy" }] }, test };
+      return { job: { copies: [{ top, sent, path: "/copy" }] }, test: { junit: "conf/*.xml", parallel: false, ...test } };
     };
     table(
       {
         "passes if both stay the same": [{}, /^passed/],
         "is unverified if the test changes the original": [{ during: edit }, /^unverified: conf\/a\.yaml ch/],
         "is unverified if the cluster writes to the copy": [
-          { during: () => (use = "Wdone") },
+          { during: () => (use = { written: ["done"] }) },
           /^unverified: the cluster wrote to conf\/done /,
+        ],
+        "passes if Docker has only created the mount points of a container there": [
+          {
+            cluster: withMounts,
+            during: () => (use = { written: ["keys/key"], changedFolders: ["keys", "rows"] }),
+          },
+          /^passed/,
+        ],
+        "is unverified if those are another folder's": [
+          { cluster: withMounts, during: () => (use = { changedFolders: ["other"] }) },
+          /^unverified: the cluster wrote to conf\/other /,
+        ],
+        "passes if the cluster has only written a JUnit file of the test": [
+          { during: () => (use = { written: ["result.xml"] }) },
+          /^passed/,
         ],
         "does not count a failure if the copy lacked a new file": [
           { code: 1, during: () => machine.file("conf/b.yaml", "") },

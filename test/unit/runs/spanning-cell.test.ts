@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
 import { setImmediate as tick } from "node:timers/promises";
 import { settleLease } from "../../../automation/runs/attempt/setback";
+import { HostError } from "../../../core/base/errors";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
+import * as forwarding from "../../../core/ssh/forwarding";
+import { replace } from "../../helpers/replace";
 import { ownProcess } from "../../../core/system/process-name";
 import { containersOf, onHosts, writtenRange } from "../hosts/shared-hosts";
 import { useSpanningRun } from "./spanning-run";
 
 describe("cells that span hosts", () => {
-  const { machines, run, start } = useSpanningRun();
+  const { machines, run, start, hostsFor } = useSpanningRun();
   const { notes } = run;
   const hostsOf = async (...cells: ClusterSpec[]): Promise<string[]> =>
     (await Promise.all(cells.map((cell) => start(cell)))).map(({ hosts }) => hosts);
@@ -41,6 +44,26 @@ describe("cells that span hosts", () => {
     await stay[Symbol.asyncDispose]();
     assert.deepEqual([hosts, (await start(onHosts("a", 3), change.after.plan)).hosts], ["h2", "h2"]);
   });
+
+  for (const [what, hasDocker, silent, expected] of [
+    ["watch a host once they have installed its Docker", true, [], { isWatched: true, isLost: false }],
+    ["do not blame a host on which that has failed", false, [], { isWatched: false, isLost: false }],
+    ["lose a host that has stopped answering meanwhile", true, ["h1"], { isWatched: false, isLost: true }],
+  ] as const)
+    it(what, async () => {
+      const bare = onHosts("a", 1);
+      const cluster = { ...bare, target: { ...bare.target, prepare: true } };
+      const engineAnswers = (answers: boolean): unknown =>
+        replace(forwarding, "engineProblem", () => (answers ? undefined : new HostError("no Docker")));
+      engineAnswers(false);
+      await hostsFor(cluster);
+      engineAnswers(true);
+      const { lease } = (await start(cluster)).attempt;
+      engineAnswers(hasDocker);
+      machines.silent = [...silent];
+      const isLost = (await lease.disturbed()).length > 0;
+      assert.deepEqual({ isWatched: lease.machines[0]!.engine !== undefined, isLost }, expected);
+    });
 
   it("wait for a port until the cell that has it ends", async () => {
     const first = await start(onHosts("a", 1, writtenRange));

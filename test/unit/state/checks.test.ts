@@ -24,6 +24,7 @@ import * as c from "./fixtures";
 import * as wait from "../../../core/base/wait";
 import * as containerFiles from "../../../core/engine/container-files";
 import * as agentRights from "../../../core/plan/containers/agent-rights";
+import { imageVolumeKey } from "../../../core/model/volume-names";
 
 const plan = c.planOf({}, { agents: [agentGroup({ count: 2 })] });
 const remote = c.planOf({}, c.onHostsSpec([1, 2, 3]));
@@ -313,6 +314,27 @@ describe("what a running cluster would lose", () => {
     fill(plan, () => [master.mounts[0]!.path]);
     assert.equal((await emptyAmong([mastersFiles], plan)).length, 1);
   });
+
+  for (const [what, arrange, expected] of [
+    ["has files", () => fill(plan, () => ["/anonymous/a"]), "lost data-deleted"],
+    ["is empty", empty, ""],
+    ["cannot be read", () => machines.fail(/docker cp/, "busy"), "lost data-deleted"],
+    ["gets a successor", () => fill(plan, () => ["/anonymous/a"]), "kept"],
+  ] as const)
+    it(`${expected.startsWith("lost") ? "includes" : "leaves out"} an anonymous volume that ${what}`, async () => {
+      const path = "/anonymous";
+      const master = machines.engines.local!.find(({ name }) => name === "c-master-1")!;
+      master.mounts = [{ Destination: path, Name: "a".repeat(64) }];
+      arrange();
+      const key = imageVolumeKey("master-1", path);
+      const mounting = withContainers("master", ({ mounts }) => ({
+        mounts: [...mounts, { volume: key, path }],
+      }));
+      const after = expected === "kept" ? { ...mounting, volumes: [{ ...plan.volumes[0]!, key }] } : plan;
+      const { losses, kept } = (await inspect([loss("files", { node: "master-1" })], after)).changes[0]!;
+      const lost = losses.flatMap(({ volume, danger }) => (volume === path ? `lost ${danger}` : []));
+      assert.equal([...lost, ...kept.map(() => "kept")].join(), expected);
+    });
 
   it("stays as planned if there is no plan to inspect by", async () => {
     const changes = [changeWith(loss("persistent-volumes"))];

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import * as wait from "../../../core/base/wait";
 import { beginUpdate, finishApps, type UpdateOptions } from "../../../core/change/apply";
+import { deployApps } from "../../../core/change/apps";
 import * as zookeeper from "../../../core/connection/zookeeper-session";
 import type { ClusterChange, Deployed } from "../../../core/model/cluster-change";
 import { marathonFlag } from "../../../core/model/node-settings";
@@ -128,10 +129,21 @@ describe("on a cluster with Marathon,", () => {
     });
   });
 
-  it("an update with fresh images pulls the published ones, and restarts only the apps whose image has moved", async () => {
-    const names = ["moved", "same", "built"];
+  it("a reset sends even an app that Marathon has, and names it if it does not become healthy", async () => {
+    const large = app("/large", { cpus: 9 });
+    const marathon = await SimulatedMarathon.serving(machine, plan, [large]);
+    const { after } = changeOf(withApps(large));
+    const apps = after.plan.apps.map((one) => ({ ...one, timeoutSeconds: 0 }));
+    const problem = await deployApps({ ...after, plan: { ...after.plan, apps } }, options.onProgress);
+    assert.match(problem ?? "", /^test is not ready: \/large is not healthy/);
+    assert.deepEqual(marathon.changes, ["PUT /v2/apps/large"]);
+  });
+
+  it("an update with fresh images pulls the published ones, and restarts only the unedited apps whose image has moved", async () => {
+    const names = ["moved", "same", "built", "edited"];
+    const imageName = (name: string): string => `${name === "edited" ? "moved" : name}:1`;
     const apps = names.map((name) =>
-      app(`/${name}`, { container: { type: "DOCKER", docker: { image: `${name}:1` } } }),
+      app(`/${name}`, { container: { type: "DOCKER", docker: { image: imageName(name) } } }),
     );
     const marathon = await SimulatedMarathon.serving(machine, plan, apps);
     const stores = new ImageStores(machine);
@@ -150,11 +162,18 @@ describe("on a cluster with Marathon,", () => {
       return {
         ...inspected,
         Image: `sha256:${name}`,
-        Config: { Image: `${name}:1`, Env: ["A=1", `MESOS_TASK_ID=${id}`] },
+        Config: { Image: imageName(name), Env: ["A=1", `MESOS_TASK_ID=${id}`] },
       };
     });
     machine.on(/^docker container inspect (?!.*test-)/, json(tasks));
-    const change = changeOf({ ...withApps(...apps), agents: [{ containerizers: "docker" }] });
+    const settings = (...all: object[]): object => ({
+      ...withApps(...all),
+      agents: [{ containerizers: "docker" }],
+    });
+    const change = changeOf(
+      settings(...apps.slice(0, -1), { ...apps.at(-1), cmd: "sleep 2" }),
+      settings(...apps),
+    );
     await beginUpdate(change, { ...options, refreshesApps: true });
     assert.equal(await finishApps(change, { ...options, refreshesApps: true }), undefined);
     assert.deepEqual(
