@@ -92,7 +92,7 @@ function ssh(options: readonly string[], { login }: Reachable, ...command: strin
  * key.
  * @param bridge the command that starts the bridge
  */
-export function bridgeOptions(bridge: readonly string[]): string[] {
+function bridgeOptions(bridge: readonly string[]): string[] {
   return [
     ...["-F", "/dev/null", "-oBatchMode=yes", "-oLogLevel=ERROR"],
     `-oProxyCommand=${bridge.map(shellQuoted).join(" ").replaceAll("%", "%%")}`,

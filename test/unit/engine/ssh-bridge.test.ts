@@ -5,9 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
-import { bridgeOptions } from "../../../core/hosts/provider-connections";
+import { providerOptions } from "../../../core/hosts/provider-connections";
 import { runProgram, startProgram } from "../../../core/system/program";
 import { needsProgram } from "../../helpers/needs";
+import { host } from "../removal/fixtures";
 
 needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a socket", () => {
   let folder: string;
@@ -32,8 +33,9 @@ needsProgram("ssh").describe("the bridge between the Docker provider's ssh and a
     const dial = `async () => require("net").connect({ path: ${JSON.stringify(socket)}, allowHalfOpen: true })`;
     writeFileSync(program, `require(${bridge}).serveSessions(${dial});`);
     args = [
-      ...bridgeOptions([process.execPath, program]),
-      ...["-oControlMaster=auto", "-oControlPersist=60", "-S", path.join(folder, "c"), "host", "command"],
+      // ssh takes the first value of an option.
+      ...[`-oProxyCommand="${process.execPath}" "${program}"`, `-oControlPath=${path.join(folder, "c")}`],
+      ...[...providerOptions("c", host(1, { address: "lab.invalid" })), "host", "command"],
     ];
     assert.equal((await startProgram("ssh", args, { stdio: "ignore" }).ended).code, 0);
   });

@@ -83,9 +83,12 @@ describe("a copy on another machine", () => {
       const file = project.file("a", "four");
       project.file("b", "next");
       const { fstatSync } = fs;
-      mock.method(fs, "fstatSync", (descriptor: number) => [fstatSync(descriptor), change(file)][0], {
-        times: 1,
-      });
+      const thenChange = (descriptor: number): fs.Stats => {
+        const stat = fstatSync(descriptor);
+        change(file);
+        return stat;
+      };
+      mock.method(fs, "fstatSync", thenChange, { times: 1 });
       using snapshot = await takeSnapshot(project.path, [], undefined);
       const files = await packed(snapshot);
       assert.deepEqual([files["copy/a"], files["copy/b"]], expected);

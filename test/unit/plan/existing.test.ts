@@ -276,7 +276,10 @@ describe("a file or secret whose content has changed", () => {
 });
 
 describe("what an update repairs after a refresh", () => {
-  const plan = planOf({ ...withDb(), agents: [{ flags: { containerizers: "docker,mesos" } }] });
+  const plan = planOf({
+    ...withDb({ volumes: ["rows:/data", "logs:/logs"] }),
+    agents: [{ flags: { containerizers: "docker,mesos" } }],
+  });
   const found = (
     states: Record<string, string | undefined>,
     labels: Record<string, object | undefined> = {},
@@ -304,6 +307,13 @@ describe("what an update repairs after a refresh", () => {
   for (const [title, states, labels, expected] of [
     ["nothing if all is there", {}, {}, []],
     ["a stopped master", { "master-1": "exited" }, {}, ["replace master-1"]],
+    ["no paused master", { "master-1": "paused" }, {}, []],
+    [
+      "only a start for a server without published ports",
+      { "zookeeper-1": "exited" },
+      {},
+      ["update zookeeper-1"],
+    ],
     ["no stopped container of the user's", { db: "exited" }, {}, []],
     [
       "a removed container and its volume",
@@ -349,7 +359,10 @@ describe("what an update repairs after a refresh", () => {
   });
 
   it("leaves out what the update replaces anyway", () => {
-    const planned = [{ kind: "container", key: "master-1", operation: "replace" }] as const;
+    const planned = [
+      { kind: "container", key: "master-1", operation: "replace" },
+      { kind: "container", key: "agent-1", operation: "update" },
+    ] as const;
     const gone = new Map([["local", { containers: new Map(), volumes: new Map() }]]);
     const keys = repairs(plan, planned, gone).map(({ subject }) => subject);
     assert.deepEqual([keys.includes("master-1"), keys.includes("agent-1")], [false, true]);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { dropHosts } from "../../../automation/clusters/removal/drop-hosts";
+import { forgetHost } from "../../../automation/clusters/removal/forget-host";
 import {
   type ForgettingFacts,
   hostCalled,
@@ -11,6 +11,7 @@ import type { SshHostPlan } from "../../../core/model/plan";
 import type { StackState, StateResource } from "../../../core/pulumi/state";
 import { useFakeMachine } from "../fake/machine";
 import { host, object, resource, objectsFound, stack } from "./fixtures";
+import { recordHosts } from "../../../core/records/host-record";
 
 const master = "master-1@192.0.2.1";
 const agent = "agent-1@192.0.2.2";
@@ -139,15 +140,18 @@ describe("the host that forget-host is given", () => {
   });
 });
 
-describe("a state without a host", () => {
+describe("the state after forget-host", () => {
   const machine = useFakeMachine();
   const staying = resource("Container", master);
   const leaving = resource("Container", agent);
   const commands = (...names: string[]): StateResource[] => names.map((name) => resource("Command", name));
 
-  async function without(state: StackState, hosts: SshHostPlan[], cluster?: string): Promise<StackState> {
+  async function without(state: StackState): Promise<StackState> {
+    machine.addRecord("c", { target: "ssh", engine: undefined, plan: undefined });
+    recordHosts({ cluster: "c", hosts: [host(1), host(2)] });
     machine.addStack("c", state);
-    await dropHosts({ name: "c", state }, hosts, cluster);
+    machine.silent = ["h1", "h2"];
+    await forgetHost("c", "h2", { yes: false, warn: () => undefined });
     return machine.stateOf();
   }
 
@@ -157,7 +161,7 @@ describe("a state without a host", () => {
       leaving,
       ...commands(COMMAND.reachable("h2"), COMMAND.machine("h2"), COMMAND.app("app/web")),
     ];
-    const state = await without({ resources: [...kept, ...dropped] }, [host(2), host(3)]);
+    const state = await without({ resources: [...kept, ...dropped] });
     assert.deepEqual(state, { resources: kept, pending_operations: null });
   });
 
@@ -168,7 +172,7 @@ describe("a state without a host", () => {
       resources: [staying, leaving, needing(staying.urn, leaving.urn)],
       pending_operations: [{ resource: leaving }, { resource: staying }, {}],
     };
-    assert.deepEqual(await without(state, [host(2)]), {
+    assert.deepEqual(await without(state), {
       resources: [staying, needing(staying.urn)],
       pending_operations: [{ resource: staying }, {}],
     });
@@ -176,6 +180,6 @@ describe("a state without a host", () => {
 
   it("keeps another cluster's resources on that host", async () => {
     const other = { ...leaving, urn: leaving.urn.replace("::c/", "::d/") };
-    assert.deepEqual((await without({ resources: [leaving, other] }, [host(2)], "c")).resources, [other]);
+    assert.deepEqual((await without({ resources: [leaving, other] })).resources, [other]);
   });
 });
