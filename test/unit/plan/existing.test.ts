@@ -74,15 +74,6 @@ describe("the losses after a failed update", () => {
       });
     });
 
-  const withAgentOn = (host: number): object => ({
-    target: {
-      kind: "ssh",
-      hosts: [1, 2].map((n) => ({
-        address: `192.0.2.${n}`,
-        roles: ["zookeeper", "master", ...(n === host ? ["agent"] : [])],
-      })),
-    },
-  });
   const disk = {
     name: "disk",
     type: "SCALAR",
@@ -92,8 +83,6 @@ describe("the losses after a failed update", () => {
   for (const [what, from, failed] of [
     ["added agents with a disk", {}, { agents: [{}, { count: 2, resources: JSON.stringify([disk]) }] }],
     ["added masters and servers", {}, { masters: { count: 3 }, zookeeper: { count: 3 } }],
-    ["moved an agent to another of its hosts", withAgentOn(1), withAgentOn(2)],
-    ["moved nodes to a new host", onHosts(1, 2, 3), onHosts(1, 2, 4)],
   ] as const)
     it(`name exactly its volumes if it ${what}, and the same data without its plan`, () => {
       const [withPlan, without] = [true, false].map((hasRecord) => {

@@ -199,6 +199,19 @@ describe("an attempt", () => {
         );
       });
 
+    for (const [what, readOnly, kept, expected] of [
+      ["can write to a folder that both mount", false, true, "mesos=1.11.0"],
+      ["only reads it", true, true, undefined],
+      ["was removed", false, false, undefined],
+    ] as const)
+      it(`${expected ? "tells" : "does not tell"} its worker of an earlier cell's cluster that ${what}`, async () => {
+        const told: unknown[] = [];
+        const script: Script = ({ job }) => (told.push(job.keptWriter), { ...passed, kept });
+        const mounts = [{ source: machines.at("bin"), target: "/shared", readOnly }];
+        await run([script, script], { versions: ["1.11.0", "1.10.0"], cluster: { agents: [{ mounts }] } });
+        assert.deepEqual(told, [undefined, expected]);
+      });
+
     it("lacks a prerequisite if its cluster cannot be planned", async () => {
       replace(changes, "planChange", () => Promise.reject(new Error("no subnet")));
       assert.equal(line(await only([])), "error 3 here: the cell could not be started (no subnet)");

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import * as earlier from "../../../automation/drills/earlier";
 import { standingOf } from "../../../automation/report/summary";
+import * as testCopies from "../../../automation/runs/test/test-copies";
 import * as copying from "../../../core/images/copies/cluster-copy";
 import { takeSnapshot } from "../../../core/images/copies/snapshot";
 import * as watching from "../../../core/images/copies/watch";
@@ -128,12 +129,13 @@ describe("a cell", () => {
       const sent = { top, manifest: [...snapshot.manifest] };
       use = {};
       replace(copying, "fillCopy", () => undefined);
+      replace(testCopies, "fetchResults", () => undefined);
       replace(watching, "watchCopy", () => () => {
         return use instanceof Error
           ? Promise.reject(use)
           : Promise.resolve({ seen, written: [], changedFolders: [], deleted: [], ...use });
       });
-      return { job: { copies: [{ top, sent, path: "/copy" }] }, test: { junit: "conf/*.xml", parallel: false, ...test } };
+      return { job: { copies: [{ top, sent, path: "/copy" }] }, test };
     };
     table(
       {
@@ -155,7 +157,10 @@ describe("a cell", () => {
           /^unverified: the cluster wrote to conf\/other /,
         ],
         "passes if the cluster has only written a JUnit file of the test": [
-          { during: () => (use = { written: ["result.xml"] }) },
+          {
+            test: { junit: "conf/*.xml", parallel: false },
+            during: () => (use = { written: ["result.xml"] }),
+          },
           /^passed/,
         ],
         "does not count a failure if the copy lacked a new file": [
