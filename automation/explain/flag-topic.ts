@@ -1,5 +1,5 @@
 import { presets } from "../../core/plan/containers/presets";
-import { RESERVED } from "../../core/config/flags/flag-names";
+import { RESERVED } from "../../core/model/reserved-flags";
 import { everyEnvRule } from "../../core/mesos/flags/env-rules";
 import { flagFileForm, flagFileIsSecret } from "../../core/mesos/flags/flag-files";
 import { flagBuildOption, flagStatus } from "../../core/mesos/flags/flag-history";

@@ -1,5 +1,4 @@
-import { apacheRules } from "../../core/config/compatibility/apache";
-import { clusterdRules } from "../../core/config/compatibility/clusterd";
+import { rulesOfImage } from "../../core/config/compatibility/rules";
 import { imageTraits, misspeltTag } from "../../core/mesos/images/image-quirks";
 import { apacheVersions } from "../../core/mesos/images/apache";
 import { apacheDifferences } from "../../core/mesos/images/apache-differences";
@@ -44,10 +43,9 @@ export const imageSubject: TopicProvider = {
   find(word) {
     const simple = Object.hasOwn(others, word) ? others[word] : undefined;
     if (simple !== undefined) {
-      const limits = word === "apache" ? apacheRules : word === "clusterd" ? clusterdRules : [];
       const facts = [
         { label: "write", text: howToWrite[word] ?? "", source: "mesos-matrix docs/images.md" },
-        ...limits.map(({ id, title }) => ({ label: "limit", text: `${title} (rule ${id})` })),
+        ...rulesOfImage(word).map(({ id, title }) => ({ label: "limit", text: `${title} (rule ${id})` })),
         ...(word === "apache" ? apacheDifferences : []).map(({ fact, source }) => ({
           label: "differs",
           text: fact,

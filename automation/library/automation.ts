@@ -12,7 +12,7 @@ export type * from "./matrix-settings";
 export type { RunMatrixOptions } from "./run-options";
 export { formatReport, readReport } from "./report";
 export type * from "../report/report-types.generated";
-export type { ReportFormat } from "../runs/results/renderers";
+export type { ReportFormat } from "../report/renderers";
 export type { Selection } from "../runs/selection/selection";
 export type { Timings } from "../runs/scheduling/order";
 export type { LookAhead } from "../runs/run-options";
@@ -49,7 +49,7 @@ export type { Change } from "../../core/model/changes";
 
 export { ConfigError, type Problem } from "../../core/validation/problem";
 export { PreconditionError } from "../../core/base/errors";
-export { ClusterError } from "./lending/cluster-error";
+export { ClusterError } from "../../core/model/cluster-error";
 
 export type { ProgressOptions } from "./progress";
 export type * from "../../components/settings/args";

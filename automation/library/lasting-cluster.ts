@@ -28,7 +28,7 @@ import {
   text,
 } from "../../core/system/argument-checks";
 import { isMapping } from "../../core/base/json";
-import { ClusterError } from "./lending/cluster-error";
+import { ClusterError } from "../../core/model/cluster-error";
 import { progressKinds, type ProgressOptions, scriptCaller } from "./progress";
 import { clusterFrom, type ClusterSource } from "./spec-from-argument";
 import { previewInChild } from "./preview-process";

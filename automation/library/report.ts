@@ -1,6 +1,6 @@
 import type { RunReport } from "../report/report-types.generated";
 import { readResults } from "../runs/results/previous-runs";
-import { type ReportFormat, renderers } from "../runs/results/renderers";
+import { type ReportFormat, renderers } from "../report/renderers";
 import { checkArgument, choice, text } from "../../core/system/argument-checks";
 import { runReport } from "./run-options";
 

@@ -13,7 +13,7 @@ import {
   text,
 } from "../../core/system/argument-checks";
 import type { DrillConfig, DrillOptions } from "./drill";
-import { ClusterError } from "./lending/cluster-error";
+import { ClusterError } from "../../core/model/cluster-error";
 import type { BorrowedCluster } from "./lending/lend";
 import type { Opened } from "./lending/open";
 import type { ScriptCaller } from "./progress";

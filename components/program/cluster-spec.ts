@@ -3,6 +3,7 @@ import { isMapping, valueAt } from "../../core/base/json";
 import { withLocatedFiles } from "../../core/config/files/files-beside";
 import {
   diskFiles,
+  isStackConfig,
   loadClusterFile,
   parseWithoutFiles,
   readConfigText,
@@ -11,7 +12,6 @@ import {
   withFiles,
   withPassphrase,
 } from "../../core/config/files/load";
-import { documentKind } from "../../core/config/files/wrong-kind";
 import { readSource } from "../../core/config/yaml/source";
 import type { ClusterOverrides } from "../../core/model/spec/cluster-overrides";
 import { ConfigError } from "../../core/validation/problem";
@@ -79,7 +79,7 @@ export function loadClusterOrStack(
   runsProgram = true,
 ): ClusterSpec {
   const stack = stackOfFile(file);
-  if (stack === undefined || documentKind(readSource(readConfigText(file), file).value) !== undefined)
+  if (stack === undefined || !isStackConfig(file, readSource(readConfigText(file), file).value))
     return loadClusterFile(file, overrides);
   const program = runsProgram ? withPassphrase.evaluate(file) : undefined;
   // Validate the file as it is written first, because the text below has other line numbers.

@@ -5,7 +5,7 @@ import { findRelayImage, notStarted, Relay, startSeconds, type ClusterNetwork } 
 import { RelayTunnels } from "./relay/tunnels";
 import { within } from "../base/wait";
 import type { SendDatagram } from "../ssh/tunnels";
-import { MachineDialer } from "./machine-dialer";
+import { MachineDialer } from "../ssh/machine-dialer";
 import { selectedMachine } from "../system/machine-selection";
 import { isRouted } from "../system/routes";
 

@@ -1,5 +1,6 @@
 // Reaches a cluster's containers through an ssh connection to their host, over TCP and UDP.
 import { createServer, type AddressInfo } from "node:net";
+import type { Duplex } from "node:stream";
 import { HostError, type SshLink } from "./link";
 
 /** Forwards loopback ports on this machine into a cluster. Each method returns `127.0.0.1:port`. */
@@ -9,6 +10,19 @@ export interface TunnelOpener {
   /** Forwards both TCP and UDP on the same local port. Not available over ssh, which forwards only TCP. */
   publishWithUdp?(address: string, port: number): Promise<string>;
 }
+
+/** Opens connections to a cluster that this process cannot reach itself. */
+export interface Dialer {
+  connect(host: string, port: number): Promise<DialedStream>;
+  /** Sends a DNS query, and returns the answer. */
+  exchange(host: string, port: number, query: Buffer): Promise<Buffer>;
+  /** Resolves when no further connection can be opened. */
+  readonly ended: Promise<unknown>;
+  close(): Promise<void>;
+}
+
+/** A stream of HTTP/2 also has the code with which it was reset. */
+export type DialedStream = Duplex & { readonly rstCode?: number };
 
 /**
  * How many local ports to try. Retries are needed because another process may take the chosen port before ssh binds

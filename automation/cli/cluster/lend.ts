@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "commander";
 import { forThisShell } from "../../../core/system/invocation";
 import { expectedFailure } from "../../../core/connection/failure";
 import { defaultIdleTimeout } from "../../../core/records/warm-record";
-import { ClusterError } from "../../library/lending/cluster-error";
+import { ClusterError } from "../../../core/model/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
 import type { Interruption } from "../../terminal/interruption";
 import { rest, info, warn } from "../messages";

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import type { RunReport } from "../../report/run-report";
-import { type ReportFormat, renderers } from "../../runs/results/renderers";
+import { type ReportFormat, renderers } from "../../report/renderers";
 import { readRunReport } from "../../runs/results/run-folder";
 import { summaryFor } from "../../terminal/summary";
 import { print } from "../messages";

@@ -12,7 +12,7 @@ import { type Endpoints, findEndpoints, republished } from "./endpoints";
 import { withoutLeader } from "../../../core/checks/stopped-nodes";
 import { serviceAddress, zookeeperUrlAt } from "../../../core/model/service-addresses";
 import { zookeeperPathIn } from "../../../core/model/node-settings";
-import { MachineDialer } from "../../../core/connection/machine-dialer";
+import { MachineDialer } from "../../../core/ssh/machine-dialer";
 import { selectedMachine } from "../../../core/system/machine-selection";
 
 /** A cluster's endpoints as seen from this process. */

@@ -6,7 +6,7 @@ import { deployedPlan } from "../../../core/inventory/deployed";
 import { recordedRegistry } from "../../drills/registry";
 import type { Caller } from "../../operations/caller";
 import { manualTest } from "../../operations/manual-test";
-import { ClusterError } from "./cluster-error";
+import { ClusterError } from "../../../core/model/cluster-error";
 import type { BorrowedCluster } from "./lend";
 import type { Opened } from "./open";
 import { Reconnections } from "./reconnections";

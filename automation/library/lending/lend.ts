@@ -20,7 +20,7 @@ import { guardedFolder } from "../../../core/system/temp-folders";
 import type { Progress } from "../../worker/protocol";
 import { startApps } from "../../clusters/update/prove-again";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
-import { ClusterError } from "./cluster-error";
+import { ClusterError } from "../../../core/model/cluster-error";
 import type { FailedLoan, SavedEvidence } from "./evidence";
 import { Reconnections } from "./reconnections";
 import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";

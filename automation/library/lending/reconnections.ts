@@ -1,7 +1,7 @@
 import { expectedFailure } from "../../../core/connection/failure";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { type AccessOptions, type ClusterAccess, withAccess } from "../../clusters/access/access";
-import { ClusterError } from "./cluster-error";
+import { ClusterError } from "../../../core/model/cluster-error";
 import { keepOpen, type Opened } from "./open";
 
 /** The tunnels and files that a borrower gets after each fault. All stay until `close`, since a framework may still use them. */

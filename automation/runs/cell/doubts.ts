@@ -1,6 +1,6 @@
 // The reasons not to take a test's exit code of 0 at its word.
 import { clip, plural } from "../../../core/base/text";
-import { otherAgentRule } from "../../../core/config/compatibility/observed";
+import { otherAgentRule } from "../../../core/config/compatibility/rules";
 import { drillDoubt } from "../../drills/problem";
 import { otherMasterLines } from "../../observation/evidence/causes/other-master";
 import type {

@@ -14,12 +14,8 @@ import { errorMessage, orUndefined, PreconditionError } from "../../../core/base
 import { ConfigError, type Problem, problemIn } from "../../../core/validation/problem";
 import { show } from "../../../core/validation/fault";
 import { printable } from "../../../core/base/text";
-import { exchangeFile, readExchange, type Records } from "../../observation/exchange/message";
-import { htmlReport } from "../../report/formats/html";
 import { jsonReport } from "../../report/formats/json";
-import { junitReport } from "../../report/formats/junit";
-import { markdownReport } from "../../report/formats/markdown";
-import { replyReport } from "../../report/formats/reply";
+import { reportFiles } from "../../report/renderers";
 import { reportSchema, runReportSchema, type RunReport } from "../../report/run-report";
 import { defaultOut } from "../../../core/system/paths";
 import { replaceFile } from "../../../core/system/replace-file";
@@ -69,10 +65,8 @@ export function writeData(report: RunReport, folder: string): void {
 /** Writes all of a run's reports to its folder, starting with `report.json`. */
 export function writeReports(report: RunReport, folder: string): void {
   writeData(report, folder);
-  replaceFile(path.join(folder, "junit.xml"), junitReport(report));
-  replaceFile(path.join(folder, "report.md"), markdownReport(report));
-  replaceFile(path.join(folder, "reply.txt"), replyReport(report));
-  replaceFile(path.join(folder, "report.html"), htmlReport(report, recordsIn(folder)));
+  for (const [name, render] of Object.entries(reportFiles))
+    replaceFile(path.join(folder, name), render(report, folder));
 }
 
 /** A run that was killed has only `report.json`, and its cells' files may still have secrets. */
@@ -90,11 +84,6 @@ export function copyCell(from: string, to: string): void {
       return stat.isDirectory() || stat.isFile();
     },
   });
-}
-
-/** Reads the cells' records from a run's folder. */
-export function recordsIn(folder: string): Records {
-  return (cell) => readExchange(path.join(folder, cell, exchangeFile));
 }
 
 /** Reads a run's `report.json`. @throws ConfigError listing every problem */

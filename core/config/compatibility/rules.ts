@@ -9,7 +9,6 @@ import { isolatorRules } from "./isolators";
 import { libmesosRules } from "./libmesos";
 import { imageRules, retiredImageRules } from "./images";
 import { networkRules } from "./network";
-import { otherAgentRule } from "./observed";
 import { pairRules } from "./pairs";
 import { podmanRules } from "./podman";
 import { quorumRules } from "./quorum";
@@ -41,6 +40,20 @@ export const clusterRules: readonly ClusterRule[] = [
   ...appRules,
   ...appPlacementRules,
 ];
+
+/** No file shows which agents will register, so this rule is checked after each test. */
+export const otherAgentRule: RuleInfo = {
+  id: "task-on-other-version",
+  title: "a task ran on an agent of another version than the cluster's",
+  verdict: "warn",
+  fact: "a master accepts any agent that registers, such as one of your containers; a cell whose tasks ran there says little about the version that it names",
+  source: "mesos-matrix docs/matrix.md",
+};
+
+/** Returns the limitations of a named source of Mesos, such as `apache`. */
+export function rulesOfImage(name: string): readonly RuleInfo[] {
+  return name === "apache" ? apacheRules : name === "clusterd" ? clusterdRules : [];
+}
 
 /** Returns all rules sorted by id, including retired rules and rules for pairs of components. */
 export function allRules(): readonly RuleInfo[] {

@@ -236,6 +236,11 @@ export function stackOfFile(path: string): string | undefined {
   return /^Pulumi\.(.+)\.ya?ml$/.exec(basename(path))?.[1];
 }
 
+/** Whether a file is a stack's config. A cluster or matrix file may have a name of the same form. */
+export function isStackConfig(path: string, document: unknown): boolean {
+  return stackOfFile(path) !== undefined && documentKind(document) === undefined;
+}
+
 /** Finds the cluster of a stack's config: its own, or else its project's. @throws ConfigError */
 export function clusterOfStackFile(file: string): WrittenValue {
   const source = readSource(readText(file), file);
@@ -316,7 +321,7 @@ export function clusterReader(matrix: string, access = withPassphrase): (name: s
  */
 export function readNamedCluster(file: string, access = withPassphrase, unresolved?: string): NamedCluster {
   const own = readSource(access.read(file), file);
-  const isStack = stackOfFile(file) !== undefined && documentKind(own.value) === undefined;
+  const isStack = isStackConfig(file, own.value);
   if (!isStack && !isCluster(own.value))
     throw fileError(
       file,

@@ -7,7 +7,8 @@ import { flagOfVariable, flagReadFrom, successorOf } from "../../mesos/flags/var
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import { defaultSource, isKnownImage, publishedSources } from "../../mesos/images/availability";
 import { type Fault, type Finding, formatPath, type Path, show, type View } from "../../validation/fault";
-import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
+import { RESERVED } from "../../model/reserved-flags";
+import { flagNameFault, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
 import { sourceName } from "../images/image-source";

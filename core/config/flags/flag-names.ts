@@ -1,5 +1,6 @@
 import { flagNames, flagRow, isNewFlag, type MesosRole } from "../../mesos/flags/flags";
-import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
+import { absenceOf, flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
+import { RESERVED } from "../../model/reserved-flags";
 import { atLeast } from "../../mesos/versions";
 import { type Finding, show } from "../../validation/fault";
 import { oneOf } from "../../base/text";
@@ -12,25 +13,6 @@ export interface FlagRecipient {
   /** Whether the nodes run a build that the tables do not describe. */
   readonly unlisted?: boolean;
 }
-
-/**
- * Flags that are reserved for mesos-matrix, each with advice on what to do instead. Users can
- * override every other flag that we set.
- */
-export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string>>>> = {
-  master: {
-    ...addressFlags(),
-    zk: "remove it: the masters get the ZooKeeper addresses from zookeeper:",
-    quorum: "remove it: the quorum is derived from masters: { count: ... }",
-    cluster: "write name: instead",
-  },
-  agent: {
-    ...addressFlags(),
-    master: "remove it: the agents get the ZooKeeper addresses from zookeeper:",
-    resources: "write resources: in the group below agents:",
-    attributes: "write attributes: in the group below agents:",
-  },
-};
 
 /** The form of every name in Mesos' flag tables. Anything else cannot be passed as `--name=value`, or name a file. */
 const FLAG_NAME = /^[a-z][a-z0-9_]{0,99}$/;
@@ -75,13 +57,6 @@ export function flagNameFault(
 /** Describes the nodes that a flag is passed to, for an error message: `masters of 1.11.0`. */
 export function recipientName({ role, version }: FlagRecipient): string {
   return `${role}s of ${version}`;
-}
-
-/** Explains when a flag that this Mesos version lacks was added or removed: `it was added in 1.5.0-rc1`. */
-export function absenceOf({ before, after }: Extract<FlagStatus, { kind: "absent" }>): string {
-  if (before === undefined) return `it was added in ${after ?? "none"}`;
-  if (after === undefined) return `the last version with it is ${before}`;
-  return `${before} has it, and then ${after}`;
 }
 
 function renamedFinding(name: string, taker: FlagRecipient, to: string, isOld: boolean): Finding {
@@ -155,19 +130,6 @@ function unknownFinding(
   const expected = `a flag of ${oneOf(who.length === 0 ? roles.map((role) => `${role}s`) : who)}, nor of any other version`;
   const known = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
   return render({ kind: "unknown-key", given: name, expected, known });
-}
-
-function addressFlags(): Readonly<Record<string, string>> {
-  const address = "remove it: every container has an address of its own, which is its hostname too";
-  return {
-    ip: address,
-    hostname: address,
-    advertise_ip: address,
-    advertise_port: address,
-    ip_discovery_command: address,
-    port: "remove it: masters listen on 5050 and agents on 5051 at addresses of their own",
-    work_dir: "remove it: it is a volume that lives as long as the cluster",
-  };
 }
 
 function own(table: Readonly<Record<string, string>>, name: string): string | undefined {

@@ -6,7 +6,7 @@ import {
   marathonFlagType,
 } from "../../mesos/services/marathon-flags";
 import { type Fault, type Finding, show, type View } from "../../validation/fault";
-import { absenceOf } from "../flags/flag-names";
+import { absenceOf } from "../../mesos/flags/flag-history";
 import { flagText } from "../flags/flag-values";
 import { marathonVersionRule } from "./service-rules";
 import { isMapping, valueAt } from "../../base/json";

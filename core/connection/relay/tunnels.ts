@@ -1,25 +1,11 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import type { Duplex } from "node:stream";
-import type { TunnelOpener } from "../../ssh/tunnels";
+import type { DialedStream, Dialer, TunnelOpener } from "../../ssh/tunnels";
 import { readSocksRequest, socksReply } from "../../system/socks";
 
 /** Returns the address to connect to, or undefined if the proxy must refuse. */
 export type Destinations = (host: string, port: number) => string | undefined;
-
-/** Opens connections to a cluster that this process cannot reach itself. */
-export interface Dialer {
-  connect(host: string, port: number): Promise<Connection>;
-  /** Sends a DNS query, and returns the answer. */
-  exchange(host: string, port: number, query: Buffer): Promise<Buffer>;
-  /** Resolves when no further connection can be opened. */
-  readonly ended: Promise<unknown>;
-  close(): Promise<void>;
-}
-
-/** A stream of HTTP/2 also has the code with which it was reset. */
-type Connection = Duplex & { readonly rstCode?: number };
 
 /**
  * Forwards loopback ports on this machine into a cluster through its relay. Closing the tunnels also closes the relay.
@@ -93,7 +79,7 @@ export class RelayTunnels implements TunnelOpener {
   }
 }
 
-function splice(client: Socket, remote: Connection): void {
+function splice(client: Socket, remote: DialedStream): void {
   // If one side of the connection breaks, pass the error on to the other side. Otherwise a truncated response would
   // look complete.
   const abort = (): void => void remote.destroy(new Error("the client closed the connection"));

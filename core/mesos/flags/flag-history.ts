@@ -85,3 +85,10 @@ function absent(ranges: readonly FlagRange[], version: string): FlagStatus {
   const after = Math.min(tags.length, ...ends.map(([first]) => first).filter((first) => first > at));
   return { kind: "absent", before: tags[before], after: tags[after] };
 }
+
+/** Explains when a flag that this Mesos version lacks was added or removed: `it was added in 1.5.0-rc1`. */
+export function absenceOf({ before, after }: Extract<FlagStatus, { kind: "absent" }>): string {
+  if (before === undefined) return `it was added in ${after ?? "none"}`;
+  if (after === undefined) return `the last version with it is ${before}`;
+  return `${before} has it, and then ${after}`;
+}

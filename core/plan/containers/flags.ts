@@ -1,4 +1,4 @@
-import { RESERVED } from "../../config/flags/flag-names";
+import { RESERVED } from "../../model/reserved-flags";
 import type { AgentGroupSpec, ClusterSpec, EnvValue } from "../../model/spec/spec";
 import { firstKnown } from "../../mesos/flags/flag-history";
 import { majorityOf } from "../../mesos/majority";

@@ -1,7 +1,6 @@
 import type { ClusterSpec, EnvValue, FileValue, FlagValue, SecretValue } from "../../model/spec/spec";
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
-import { absenceOf } from "../../config/flags/flag-names";
-import { flagsAt, flagStatus } from "../../mesos/flags/flag-history";
+import { absenceOf, flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import { flagNames, flagRow, type MesosRole } from "../../mesos/flags/flags";
 import { flagReadFrom } from "../../mesos/flags/variables";
 import { isUnlisted } from "../../mesos/versions";

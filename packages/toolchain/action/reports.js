@@ -19,11 +19,11 @@ const compiled = (name) => require(path.join(root, "dist", "automation", name));
 function describeRun(folder, file) {
   /** @type {typeof import("../../../automation/runs/results/run-folder")} */
   const { readRunReport } = compiled("runs/results/run-folder");
-  /** @type {typeof import("../../../automation/report/formats/markdown")} */
-  const { markdownReport } = compiled("report/formats/markdown");
+  /** @type {typeof import("../../../automation/report/renderers")} */
+  const { renderers } = compiled("report/renderers");
   // A run that was killed has no report.md.
   const report = readRunReport(folder);
-  return { summary: markdownReport(report, summaryLimit), annotations: annotationsOf(report, file) };
+  return { summary: renderers.markdown(report, summaryLimit), annotations: annotationsOf(report, file) };
 }
 
 /** @param {import("../../../automation/report/run-report").RunReport} report @param {string} [file] */

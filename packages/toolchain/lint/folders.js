@@ -17,14 +17,13 @@ const folders = {
   "core/model": open,
   "core/redaction": "filter in-cluster in-file in-json redact values",
   "core/drills": "baseline drill-schema earlier faults message-moment obstacles",
-  "core/config": `cluster/cluster-file cluster/cluster-schema cluster/settings compatibility/apache
-    compatibility/clusterd compatibility/observed compatibility/review compatibility/rules compose/file-text
-    compose/into-config compose/overrides compose/request compose/run containers/container-settings
-    containers/ignored-keys containers/shared-folders files/build-outputs files/file-schema
-    files/files-beside files/json-schema files/load files/mounted-paths files/wrong-kind flags/closed-acls
-    flags/flag-names images/image-source matrix/matrix matrix/matrix-of-one-version matrix/upgrade
-    stack/encrypted-values stack/evaluation stack/program-config stack/project-config targets/gcp-schema
-    targets/run-on targets/target targets/target-rules targets/target-schema yaml/source`,
+  "core/config": `cluster/cluster-file cluster/cluster-schema cluster/settings compatibility/review
+    compatibility/rules compose/file-text compose/into-config compose/overrides compose/request compose/run
+    containers/container-settings containers/ignored-keys containers/shared-folders files/build-outputs
+    files/file-schema files/files-beside files/json-schema files/load files/mounted-paths flags/closed-acls
+    images/image-source matrix/matrix matrix/matrix-of-one-version matrix/upgrade stack/encrypted-values
+    stack/evaluation stack/program-config stack/project-config targets/gcp-schema targets/run-on
+    targets/target targets/target-rules targets/target-schema yaml/source`,
   "core/placement": `addresses-and-ports crowding fixed-ports gcp host-setups needs placed-nodes port-claims
     ports service-ports`,
   "core/plan": `agent-identity cluster containers/agent-rights containers/app-secrets containers/preload
@@ -39,13 +38,13 @@ const folders = {
   "core/launch": open,
   "core/system": open,
   "core/engine": open,
-  "core/ssh": "control forwarding link login own-address stored-login tunnels",
-  "core/connection": `authorized-get failure host-links local-link machine-dialer relay/relay relay/tunnels
+  "core/ssh": "forwarding link login machine-dialer own-address stored-login tunnels",
+  "core/connection": `authorized-get failure host-links local-link relay/relay relay/tunnels
     zookeeper-session`,
   "core/observation": "ask command-fault dns judge-user observation observe operator-state stack-traces",
   "core/readiness": `judge prove ready-task/prove reported-version rollout/gone-agents rollout/keeper
-    rollout/master-turns rollout/registry-refusal rollout/rollout rollout/rollout-steps
-    rollout/zookeeper-members stop-user-containers`,
+    rollout/registry-refusal rollout/rollout rollout/rollout-steps rollout/zookeeper-members
+    stop-user-containers`,
   "core/apps": "apply check client guard remove requests",
   "core/pulumi": `backend-choice environment failure locate-stack plugins program-state stack stack-folder
     stack-lock stack-state state state-recovery`,
@@ -79,8 +78,8 @@ const folders = {
     standby-recorders warm-clusters`,
   "automation/observation/exchange": "delivery fields mask message recording",
   "automation/observation/difference": "actions cases compare result rows",
-  "automation/report": `agents claims explanation fault-moment formats/html formats/json formats/junit
-    formats/markdown formats/reply formats/table judged-cell reason-labels run-report summary text warnings`,
+  "automation/report": `agents claims explanation fault-moment formats/json formats/table judged-cell
+    reason-labels renderers run-report summary text warnings`,
   "automation/observation/recorder": `capture/connection capture/piped-container capture/protobuf
     capture/tls/handshake capture/translate image message-definitions recording`,
   "automation/drills/claims": `baseline-facts judge ledger monitor outcome/claim outcome/compare
@@ -93,16 +92,16 @@ const folders = {
   "automation/worker": "delegate-removal pool protocol serve spawn",
   "automation/runs": `bisect/bisect bisect/earlier-results bisect/series cell/judge cell/run events
     machines/cloud-garbage machines/cloud-pools results/confounders results/differences results/merge
-    results/old-runs results/previous-runs results/redact-results results/renderers results/run-folder
-    results/timeline results/verdicts results/withhold run run-options scheduling/order selection/dry-run
-    selection/selection test/test-start test/user-containers`,
+    results/old-runs results/previous-runs results/redact-results results/run-folder results/timeline
+    results/verdicts results/withhold run run-options scheduling/order selection/dry-run selection/selection
+    test/test-start test/user-containers`,
   "automation/operations": "caller kill logs manual-test start up",
   "automation/doctor": "doctor",
   "automation/explain": "explain",
   "automation/preview": `formats/github-annotations formats/markdown formats/text preview report
     stack-source`,
   "automation/terminal": "interruption logger run-with-progress summary view wrap",
-  "automation/library": "lending/cluster-error lending/lend",
+  "automation/library": "lending/lend",
   "automation/cli": "",
   "automation/declarations": "",
 };

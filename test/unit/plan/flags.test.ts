@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { RESERVED } from "../../../core/config/flags/flag-names";
+import { RESERVED } from "../../../core/model/reserved-flags";
 import type { AgentGroupSpec, ClusterSpec, FlagValue } from "../../../core/model/spec/spec";
 import { acceptsFlag, canonicalFlag, everyFlagName } from "../../../core/mesos/flags/flags";
 import { allVersions } from "../../../core/mesos/versions";

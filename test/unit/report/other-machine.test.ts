@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { confoundersOf } from "../../../automation/runs/results/confounders";
-import { renderers } from "../../../automation/runs/results/renderers";
+import { renderers } from "../../../automation/report/renderers";
 import { cellResult, sampleReport } from "./fixtures";
 
 describe("a cell's machine", () => {

@@ -1,4 +1,4 @@
-import type { UpOutcome } from "../../../core/model/cluster-change";
+import type { UpOutcome } from "./cluster-change";
 
 /** Thrown if a cluster did not come up, or could not be removed. */
 export class ClusterError extends Error {

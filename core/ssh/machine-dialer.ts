@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import type { Dialer } from "./relay/tunnels";
-import { forwardThrough, type LoginSockets } from "../ssh/control";
+import type { Dialer } from "./tunnels";
+import { forwardThrough, type LoginSockets } from "./control";
 
 const answerMilliseconds = 3000;
 
