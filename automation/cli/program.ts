@@ -37,11 +37,3 @@ export function program(act: Act): Command {
   addHelp(root);
   return root;
 }
-
-/** Refuses a `--version` that is followed by a version of Mesos. Commander would print ours, and exit with 0. */
-export function misusedVersion(given: readonly string[]): string | undefined {
-  const own = given.includes("--") ? given.slice(0, given.indexOf("--")) : given;
-  const at = own.findIndex((word) => /^(?:-V|--version)$/.test(word));
-  if (at < 0 || !/^v?\d/.test(own[at + 1] ?? "")) return undefined;
-  return "error: --version prints our own version, and takes no value\n(run with --help for the option that chooses Mesos' version)";
-}

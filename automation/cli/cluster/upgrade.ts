@@ -135,7 +135,7 @@ const pathKeys = new Set(["deb", "installTree", "archive", "file", "folder", "co
  * they are relative to the working directory rather than to the cluster's file.
  * @throws ConfigError or InvalidArgumentError
  */
-export function readTarget(text: string): string | UpgradeBuildInput {
+function readTarget(text: string): string | UpgradeBuildInput {
   if (!/^\s*\{/.test(text)) return text;
   // Every value of a source is text, so a commit of digits needs no quotes.
   const document = parseDocument(text, { schema: "failsafe" });

@@ -1,13 +1,10 @@
 // Mistakes after which a command would otherwise succeed without doing what the user asked for.
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
-import { checkCommand } from "../../../automation/cli/info/check";
-import * as messages from "../../../automation/cli/messages";
-import { misusedVersion } from "../../../automation/cli/program";
 import { runMatrix } from "../../../automation/library/matrix";
 import { prepareTest } from "../../../automation/runs/test/test-program";
 import { Scratch } from "../../helpers/harness";
-import { replace } from "../../helpers/replace";
+import { command } from "../cli/command-line";
 import { KEY, matrix, matrixFile } from "../config/problems";
 import { useFakeMachine } from "../fake/machine";
 
@@ -20,10 +17,10 @@ const notesOf = (keys: string, test: string): string[] =>
 describe("a mistake that could pass for a success", () => {
   const machine = useFakeMachine();
 
-  it("is refused if --version has a version of Mesos", () => {
-    assert.notEqual(misusedVersion(["up", "--version", "1.8.1"]), undefined);
-    assert.equal(misusedVersion(["up", "--version"]), undefined);
-    assert.equal(misusedVersion(["up", "--", "tool", "--version", "2"]), undefined);
+  it("is refused if --version has a version of Mesos", async () => {
+    assert.equal((await command("up", "--version", "1.8.1")).code, 2);
+    assert.equal((await command("up", "--version")).code, 0);
+    assert.match((await command("connect", "c", "--", "tool", "--version", "2")).stderr, /no cluster c/);
   });
 
   it("is refused if a script reads a report that it has not awaited", async () => {
@@ -40,15 +37,10 @@ describe("a mistake that could pass for a success", () => {
     assert.deepEqual(notesOf(MESOS, '{ command: [mvn, "-Dv=${version}", "{{master}}"] }'), []);
   });
 
-  it("gets a warning if a setting is next to a stack's cluster, unless it has a project's namespace", () => {
+  it("gets a warning if a setting is next to a stack's cluster, unless it has a project's namespace", async () => {
     const config = { [KEY]: { mesos: "1.11.0" }, masters: { count: 3 }, "shop:agents": 2 };
-    const warnings = replace(messages, "warn", () => undefined);
-    replace(messages, "answer", () => undefined);
-    checkCommand(machine.file("Pulumi.dev.yaml", { config }), {});
-    assert.deepEqual(
-      warnings.map(([text]) => text.split(" ")[0]),
-      ["masters"],
-    );
+    const { stderr } = await command("check", machine.file("Pulumi.dev.yaml", { config }));
+    assert.deepEqual(stderr.match(/^\S+/gm), ["masters"]);
   });
 });
 

@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
 import * as exits from "../../../automation/cli/cluster/last-exit";
 import * as listing from "../../../automation/cli/cluster/list-clusters";
-import { lsCommand } from "../../../automation/cli/cluster/ls";
-import { statusCommand } from "../../../automation/cli/cluster/status";
-import * as messages from "../../../automation/cli/messages";
-import type { Interruption } from "../../../automation/terminal/interruption";
 import * as terminal from "../../../automation/terminal/wrap";
 import { alignedRows } from "../../../core/base/text";
 import { clientScheme } from "../../../core/model/scheme";
@@ -13,12 +9,7 @@ import { replace } from "../../helpers/replace";
 import { useFakeMachine } from "../fake/machine";
 import { agentGroup, clusterSpec, samplePlan } from "../fixtures";
 import { planOf, recordOf } from "../state/fixtures";
-
-async function printedBy(command: () => Promise<number>): Promise<string> {
-  const answers = replace(messages, "answer", () => undefined);
-  await command();
-  return answers.map(([, , text]) => text).join("");
-}
+import { command } from "./command-line";
 
 describe("status", () => {
   const machine = useFakeMachine();
@@ -31,8 +22,7 @@ describe("status", () => {
     for (const node of plan.readiness.nodes)
       await machine.serve(node, () => ({ version: old.includes(node.key) ? "1.8.1" : "1.11.0" }));
     replace(readiness, "judge", () => ({ missing: [] }));
-    return () =>
-      printedBy(() => statusCommand("c", {}, { signal: new AbortController().signal } as Interruption));
+    return async () => (await command("status", "c")).stdout;
   }
 
   for (const [old, versions] of [
@@ -83,7 +73,7 @@ describe("the tables of ls and status", () => {
     replace(listing, "listClusters", () => ({ clusters, problems: [] }));
     const linesAt = async (width: number | undefined): Promise<string[]> => {
       replace(terminal, "widthOf", () => width);
-      return (await printedBy(() => lsCommand({}))).trimEnd().split("\n");
+      return (await command("ls")).stdout.trimEnd().split("\n");
     };
     const columns = "1.11.0  3/3      -    never    local";
     assert.equal((await linesAt(undefined))[1], `a-long-name  ${columns}   kept by run 1`);

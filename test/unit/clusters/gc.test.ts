@@ -10,11 +10,11 @@ import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
 import { host } from "../removal/fixtures";
 import * as c from "../state/fixtures";
-import { dead, type GcRequest, useGc } from "./run-gc";
+import { dead, type Mishaps, useRemoval } from "./run-gc";
 
 describe("mesos-matrix gc", () => {
   const machine = useFakeMachine();
-  const gc = useGc(machine);
+  const gc = useRemoval(machine, "gc");
 
   /** Deploys a cluster whose run has the same name. */
   function deploy(name: string, expires: string): void {
@@ -25,30 +25,40 @@ describe("mesos-matrix gc", () => {
   }
   const verdicts = (stdout: string): string => stdout.match(/^\w: [^:]+/gm)?.join(", ") ?? "";
 
-  const table: [GcRequest, verdicts: string, removed: string, code: number, folderStays: boolean][] = [
-    [{}, "a: removed, b: removed, c: stays", "a,b", 0, false],
-    [{ dryRun: true }, "a: would be removed, b: would be removed, c: stays", "", 0, true],
-    [{ names: ["b", "c", "unknown"] }, "b: removed, c: stays", "b", 0, true],
-    [{ run: "a" }, "a: removed", "a", 0, true],
-    [{ run: "other" }, "", "", 0, true],
-    [{ names: ["a"], left: ["a-agent-1"] }, "a: could not be removed", "a", 1, true],
-    [{ isInterrupted: true }, "", "", 130, true],
+  const table: [
+    args: string,
+    verdicts: string,
+    removed: string,
+    code: number,
+    folderStays: boolean,
+    Mishaps?,
+  ][] = [
+    ["", "a: removed, b: removed, c: stays", "a,b", 0, false],
+    ["--dry-run", "a: would be removed, b: would be removed, c: stays", "", 0, true],
+    ["b c unknown", "b: removed, c: stays", "b", 0, true],
+    ["--run a", "a: removed", "a", 0, true],
+    ["--run other", "", "", 0, true],
+    ["a", "a: could not be removed", "a", 1, true, { left: ["a-agent-1"] }],
+    ["", "", "", 130, true, { isInterrupted: true }],
   ];
-  for (const [request, ...expected] of table)
-    it(`with ${JSON.stringify(request)} reports "${expected[0]}"`, async () => {
+  for (const [args, reported, gone, exitCode, folderStays, mishaps] of table)
+    it(`with "${args}" reports "${reported}", and exits with ${exitCode}`, async () => {
       for (const name of ["a", "b", "c"]) deploy(name, name === "c" ? c.future : c.past);
       const temporary = machine.file("mesos-matrix-test-1/.mesos-matrix-owner", dead);
-      const { stdout, removed, code } = await gc(request);
-      assert.deepEqual([verdicts(stdout), removed.join(), code, existsSync(temporary)], expected);
+      const { stdout, removed, code } = await gc(args, mishaps);
+      assert.deepEqual(
+        [verdicts(stdout), removed.join(), code, existsSync(temporary)],
+        [reported, gone, exitCode, folderStays],
+      );
     });
 
   it("prints JSON, reports a name that matches no cluster, and refuses names together with --run", async () => {
     machine.addRecord("a");
-    const { stdout, stderr } = await machine.run("gc", "--json", "a", "typo");
+    const { stdout, stderr } = await gc("--json a typo");
     const [{ why: _, ...outcome }] = JSON.parse(stdout) as [{ why: string }];
     assert.deepEqual(outcome, { kind: "cluster", name: "a", outcome: "stays" });
     assert.match(stderr, /there is no cluster typo/);
-    assert.match((await machine.run("gc", "a", "--run", "1")).stderr, /either names or --run/);
+    assert.match((await gc("a --run 1")).stderr, /either names or --run/);
   });
 
   it("removes only the expired one of two clusters with one name", async () => {
@@ -84,8 +94,8 @@ describe("mesos-matrix gc", () => {
       }),
     );
     machine.unreadable = [c.team];
-    for (const dryRun of [true, false]) {
-      const { stdout, removed, code } = await gc({ dryRun });
+    for (const args of ["--dry-run", ""]) {
+      const { stdout, removed, code } = await gc(args);
       assert.deepEqual(
         [verdicts(stdout), removed, code],
         ["a: could not be removed, b: could not be removed", [], 1],
@@ -111,7 +121,7 @@ describe("mesos-matrix gc", () => {
     });
 
   describe("--on", () => {
-    const on = "192.0.2.1,192.0.2.2";
+    const on = "--on 192.0.2.1,192.0.2.2";
     const volume = (name: string, labels: FakeObject["labels"]): FakeObject => ({
       kind: "volume",
       id: name,
@@ -141,13 +151,13 @@ describe("mesos-matrix gc", () => {
       ];
     });
 
-    for (const [request, remaining] of [
-      [{}, "alive,elsewhere"],
-      [{ run: "dead" }, "alive,elsewhere,expired"],
-      [{ dryRun: true }, "alive,dead,elsewhere,expired"],
+    for (const [args, remaining] of [
+      ["", "alive,elsewhere"],
+      ["--run dead", "alive,elsewhere,expired"],
+      ["--dry-run", "alive,dead,elsewhere,expired"],
     ] as const)
-      it(`with ${JSON.stringify(request)} leaves the files of the runs ${remaining}`, async () => {
-        const { stdout, code } = await gc({ on, ...request });
+      it(`with "${args}" leaves the files of the runs ${remaining}`, async () => {
+        const { stdout, code } = await gc(`${on} ${args}`);
         assert.deepEqual([machine.namesOn("local").join(), code], [remaining, 1]);
         assert.match(stdout, /^192\.0\.2\.2: could not be removed: .* does not answer$/m);
       });
@@ -157,20 +167,47 @@ describe("mesos-matrix gc", () => {
       machine.engines.local = Object.entries(ages).map(([name, age]) => ofRelease(name, age));
       const mounts = [{ Source: "/volumes/mounted/_data/copy", Destination: "/m" }];
       machine.engines.local.push({ kind: "container", id: "user", name: "user", labels: {}, mounts });
-      await gc({ on });
+      await gc(on);
       assert.deepEqual(
         machine.changes,
         ["old-used-1", "old"].map((name) => `docker volume rm --force ${name}`),
       );
     });
 
-    it("takes no other target", () => assert.rejects(gc({ on: "local" }), /gc takes only ssh hosts/));
+    it("takes no other target", async () => {
+      const { code, stderr } = await gc("--on local");
+      assert.match(`${code} ${stderr}`, /^2 .*gc takes only ssh hosts/s);
+    });
 
     it("removes only the expired clusters that are on those machines", async () => {
       deploy("a", c.past);
       machine.engines.local = [];
       deploy("b", c.past);
-      assert.deepEqual((await gc({ on })).removed, ["b"]);
+      assert.deepEqual((await gc(on)).removed, ["b"]);
     });
   });
+});
+
+describe("mesos-matrix down", () => {
+  const machine = useFakeMachine("bakery");
+  const down = useRemoval(machine, "down");
+
+  const table: [args: string, stderr: RegExp, removed: string, code: number, Mishaps?][] = [
+    ["bakery", /^bakery is removed$/m, "bakery", 0],
+    ["bakery", /^could not be removed: a, b$/m, "bakery", 1, { left: ["a", "b"] }],
+    ["bakery", /^could not be removed: a$/m, "bakery", 130, { left: ["a"], isInterrupted: true }],
+    ["bakrey", /^there is no cluster bakrey; nothing to remove\ndid you mean bakery\?$/m, "bakrey", 0],
+    ["bakery --file cluster.yaml", /--file needs --without-state/, "", 2],
+    ["bakery --warm", /either a name or --warm/, "", 2],
+  ];
+  for (const [args, message, gone, exitCode, mishaps] of table)
+    it(`with "${args}" exits with ${exitCode}`, async () => {
+      const plan = c.planOf({}, { name: "bakery" });
+      machine.record(c.recordOf(plan));
+      machine.addStack("bakery", c.stateOf(plan));
+      machine.engines.local = c.objectsOf(plan);
+      const { stderr, removed, code } = await down(args, mishaps);
+      assert.match(stderr, message);
+      assert.deepEqual([removed.join(), code], [gone, exitCode]);
+    });
 });

@@ -4,8 +4,6 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
-import { downCommand } from "../../../automation/cli/cluster/down";
-import { CommandInterruption } from "../../../automation/cli/interruption";
 import { extendedExpiry } from "../../../core/model/identity";
 import { judgeConfirmed, judgeGarbage } from "../../../core/lifetime/garbage";
 import type { KnownCluster } from "../../../core/inventory/known-clusters";
@@ -15,6 +13,7 @@ import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../cor
 import { locksFolder } from "../../../core/system/paths";
 import { deadProcess } from "../../helpers/harness";
 import { withEnv } from "../../helpers/with-env";
+import { command } from "../cli/command-line";
 import { newOwnership } from "../../../core/lifetime/ownership";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
@@ -261,14 +260,12 @@ describe("lock file", () => {
 
   it('is named in the error from "down" if another machine holds the lock', async () => {
     using _ = withEnv({ XDG_STATE_HOME: folder });
-    const interruption = new CommandInterruption();
     try {
       const file = path.join(locksFolder(), "try.1.test");
       takeLock(file, "make the folder").release();
       writeFileSync(file, JSON.stringify(remoteHolder));
-      await assert.rejects(downCommand("try", {}, interruption), unseenText);
+      assert.match((await command("down", "try")).stderr.trimEnd(), unseenText);
     } finally {
-      interruption.close();
       rmSync(path.join(folder, "mesos-matrix"), { recursive: true });
     }
   });

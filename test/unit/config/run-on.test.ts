@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { checkCommand } from "../../../automation/cli/info/check";
 import { plannedRun, plannedRunText } from "../../../automation/runs/selection/dry-run";
 import { poolFor } from "../../../automation/runs/machines/capacity";
 import { chooseCells } from "../../../automation/runs/selection/selection";
@@ -10,6 +9,7 @@ import { sizeOfMachineType } from "../../../automation/runs/machines/machine-typ
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { compareMatrices } from "../../../automation/preview/matrix";
+import { command } from "../cli/command-line";
 import { refusalOf } from "./problems";
 
 const ssh = { kind: "ssh", hosts: ["lab1", "lab2"] };
@@ -92,13 +92,11 @@ describe("runOn", () => {
       machinesOf(matrix(ssh, { cluster: { libmesos: true }, test: { image: "maven:3" } }), undefined),
     ));
 
-  it("is the remedy when check refuses libmesos on a cluster that spans hosts", () => {
+  it("is the remedy when check refuses libmesos on a cluster that spans hosts", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", text(undefined, { cluster: { libmesos: true, target: ssh } }));
-    assert.match(
-      refusalOf(() => checkCommand(file, {}), "cluster.libmesos: invalid"),
-      /runOn/,
-    );
+    const { code, stderr } = await command("check", file);
+    assert.match(`${code} ${stderr}`, /^2 .*cluster\.libmesos.*runOn/s);
   });
 });
 

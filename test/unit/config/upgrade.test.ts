@@ -1,10 +1,14 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { readTarget } from "../../../automation/cli/cluster/upgrade";
+import * as up from "../../../automation/operations/up";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { matrixNotes } from "../../../core/change/notes";
 import { nodesLeft } from "../../../core/config/matrix/upgrade";
-import { refusalOf, assertRefused, clusterFile, matrix, matrixFile } from "./problems";
+import { replace } from "../../helpers/replace";
+import { command } from "../cli/command-line";
+import { useFakeMachine } from "../fake/machine";
+import { planOf, recordOf } from "../state/fixtures";
+import { assertRefused, clusterFile, matrix, matrixFile } from "./problems";
 
 const upgraded = (text: string, version = "1.11.0") =>
   parseCluster(text, "cluster.yaml", { defaultName: "c", overrides: { version, isUpgrade: true } });
@@ -43,6 +47,7 @@ describe("the target of upgrade --to", () => {
 });
 
 describe("a target with its own source", () => {
+  const machine = useFakeMachine();
   const file = (to: string, keys = "mesos: { image: apache }"): string =>
     matrixFile(keys, `axes: { mesos: ["1.11.0"] }\ntest: { command: ["true"], upgrade: { to: ${to} } }`);
   const warnings = (image: string, keys?: string, version = "1.12.0-rc1"): string =>
@@ -50,12 +55,14 @@ describe("a target with its own source", () => {
       .filter((note) => note.startsWith("warning: test.upgrade"))
       .join("\n");
 
-  it("replaces the source of masters and agents that have their own", () => {
-    const build = readTarget("{ commit: 1234567, base: 1.12.0-rc1, image: { deb: rc.deb } }");
-    assert.ok(typeof build === "object");
-    const text = clusterFile(`${apache}\nagents: [{ version: "1.9.0", image: apache }]`);
-    const overrides = { version: "1.12.0-rc1", isUpgrade: true, build };
-    const { masters, agents } = parseCluster(text, "cluster.yaml", { defaultName: "c", overrides });
+  it("replaces the source of masters and agents that have their own", async () => {
+    machine.deploy(planOf({}));
+    machine.record(recordOf(planOf({}), { hasStack: false }));
+    machine.file("cluster.yaml", clusterFile(`${apache}\nagents: [{ version: "1.9.0", image: apache }]`));
+    const updates = replace(up, "planUp", () => Promise.reject(new Error("planned")));
+    const build = "{ commit: 1234567, base: 1.12.0-rc1, image: { deb: rc.deb } }";
+    const { stderr } = await command("upgrade", "c", "--file", "cluster.yaml", "--to", build);
+    const [{ masters, agents }] = updates[0] ?? assert.fail(stderr);
     const wanted = ["1.12.0-rc1", "1234567", { kind: "deb", file: path.resolve("rc.deb"), base: undefined }];
     assert.deepEqual(
       [masters, ...agents].map(({ version, commit, image }) => [version, commit, image]),
@@ -63,21 +70,17 @@ describe("a target with its own source", () => {
     );
   });
 
-  it("is refused on the command line if it is malformed or incomplete", () => {
-    assert.throws(() => readTarget("{ version: 1.12.0"), /YAML mapping/);
-    assert.match(
-      refusalOf(() => readTarget("{ version: 1.12.0 }"), ": invalid"),
-      /--to.*no image/s,
-    );
-    assert.match(
-      refusalOf(() => readTarget("{ image: { deb: rc.deb } }"), ": invalid"),
-      /no version/,
-    );
-    assert.match(
-      refusalOf(() => readTarget("{ version: 1.12.0, image: { dep: rc.deb } }"), "image.dep: unknown-key"),
-      / deb\?/,
-    );
-  });
+  for (const [to, message] of [
+    ["{ version: 1.12.0", /YAML mapping/],
+    ["{ version: 1.12.0 }", /--to.*no image/s],
+    ["{ image: { deb: rc.deb } }", /no version/],
+    ["{ version: 1.12.0, image: { dep: rc.deb } }", /image\.dep.* deb\?/s],
+  ] as const)
+    it(`is refused on the command line as ${to}`, async () => {
+      const { code, stderr } = await command("upgrade", "c", "--to", to);
+      assert.equal(code, 2);
+      assert.match(stderr, message);
+    });
 
   it("is refused in a matrix if it lacks a version", () => {
     assertRefused(matrix, file("«{ image: { deb: rc.deb } }"), {

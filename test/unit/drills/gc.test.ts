@@ -5,7 +5,7 @@ import { ownProcess } from "../../../core/system/process-name";
 import { LABEL } from "../../../core/model/labels";
 import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import type { FakeObject } from "../fake/docker";
-import { dead, useGc } from "../clusters/run-gc";
+import { dead, useRemoval } from "../clusters/run-gc";
 
 /** Writes an undo journal entry as if a drill had paused the master, and returns the path of the entry. */
 function journal(machine: FakeMachine, process: string): string {
@@ -17,7 +17,7 @@ function journal(machine: FakeMachine, process: string): string {
 
 describe("mesos-matrix gc after a drill", () => {
   const machine = useFakeMachine();
-  const gc = useGc(machine);
+  const gc = useRemoval(machine, "gc");
   let master: FakeObject;
   beforeEach(
     () => (master = machine.add("c-master-1", { labels: { [LABEL.role]: "master" }, state: "paused" })),
@@ -25,7 +25,7 @@ describe("mesos-matrix gc after a drill", () => {
 
   it("undoes the injected fault if the drill's process was killed", async () => {
     const entry = journal(machine, dead);
-    assert.match((await gc({ dryRun: true })).stdout, /^c: would be undone/m);
+    assert.match((await gc("--dry-run")).stdout, /^c: would be undone/m);
     assert.equal(master.state, "paused");
     assert.match((await gc()).stdout, /^c: stays: .*\nc: undone: .*master-1 is thawed$/m);
     assert.equal(master.state, "running");

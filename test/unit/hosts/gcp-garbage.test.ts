@@ -20,7 +20,7 @@ import type { ClusterRecord } from "../../../core/records/record-kinds";
 import { ownProcess } from "../../../core/system/process-name";
 import { replace } from "../../helpers/replace";
 import { useEnv } from "../../helpers/scratch";
-import { dead, type GcRequest, useGc } from "../clusters/run-gc";
+import { dead, type Mishaps, useRemoval } from "../clusters/run-gc";
 import { useFakeMachine } from "../fake/machine";
 import { future, past, poolRecord } from "../state/fixtures";
 
@@ -107,7 +107,7 @@ describe("the stamp in a Google Cloud description", () => {
 
 describe("gc in a Google Cloud project", () => {
   const machine = useFakeMachine();
-  const gc = useGc(machine);
+  const gc = useRemoval(machine, "gc");
   useEnv(() => ({ GOOGLE_PROJECT: "selected" }));
   let inProject: Resource[];
   let visited: string[];
@@ -205,33 +205,33 @@ describe("gc in a Google Cloud project", () => {
     it(`${removes ? "removes" : "leaves"} ${what}`, async () => {
       inProject = [...all];
       if (recorded) record(recorded);
-      const { stdout, removed, code } = await gc({ project: "p" });
+      const { stdout, removed, code } = await gc("--project chosen");
       assert.match(stdout, output);
       assert.deepEqual([inProject, removed, code], [removes ? [] : all, [], 0]);
     });
   }
 
-  const requests: [GcRequest, projects: string, resourcesLeft: number, code: number][] = [
-    [{}, "recorded,selected", 0, 0],
-    [{ run: ownership.run }, "recorded", 0, 0],
-    [{ run: "other" }, "", 5, 0],
-    [{ project: "p", run: "other" }, "p", 5, 0],
-    [{ project: "p", dryRun: true }, "p", 5, 0],
-    [{ project: "p", isInterrupted: true }, "p", 5, 130],
-    [{ project: "p", left: ["its stack"] }, "p", 0, 1],
+  const requests: [args: string, projects: string, resourcesLeft: number, code: number, Mishaps?][] = [
+    ["", "recorded,selected", 0, 0],
+    [`--run ${ownership.run}`, "recorded", 0, 0],
+    ["--run other", "", 5, 0],
+    ["--project chosen --run other", "chosen", 5, 0],
+    ["--project chosen --dry-run", "chosen", 5, 0],
+    ["--project chosen", "chosen", 5, 130, { isInterrupted: true }],
+    ["--project chosen", "chosen", 0, 1, { left: ["its stack"] }],
   ];
-  for (const [request, ...expected] of requests)
-    it(`with ${JSON.stringify(request)} visits [${expected[0]}], and leaves ${expected[1]} resources`, async () => {
+  for (const [args, projects, left, exitCode, mishaps] of requests)
+    it(`with "${args}" visits [${projects}], and leaves ${left} resources`, async () => {
       record({});
-      const { removed, code } = await gc(request);
-      assert.deepEqual([visited.join(), inProject.length, code], expected);
+      const { removed, code } = await gc(args, mishaps);
+      assert.deepEqual([visited.join(), inProject.length, code], [projects, left, exitCode]);
       assert.deepEqual(removed, inProject.length === 0 ? [pool] : []);
     });
 
   it("leaves a pool that a command is using", async () => {
     record({});
     using _hold = holdCluster(pool, "update");
-    assert.match((await gc({ project: "p" })).stdout, /stays: process \d+ is using it/);
+    assert.match((await gc("--project chosen")).stdout, /stays: process \d+ is using it/);
     assert.equal(inProject.length, 5);
   });
 
@@ -240,7 +240,7 @@ describe("gc in a Google Cloud project", () => {
     record({});
     assert.equal(await keepInProject(pool), undefined);
     deleteLocalRecords(pool);
-    assert.match((await gc({ project: "p" })).stdout, /stays: it is kept/);
+    assert.match((await gc("--project chosen")).stdout, /stays: it is kept/);
   });
 
   it("keeps the stack, and fails, if Google refuses a deletion", async () => {
@@ -253,7 +253,8 @@ describe("gc in a Google Cloud project", () => {
 
   it("fails if it cannot list a project only if the user has named that", async () => {
     refusal = /GET/;
-    await assert.rejects(gc({ project: "p" }), /project p could not be listed/);
+    const { code, stderr } = await gc("--project chosen");
+    assert.match(`${code} ${stderr}`, /^3 .*project chosen could not be listed/s);
     assert.match((await gc()).stderr, /project selected could not be listed/);
   });
 

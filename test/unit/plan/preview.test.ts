@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { planned } from "../../../automation/cli/info/plan";
 import type { ImageSource } from "../../../core/model/spec/spec";
 import { hasFixedPorts, withFixedPorts } from "../../../core/placement/fixed-ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
-import { agentGroup, clusterSpec } from "../fixtures";
+import { agentGroup, clusterSpec, samplePlan } from "../fixtures";
 
 describe("planning without a Docker engine", () => {
   it("uses the expected image name for every image source", () => {
@@ -23,7 +22,7 @@ describe("planning without a Docker engine", () => {
         'mesos: { version: "1.7.1", image: simulator }\nmasters: { count: 3 }\nagents: [{ count: 2 }]',
       ),
     );
-    const { containers, network } = planned(spec);
+    const { containers, network } = samplePlan(spec);
     assert.deepEqual(
       containers.map(({ key }) => key),
       ["zookeeper-1", "master-1", "master-2", "master-3", "agent-1", "agent-2"],
@@ -33,13 +32,13 @@ describe("planning without a Docker engine", () => {
     const master = containers.find(({ key }) => key === "master-1");
     assert.ok(master?.argv.includes("--quorum=2") === true);
     assert.equal(master.labels["mesos-matrix.image"], "simulator of 1.7.1");
-    assert.deepEqual(planned(spec), planned(spec));
+    assert.deepEqual(samplePlan(spec), samplePlan(spec));
   });
 
   it("gives each node a distinct, predictable port if fixed ports are requested", () => {
     const keys =
       'mesos: "1.11.0"\nmasters: { count: 3 }\nloadBalancer: { image: haproxy }\nmarathon: "1.8.244"';
-    const plan = planned(cluster(clusterFile(keys)));
+    const plan = samplePlan(cluster(clusterFile(keys)));
     const { containers } = withFixedPorts(plan);
     const at = containers.flatMap(({ key, publish }) =>
       publish.map((port) => `${key} ${port.port} ${port.at}`),
@@ -55,7 +54,7 @@ describe("planning without a Docker engine", () => {
   it("gives agents on the same host different ports", () => {
     const keys =
       'mesos: "1.11.0"\nagents: [{ count: 3 }]\ntarget: { kind: ssh, hosts: [10.0.0.11, 10.0.0.12] }';
-    const places = planned(cluster(clusterFile(keys))).containers.map(
+    const places = samplePlan(cluster(clusterFile(keys))).containers.map(
       (one) => `${one.address}:${one.listen[0]}`,
     );
     assert.equal(new Set(places).size, places.length, places.join());
@@ -89,6 +88,6 @@ describe("planning without a Docker engine", () => {
       "mesosDns",
       "loadBalancer",
     ]);
-    planned(spec);
+    samplePlan(spec);
   });
 });

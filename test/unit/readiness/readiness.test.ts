@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { planned } from "../../../automation/cli/info/plan";
 import { planCluster } from "../../../core/plan/cluster";
 import type { ReadinessNode } from "../../../core/model/plan";
 import { judge } from "../../../core/readiness/judge";
@@ -9,7 +8,7 @@ import { gentlePause, waitFor } from "../../../core/base/wait";
 import { cluster, clusterFile } from "../config/problems";
 import type { FakeObject } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
-import { clusterSpec, marathon, planInputs } from "../fixtures";
+import { clusterSpec, marathon, planInputs, samplePlan } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
 
@@ -70,7 +69,7 @@ describe("readiness check", () => {
     const metrics = { "master/elected": 1, "master/slaves_active": 1, "slave/registered": 1 };
     const waitsWith = (masters: string): number => {
       const spec = cluster(clusterFile(`mesos: "1.11.0"\nmasters: ${masters}`));
-      const { nodes } = planned(spec).readiness;
+      const { nodes } = samplePlan(spec).readiness;
       return judge(nodes.map((node) => ({ ...healthyObservation(node), metrics }))).missing.length;
     };
     assert.equal(waitsWith("{ flags: { registry: in_memory } }"), 0);

@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { stringify } from "yaml";
 import { judgeRefused, runExitCode } from "../../../../automation/runs/results/verdicts";
 import { verdictTable } from "../../../../automation/report/formats/table";
-import { planned } from "../../../../automation/cli/info/plan";
 import { clusterNotes, matrixNotes } from "../../../../core/change/notes";
 import { reviewCluster } from "../../../../core/config/compatibility/review";
 import { ConfigError } from "../../../../core/validation/problem";
@@ -20,6 +19,7 @@ import {
 } from "../problems";
 import { cellResult, runReport } from "../../report/fixtures";
 import { noteLine } from "../../../../core/model/spec/rule";
+import { samplePlan } from "../../fixtures";
 
 const OLD = 'mesos: { version: "1.3.0", image: simulator }\nagents: [{ version: «"0.28.3" }]';
 
@@ -243,7 +243,7 @@ describe("validation of random clusters", () => {
         const ofFile = problems(() => {
           const spec = cluster(clusterFile(text));
           for (const note of clusterNotes(spec)) assert.doesNotMatch(note, /(?!\n {2})[\p{Cc}\p{Cf}]/u);
-          assert.ok(planned(spec).containers.length >= 3);
+          assert.ok(samplePlan(spec).containers.length >= 3);
         });
         assert.equal(
           problems(() => stack(stackFile(text))),
