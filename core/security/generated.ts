@@ -24,7 +24,7 @@ export async function generatedInProgram(prepared: PreparedCluster): Promise<Gen
 }
 
 /** @param stored the `values` of the previous update */
-export async function generate({ spec, plan }: PreparedCluster, stored: Texts): Promise<Generated> {
+async function generate({ spec, plan }: PreparedCluster, stored: Texts): Promise<Generated> {
   const values: Record<string, string> = {};
   const used = new Set<string>();
   const known = (id: string): string | undefined => {

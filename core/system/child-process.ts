@@ -167,7 +167,7 @@ class LineCutter {
  * An append-only log file. After a write error, such as a full disk, further output is discarded. Writes are
  * synchronous, so that a command cannot print faster than the disk takes it, and the file can be rewritten at any time.
  */
-export class OutputFile {
+class OutputFile {
   #descriptor: number | undefined;
   #failure: string | undefined;
 

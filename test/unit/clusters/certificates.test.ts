@@ -4,10 +4,12 @@ import fs from "node:fs";
 import { mock } from "node:test";
 import { asn1, pki } from "node-forge";
 import { type Authority, authorityCertificate, nodeCertificate } from "../../../core/security/authority";
-import { generate } from "../../../core/security/generated";
+import * as deployed from "../../../core/inventory/deployed";
+import { type Generated, generatedInProgram } from "../../../core/security/generated";
 import { checkCertificates } from "../../../core/security/certificates";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { preparedCluster } from "../../helpers/prepared-cluster";
+import { replace } from "../../helpers/replace";
 import { root } from "../../helpers/harness";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 import { ownCertificate } from "../own-certificates";
@@ -25,6 +27,15 @@ describe("a cluster's generated keys and passwords", function () {
       }),
       planInputs(),
     );
+
+  /** Runs the program of a stack that has these values. */
+  async function generate(
+    prepared: ReturnType<typeof cluster>,
+    stored: Generated["values"],
+  ): Promise<Generated> {
+    replace(deployed, "readGenerated", () => stored);
+    return (await generatedInProgram(prepared).finally(() => mock.reset()))!;
+  }
 
   it("stay the same when an agent is added, whose certificate comes from the same authority", async () => {
     const before = await generate(cluster(1, "first"), {});

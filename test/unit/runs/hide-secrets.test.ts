@@ -10,13 +10,14 @@ import { CellFilter } from "../../../automation/runs/cell/redact-cell";
 import { PacedLines } from "../../../automation/runs/test/line-batches";
 import { unstarted } from "../../../automation/runs/results/cell-basics";
 import { redactFolder, redactRun } from "../../../automation/runs/results/redact-results";
-import { OutputFile } from "../../../core/system/child-process";
+import { runChild } from "../../../core/system/child-process";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { inBinaryFile } from "../../../core/redaction/in-file";
 import { SecretFilter } from "../../../core/redaction/filter";
 import { evidence } from "../evidence/fixtures";
 import { clusterSpec } from "../fixtures";
 import { useEnv, useScratch } from "../../helpers/scratch";
+import { until } from "../../helpers/until";
 
 const value = 'hush "é" <hush>';
 
@@ -56,14 +57,17 @@ describe("a value that is learned after it was written", () => {
     assert.match(read("attempt-1/a.xml"), /<testsuite message="\[secret\]">/);
   });
 
-  it("is removed from a large log that is still being written, and no other byte changes", () => {
+  it("is removed from a large log that is still being written, and no other byte changes", async () => {
     const before = Buffer.alloc(2 ** 21 - 5, "\xff a\n", "latin1");
     const after = Buffer.alloc(2 ** 21, "b");
-    const log = new OutputFile(scratch.at("test.log"));
-    log.write(Buffer.concat([before, Buffer.from(value), after]));
+    const [text, log] = [scratch.at("text"), scratch.at("test.log")];
+    writeFileSync(text, Buffer.concat([before, Buffer.from(value), after]));
+    const argv = ["sh", "-c", 'cat "$0"; while [ -e "$0" ]; do sleep 0.02; done; printf end', text];
+    const test = runChild({ argv, env: {}, timeout: undefined, signal: new AbortController().signal, log });
+    await until("the value in the log", () => readFileSync(log).includes(value) || undefined);
     redactFolder(scratch.path, knowing(value));
-    log.write(Buffer.from("end"));
-    log.close();
+    fs.rmSync(text);
+    await test;
     assert.ok(
       readFileSync(scratch.at("test.log")).equals(
         Buffer.concat([before, Buffer.from("[secret]"), after, Buffer.from("end")]),
