@@ -37,7 +37,7 @@ export async function withBuildFlags(spec: ClusterSpec, found: Images, work: Wor
 }
 
 /** Finds the flags and MESOS_ variables that the images of unlisted builds do not have. */
-export function reviewFlags(spec: ClusterSpec, images: Images): { refusals: string[]; warnings: string[] } {
+function reviewFlags(spec: ClusterSpec, images: Images): { refusals: string[]; warnings: string[] } {
   const wanted = flagOwners(spec);
   const given = flagOwners(spec, images);
   const own = [spec.masters, ...spec.agents].map(({ flags }) => flags);
@@ -79,7 +79,7 @@ export function reviewFlags(spec: ClusterSpec, images: Images): { refusals: stri
  * Reads the names in Mesos' usage text, whose lines look like `  --[no-]name, --[no-]alias   Description`. Returns
  * undefined for any other text. Source: apache/mesos 3rdparty/stout/include/stout/flags/flags.hpp.
  */
-export function flagsInHelp(help: string): string[] | undefined {
+function flagsInHelp(help: string): string[] | undefined {
   const lists = help.match(/^ {2}--\S+(?: --\S+)*/gm) ?? [];
   const names = lists.flatMap((list) => list.match(/(?<=--(?:\[no-\])?)[a-z][a-z0-9_]{0,99}/g) ?? []);
   return names.includes("work_dir") ? [...new Set(names)].sort() : undefined;

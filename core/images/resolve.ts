@@ -118,14 +118,9 @@ export async function resolveImages(
 }
 
 /**
- * Returns a key for each cluster component's image request. Stacks store these keys with the resolved images,
- * so changing their format would make every running cluster resolve its images again.
+ * Returns the key that a stack stores with an image. Changing its format would make every running cluster resolve its
+ * images again. A program that makes its own plan may store any text as the request.
  */
-export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
-  return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, storedKey(asked)]));
-}
-
-/** A program that makes its own plan may store any text as the request. */
 function storedKey(asked: string): string {
   const request = jsonIn(asked);
   if (request === undefined) return asked;

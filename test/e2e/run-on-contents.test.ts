@@ -5,7 +5,7 @@ import type { CellResult } from "../../automation/report/run-report";
 import { docker } from "../../core/engine/docker";
 import { localBase } from "../../core/images/debian-base";
 import { dockerProxyImage } from "../../core/images/sources/helper-images";
-import { archiveImage } from "../../core/images/sources/user-image";
+import { ownImage } from "../../core/images/sources/user-image";
 import { reconnect } from "../../core/hosts/machines/connect";
 import { onMachine } from "../../core/system/machine-selection";
 import { cli, quietOptions, reportOf, start, uniqueName } from "../helpers/harness";
@@ -276,7 +276,7 @@ needsLab.describe("the files and images of a cell on another machine", function 
         pool: undefined,
       });
       const { id } = await onMachine(connection.machine, () =>
-        archiveImage(project.at("image.tar"), quietOptions),
+        ownImage({ kind: "archive", file: project.at("image.tar") }, quietOptions),
       );
       assert.ok(built.has(id));
     });

@@ -39,7 +39,7 @@ export async function withSoftware(
 }
 
 /** Returns the name of the image that results from running this script on this base image. */
-export function softwareReference(base: string, install: string): string {
+function softwareReference(base: string, install: string): string {
   const hash = createHash("sha256")
     .update(JSON.stringify([base, install]))
     .update(readFileSync(dockerfile));

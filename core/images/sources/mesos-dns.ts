@@ -107,7 +107,7 @@ async function compile(options: ImageOptions): Promise<ReadonlyMap<string, Buffe
 }
 
 /** Finds the user's module proxy, in the environment or in the file that `go env -w` writes, and its login. */
-export function goSettings({ env, home, read }: DownloadEnvironment, proxy: ProxySettings): DownloadSettings {
+function goSettings({ env, home, read }: DownloadEnvironment, proxy: ProxySettings): DownloadSettings {
   const folders = [
     env.XDG_CONFIG_HOME ?? path.join(home, ".config"),
     path.join(home, "Library", "Application Support"),

@@ -51,7 +51,7 @@ export const otherSources =
 const loadTimeout = 900;
 
 /** Loads the image in a `docker save` archive, unless the engine already has one with the same content. */
-export async function archiveImage(file: string, options: WorkOptions): Promise<FoundImage> {
+async function archiveImage(file: string, options: WorkOptions): Promise<FoundImage> {
   const size = await sizeOf(file);
   const reference = `mesos-matrix/archive:${await contentHash([{ name: "archive", file }])}`;
   const present = await findImage(reference);

@@ -13,7 +13,7 @@ export interface Transfer {
 }
 
 /** A line of progress, and its time in milliseconds. */
-export interface ProgressLine {
+interface ProgressLine {
   readonly text: string;
   readonly sent: number;
   readonly at: number;
@@ -23,7 +23,7 @@ export interface ProgressLine {
 const pause = { least: 1000, most: 30_000 };
 
 /** Adds up all transfers. Returns a line only for each tenth of the total, or after a long silence, because logs keep every line. */
-export function nextLine(
+function nextLine(
   transfers: readonly Transfer[],
   last: ProgressLine | undefined,
   at: number,

@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { imageRequestKeys } from "../../../core/images/resolve";
-import { softwareReference } from "../../../core/images/sources/agent-software";
 import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import {
@@ -30,24 +28,8 @@ describe("agent install script", () => {
   it("affects only the image of the agent group that defines it", () => {
     const { agents } = spec("apt-get install -y jq");
     assert.deepEqual([agents[0]?.install, agents[1]?.install], ["apt-get install -y jq", undefined]);
-    const questions = imageRequestKeys(spec("apt-get install -y jq"));
-    assert.equal(
-      questions["agents[0]"],
-      '["agent","1.11.0",{"kind":"simulator"},"apt-get install -y jq",""]',
-    );
-    assert.equal(questions["agents[1]"], '["agent","1.11.0",{"kind":"simulator"},""]');
     const { images } = unresolvedInputs(spec("apt-get install -y jq"));
     assert.equal(images["agents[0]"]?.reference, "simulator of 1.11.0 with install: apt-get install -y jq");
-  });
-
-  it("produces an image whose name is derived from the base image and the script", () => {
-    const names = [
-      ["sha256:1", "a"],
-      ["sha256:1", "b"],
-      ["sha256:2", "a"],
-    ].map(([base = "", text = ""]) => softwareReference(base, text));
-    assert.equal(new Set(names).size, 3);
-    assert.equal(softwareReference("sha256:1", "a"), names[0]);
   });
 
   it("is rejected if it is empty or a list", () => {

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { imageRequestKeys } from "../../../core/images/resolve";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { assertRefused, cluster, matrix } from "./problems";
@@ -72,23 +71,13 @@ describe('the "java" key', () => {
     withSurvivingContainers(planOf(after), planOf(before)).containers.find(({ role }) => role === "agent")
       ?.madeWith !== undefined;
 
-  it("changes the agent image only if it is set to true", () => {
-    const asked = (keys: string): string | undefined => imageRequestKeys(cluster(file(keys)))["agents[0]"];
-    assert.equal(asked(`${apache("1.8.1")}, agents: [{ java: false }]`), asked(apache("1.8.1")));
-    assert.notEqual(asked(withJava("1.8.1")), asked(apache("1.8.1")));
-  });
-
   it("forces the agent containers to be replaced only when it is first enabled", () => {
     assert.equal(agentStays(apache("1.8.1"), withJava("1.8.1")), false);
     assert.equal(agentStays(withJava("1.8.1"), withJava("1.9.0")), true);
   });
 
-  it("keeps the image request and the variables that earlier releases stored for true", () => {
+  it("keeps the variables that earlier releases stored for true", () => {
     const keys = withJava("1.8.1");
-    assert.equal(
-      imageRequestKeys(cluster(file(keys)))["agents[0]"],
-      '["agent","1.8.1",{"kind":"apache"},{"java":true},""]',
-    );
     assert.match(JSON.stringify(planOf(keys).containers), /"JAVA_HOME":"\/usr\/lib\/jvm\/default-java"/);
   });
 

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { flagsInHelp, reviewFlags } from "../../../core/images/build-flags";
 import { chooseCells } from "../../../automation/runs/selection/selection";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { parseSettings } from "../../../core/config/cluster/settings";
@@ -207,23 +206,7 @@ for (const [name, mesos] of Object.entries({
     it("reach only the role whose image has them", () => {
       const spec = specOf(mesos, "flags: { brand_new: 1, isolation: posix/cpu }");
       assert.deepEqual(given(spec, "--brand_new=1", imagesWith(["brand_new"], [])), ["master"]);
-      assert.deepEqual(reviewFlags(spec, imagesWith(["brand_new"], [])).refusals, []);
       assert.deepEqual(given(spec, "--isolation=posix/cpu"), ["agent"]);
-    });
-
-    it("are refused together if the image lacks them, with the names that it has", () => {
-      const spec = specOf(mesos, "flags: { brand_nwe: 1 }\nagents: [{ flags: { strict: true } }]");
-      assert.deepEqual(reviewFlags(spec, imagesWith(["brand_new"], [], "strict")).refusals, [
-        "flags: the master and agent in my/rc:1 have no flag --brand_nwe\n  did you mean brand_new?",
-        "agents[0].flags: the agent in my/rc:1 has no flag --strict\n  remove it",
-      ]);
-    });
-
-    it("get a warning if they are variables that the image ignores", () => {
-      const spec = specOf(mesos, "masters: { env: { MESOS_BRAND_NEW: a, MESOS_BRAND_NWE: a } }");
-      const { warnings } = reviewFlags(spec, imagesWith(["brand_new"], []));
-      assert.equal(warnings.length, 1);
-      assert.match(warnings.join(), /"MESOS_BRAND_NWE" is not a flag of my\/rc:1.*\n.*MESOS_BRAND_NEW\?/);
     });
 
     it("lose a default of ours that the image no longer has", () => {
@@ -249,26 +232,6 @@ for (const [name, mesos] of Object.entries({
     }
   });
 }
-
-describe("the flags in an image's --help", () => {
-  it("include switches and aliases, but no flag that a description mentions", () => {
-    const help = [
-      "Usage: mesos-master [options]",
-      "  --[no-]authenticate_agents, --[no-]authenticate_slaves   --quiet is not needed",
-      "                       --mentioned=1 is an example",
-      "  --work_dir=VALUE     Path of the work directory",
-    ];
-    assert.deepEqual(flagsInHelp(help.join("\n")), [
-      "authenticate_agents",
-      "authenticate_slaves",
-      "work_dir",
-    ]);
-  });
-
-  it("are unknown if another program answered", () => {
-    assert.equal(flagsInHelp("Usage: wrapper\n  --verbose   says more"), undefined);
-  });
-});
 
 describe("a value on the mesos axis that brings its own source", () => {
   const names = (text: string): string[] => matrix(text).cells.map(({ displayName }) => displayName);

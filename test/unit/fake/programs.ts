@@ -37,7 +37,8 @@ export function fakePrograms(answer: (call: Call) => Promise<Reply>): void {
     const run = async (): Promise<void> => {
       // Other commands may be left with an open stdin.
       const readsInput =
-        args.some((arg) => ["load", "import"].includes(arg)) || /cp - |head -c /.test(args.join(" "));
+        args.some((arg) => ["load", "import"].includes(arg)) ||
+        /cp - |head -c |--name mesos-matrix-build-/.test(args.join(" "));
       const input = readsInput ? (await buffer(child.stdin)).toString("latin1") : "";
       const { cwd = process.cwd(), env = process.env } = options;
       const {

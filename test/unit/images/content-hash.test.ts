@@ -1,35 +1,45 @@
 import assert from "node:assert/strict";
-import { chmodSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { contentHash } from "../../../core/images/content-hash";
-import { useScratch } from "../../helpers/scratch";
+import { chmodSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { useFakeMachine } from "../fake/machine";
+import { imagesOf } from "./resolved";
 
-describe("image content hash", () => {
-  const scratch = useScratch("suite");
+describe("the name of a node's image with `build`", () => {
+  const machine = useFakeMachine();
+  const name = async (): Promise<string | undefined> =>
+    (await imagesOf("mesos: { version: 1.8.1, image: { build: { context: rc } } }")).masters?.reference;
 
-  it("is the one that 0.8.0 stored, for empty, small and large files and for links", async () => {
-    const files = [0, 1000, 256 * 1024 - 1, 256 * 1024, 700_000].map((size) => {
-      const file = scratch.at(`${size}.bin`);
-      writeFileSync(file, Buffer.alloc(size, "abcdefg"), { mode: 0o644 });
-      return { name: `${size}.bin`, file };
-    });
-    const link = { name: "link", file: scratch.at("link") };
-    symlinkSync("elsewhere", link.file);
-    assert.equal(await contentHash([...files, link], "Dockerfile"), "5eda4b469b7c");
+  beforeEach(() => {
+    machine.hasImages = true;
+    machine.file("rc/Dockerfile", "FROM scratch\n");
+  });
+
+  it("is the one that 0.10.0 stored, for empty, small and large files and for links", async () => {
+    for (const size of [0, 1000, 256 * 1024 - 1, 256 * 1024, 700_000])
+      writeFileSync(`rc/${size}.bin`, Buffer.alloc(size, "abcdefg"), { mode: 0o644 });
+    symlinkSync("elsewhere", "rc/link");
+    assert.equal(await name(), "mesos-matrix/build:d8dd7b95bcad");
   });
 
   it("changes only when a file's name, content, executable bit or type changes", async () => {
-    const file = scratch.at("file");
-    const hash = (name = "run.sh"): Promise<string> => contentHash([{ name, file }]);
-    writeFileSync(file, "exit 0\n", { mode: 0o644 });
-    const all = [await hash(), await hash("other.sh")];
-    assert.equal(await hash(), all[0]);
-    chmodSync(file, 0o755);
-    all.push(await hash());
-    writeFileSync(file, "exit 1\n");
-    all.push(await hash());
-    rmSync(file);
-    symlinkSync("elsewhere", file);
-    all.push(await hash());
-    assert.equal(new Set(all).size, 5, all.join(" "));
+    const write = (text: string): void => writeFileSync("rc/run.sh", text, { mode: 0o644 });
+    write("exit 0\n");
+    const all = [await name()];
+    for (const change of [
+      () => write("exit 0\n"),
+      () => write("exit 1\n"),
+      () => chmodSync("rc/run.sh", 0o755),
+      () => renameSync("rc/run.sh", "rc/other.sh"),
+      () => {
+        rmSync("rc/other.sh");
+        symlinkSync("elsewhere", "rc/other.sh");
+      },
+    ]) {
+      change();
+      all.push(await name());
+    }
+    assert.deepEqual(
+      all.map((one) => all.indexOf(one)),
+      [0, 0, 2, 3, 4, 5],
+    );
   });
 });

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { deliver } from "../../../core/images/deliver";
-import { findImage } from "../../../core/images/engine-images";
+import { findPinned } from "../../../core/images/on-hosts";
 import { isFailed, lookUp } from "../../../core/images/registry/look-up";
-import { archiveImage } from "../../../core/images/sources/user-image";
+import { quietOptions } from "../../helpers/harness";
 import { useFakeMachine } from "../fake/machine";
 import { json } from "../fake/docker";
 import { imageOf, ImageStores } from "../fake/images";
+import { imagesOf } from "./resolved";
 
 /**
  * The `docker inspect` image fields that are identical in the classic and containerd image stores. Source:
@@ -22,7 +23,6 @@ const other = { ...containerd, Id: "sha256:e0", Config: { ...same.Config, Env: [
 
 describe("containerd image store support", () => {
   const machine = useFakeMachine();
-  const options = { onProgress: () => undefined, signal: undefined, registry: undefined };
   const image = { id: classic.Id, reference: "my/mesos:1" };
   const host = { key: "h1", engine: "ssh://h1" };
   const loaded = { stdout: "Loaded image ID: sha256:d0\n" };
@@ -34,11 +34,11 @@ describe("containerd image store support", () => {
 
   it("falls back to the engine's platform if the store reports no image details", async () => {
     const bare = (Id: string): object => ({ Id, Os: "", Architecture: "", RootFS: {}, Config: {} });
-    machine.on(/image inspect my\/mesos:1/, json([bare("sha256:a0")]));
-    machine.on(/image inspect my\/mesos:2/, json([bare("sha256:b0")]));
+    machine.on(/image inspect sha256:a0/, json([bare("sha256:a0")]));
+    machine.on(/image inspect sha256:b0/, json([bare("sha256:b0")]));
     machine.dockerVersion = { Arch: "arm64" };
-    const first = await findImage("my/mesos:1", "ssh://arm");
-    const second = await findImage("my/mesos:2", "ssh://arm");
+    const first = await findPinned({ ...image, id: "sha256:a0" }, "ssh://arm");
+    const second = await findPinned({ ...image, id: "sha256:b0" }, "ssh://arm");
     assert.equal(first?.platform, "linux/arm64");
     assert.notEqual(first.content, second?.content);
   });
@@ -46,7 +46,7 @@ describe("containerd image store support", () => {
   it("uses a locally built image even though its digest is not in any registry", async () => {
     machine.fail(/pull my\/mesos:1/, "pull access denied for my/mesos, repository does not exist");
     machine.on(/image inspect my\/mesos:1/, json([containerd]));
-    const found = await lookUp(["my/mesos:1"], { ...options, refresh: true });
+    const found = await lookUp(["my/mesos:1"], { ...quietOptions, refresh: true });
     assert.ok(!isFailed(found), JSON.stringify(found));
     assert.deepEqual([found.id, found.source], ["sha256:d0", "engine"]);
   });
@@ -59,8 +59,8 @@ describe("containerd image store support", () => {
     machine.on(/^h1: docker image inspect (?:sha256:d0|mesos-matrix\/sent:c0)/, () =>
       json(machine.changes.length > 0 ? [containerd] : []),
     );
-    assert.deepEqual(await deliver(image, host, options), { how: "sent", id: "sha256:d0" });
-    assert.deepEqual(await deliver(image, host, options), { how: "present", id: "sha256:d0" });
+    assert.deepEqual(await deliver(image, host, quietOptions), { how: "sent", id: "sha256:d0" });
+    assert.deepEqual(await deliver(image, host, quietOptions), { how: "present", id: "sha256:d0" });
     assert.equal(machine.changes.at(-1), "h1: docker tag sha256:d0 mesos-matrix/sent:c0");
   });
 
@@ -69,7 +69,7 @@ describe("containerd image store support", () => {
     machine.on(/^h1: docker load/, {
       stdout: `${loaded.stdout}Error unpacking image sha256:d0: no space left\n`,
     });
-    await assert.rejects(deliver(image, host, options), /no space left/);
+    await assert.rejects(deliver(image, host, quietOptions), /no space left/);
     assert.equal(machine.changes.at(-1), "h1: docker image rm sha256:d0");
   });
 
@@ -83,23 +83,29 @@ describe("containerd image store support", () => {
       machine.on(/image inspect/, () => json(received.length > 0 ? [containerd] : []));
     }
 
+    function loadArchive(): Promise<unknown> {
+      machine.on(/image inspect zookeeper/, json([classic]));
+      machine.file("mesos.tar", "tar;");
+      return imagesOf("mesos: { version: 1.8.1, image: { archive: mesos.tar } }");
+    }
+
     it("loads the whole archive again", async () => {
       conflicts(1);
-      await archiveImage(machine.file("mesos.tar", "tar;"), options);
+      await loadArchive();
       assert.deepEqual(received, ["tar;", "tar;"]);
     });
 
     it("sends the whole image to a host again", async () => {
       conflicts(1);
       machine.on(/^docker image inspect/, json([classic]));
-      const delivered = await deliver(image, { key: "a", engine: "unix:///racing" }, options);
+      const delivered = await deliver(image, { key: "a", engine: "unix:///racing" }, quietOptions);
       const archives = received.map((one) => gunzipSync(Buffer.from(one, "latin1")).toString());
       assert.deepEqual([delivered, archives], [{ how: "sent", id: containerd.Id }, ["tar;", "tar;"]]);
     });
 
     it("gives up after the second conflict", async () => {
       conflicts(2);
-      await assert.rejects(archiveImage(machine.file("mesos.tar", "tar;"), options), /already exists/);
+      await assert.rejects(loadArchive(), /already exists/);
       assert.deepEqual(received, ["tar;", "tar;"]);
     });
   });
@@ -112,8 +118,7 @@ describe("an image that is sent to a host", () => {
   async function send(reference: string, here: ReturnType<typeof imageOf>[]): Promise<unknown> {
     const stores = new ImageStores(machine);
     stores.images.local = here;
-    const options = { onProgress: () => undefined, signal: undefined, registry: undefined };
-    await deliver({ id: "sha256:a", reference }, { key: "h1", engine: "tcp://h1.invalid" }, options);
+    await deliver({ id: "sha256:a", reference }, { key: "h1", engine: "tcp://h1.invalid" }, quietOptions);
     return stores.find("h1", "sha256:a")?.RepoTags;
   }
 

@@ -3,9 +3,11 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { withLogin } from "../../../core/images/registry/login";
 import { repositoriesFor } from "../../../core/model/spec/image-references";
-import { refusalOf } from "../../../core/images/registry/pull";
+import { pull, type PullFailureKind } from "../../../core/images/registry/pull";
 import { splitRepository } from "../../../core/images/registry/tags";
 import { isTagOf, vendorTags } from "../../../core/mesos/images/images";
+import { quietOptions } from "../../helpers/harness";
+import { useFakeMachine } from "../fake/machine";
 
 describe("vendor image tag lookup", () => {
   it("derives a tag from the vendor's naming scheme if no tag is known for the version", () => {
@@ -76,9 +78,10 @@ describe("registry login", () => {
 });
 
 describe("pull error classification", () => {
+  const machine = useFakeMachine();
   // Error messages from `docker pull`, each with its expected classification. The messages for containerd's
   // image store come from containerd core/remotes/docker/resolver.go, core/remotes/errors and client/pull.go.
-  const pullErrors: readonly (readonly [string, ReturnType<typeof refusalOf>])[] = [
+  const pullErrors: readonly (readonly [string, PullFailureKind])[] = [
     ["manifest for mesosphere/mesos-master:9 not found: manifest unknown: manifest unknown", "absent"],
     ["name unknown: repository name not known to registry", "absent"],
     ["pull access denied for my/x, repository does not exist or may require 'docker login'", "denied"],
@@ -97,6 +100,11 @@ describe("pull error classification", () => {
       "limited",
     ],
     ["no matching manifest for linux/arm64/v8 in the manifest list entries", "platform"],
+    ["no match for platform in manifest: not found", "platform"],
+    [
+      "image with reference a:1 was found but does not match the specified platform: wanted linux/arm64",
+      "platform",
+    ],
     ["failed to read expected number of bytes: unexpected EOF", "damaged"],
     [
       "unexpected status from GET request to http://127.0.0.1:5000/v2/my/cut/blobs/sha256:41ac: 416 Requested Range Not Satisfiable",
@@ -112,5 +120,8 @@ describe("pull error classification", () => {
     ["x509: certificate signed by unknown authority", "unreachable"],
   ];
   for (const [errorText, why] of pullErrors)
-    it(`returns "${why}" for: ${errorText.slice(0, 60)}`, () => assert.equal(refusalOf(errorText), why));
+    it(`returns "${why}" for: ${errorText.slice(0, 60)}`, async () => {
+      machine.fail(/^docker pull /, errorText);
+      assert.equal((await pull("my/mesos:1", undefined, quietOptions))?.why, why);
+    });
 });

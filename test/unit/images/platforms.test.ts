@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { targetPlatform } from "../../../core/hosts/platform";
 import { copyName } from "../../../core/images/registry/for-platform";
-import { refusalOf } from "../../../core/images/registry/pull";
 import { useFakeMachine } from "../fake/machine";
 import { onHostsSpec, specOf } from "../state/fixtures";
 
@@ -37,13 +36,4 @@ describe("images for another platform", () => {
       assert.equal(copyName(reference, "linux/arm64/v8"), `mesos-matrix/arm64/${name}`);
     });
   }
-
-  it("tells a missing variant from a missing image, in both image stores", () => {
-    for (const message of [
-      "no matching manifest for linux/arm64/v8 in the manifest list entries",
-      "no match for platform in manifest: not found",
-      "image with reference a:1 was found but does not match the specified platform: wanted linux/arm64",
-    ])
-      assert.equal(refusalOf(message), "platform");
-  });
 });

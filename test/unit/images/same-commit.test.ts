@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { packageRoot } from "../../../core/system/paths";
-import * as registry from "../../../core/images/registry/pull";
-import * as tagLists from "../../../core/images/registry/tags";
-import { vendorsImage } from "../../../core/images/sources/vendor";
 import { reviewCluster } from "../../../core/config/compatibility/review";
 import { parseCluster } from "../../../core/config/cluster/cluster-file";
 import { loadMatrixFile } from "../../../core/config/files/load";
@@ -15,8 +12,6 @@ import { vendorTags } from "../../../core/mesos/images/images";
 import { allVersions, twinOf } from "../../../core/mesos/versions";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
-import { replace } from "../../helpers/replace";
-import { useFakeMachine } from "../fake/machine";
 
 const candidates = allVersions().flatMap(({ tag, kind }) => (kind === "candidate" ? [tag] : []));
 const pairs = candidates.flatMap((candidate) => {
@@ -79,29 +74,5 @@ describe("handling of Mesos tags that point to the same commit", () => {
       assert.deepEqual(outcome(candidate), outcome(release), candidate);
     const flags = { agent_removal_rate_limit: "1/10mins" };
     assert.throws(() => cluster({ mesos: "1.6.1-rc2", masters: { flags } }), /agent_removal_rate_limit/);
-  });
-});
-
-describe("the error for a missing image", () => {
-  useFakeMachine();
-
-  /** Looks for a master's image in a registry that lists these tags, and has none of the version. */
-  function find(version: string, tags: string[]): Promise<unknown> {
-    replace(registry, "pull", (reference) => ({ reference, why: "absent", engineMessage: "" }));
-    replace(tagLists, "listTags", () => ({ tags }));
-    const options = { onProgress: () => undefined, signal: undefined, registry: undefined, refresh: false };
-    return vendorsImage({ kind: "mesosphere", usual: true }, "master", version, options);
-  }
-
-  it("suggests the nearest real versions, a custom build and the simulator for a release candidate", () =>
-    assert.rejects(find("1.9.0-rc1", []), {
-      message:
-        /^no real image of Mesos 1\.9\.0-rc1 was found; the nearest are 1\.9\.0, 1\.8\.1, 1\.8\.0\n.*installTree.*\n.*image: simulator$/,
-    }));
-
-  it("suggests similar tags, if the repository has any", async () => {
-    const tags = ["latest", "0.28.2", "1.4.1", "1.4.10", "1.4.2", "1.5.0", "1.40.0"];
-    await assert.rejects(find("1.4.3", tags), /the tags near 1\.4\.3 are 1\.4\.2, 1\.4\.1, 1\.4\.10, /);
-    await assert.rejects(find("1.4.3", []), /has no tags at all/);
   });
 });

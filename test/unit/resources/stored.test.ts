@@ -8,7 +8,7 @@ import type { StackState } from "../../../core/pulumi/state";
 import { editsBetween, changedFields } from "../../../core/update/changes/edits";
 import { SecretFilter } from "../../../core/redaction/filter";
 import { lacksResolver } from "../../../core/update/keep/withheld-features";
-import { imageRequestKeys } from "../../../core/images/resolve";
+import { resolveImages } from "../../../core/images/resolve";
 import { readRecord, recordedPlan } from "../../../core/records/cluster-record";
 import { deployedPlan } from "../../../core/inventory/deployed";
 import { reconcile } from "../../../core/inventory/reconcile";
@@ -25,6 +25,7 @@ import { withDeployedHosts } from "../../../core/placement/placed-nodes";
 import { ownershipIn } from "../../../core/model/identity";
 import { withSurvivingContainers } from "../../../core/plan/living-containers";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
+import { quietOptions } from "../../helpers/harness";
 import { preparedCluster } from "../../helpers/prepared-cluster";
 import { planAgain, stateOf, storedFile, storedStacks } from "../../fixtures/stored/stacks";
 import type { ClusterPlan } from "../../../core/model/plan";
@@ -47,11 +48,14 @@ for (const stored of storedStacks) {
       );
     });
 
-    it("keeps its pinned images when its config is planned again", () => {
-      const asked = Object.entries(applied!.images).map(([owner, image]) => [owner, image.asked]);
-      const wanted = imageRequestKeys(stored.spec());
-      if (lacksResolver(applied)) delete wanted.resolver;
-      assert.deepEqual(wanted, Object.fromEntries(asked));
+    describe("on an engine that has its images", () => {
+      const machine = useFakeMachine();
+
+      it("keeps them, and their requests, when its config is planned again", async () => {
+        machine.hasImages = true;
+        const options = { ...quietOptions, kept: applied!.images, resolver: !lacksResolver(applied) };
+        assert.deepEqual(await resolveImages(stored.spec(), options), applied!.images);
+      });
     });
 
     it("shows no changes when its unchanged config is planned again", () => {

@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { softwareReference } from "../../../core/images/sources/agent-software";
 import { root, Scratch } from "../../helpers/harness";
 
 /** A small repository with the real scripts, and CI jobs that copy it. They have no git history or Docker engine. */
@@ -98,7 +97,16 @@ describe("the cache of a CI job", function () {
     ) as { isCacheable: (image: string) => boolean };
     const named = (name: string): string => `mesos-matrix/${name}:0123456789ab`;
     const ours = [named("zookeeper"), "mesos-matrix/apache:1.11.0-0123456789ab"];
-    const users = ["archive", "base", "build", "clusterd", "container", "install-tree", "java"].map(named);
-    assert.deepEqual([...ours, ...users, softwareReference("base", "script")].filter(isCacheable), ours);
+    const users = [
+      "agent-software",
+      "archive",
+      "base",
+      "build",
+      "clusterd",
+      "container",
+      "install-tree",
+      "java",
+    ].map(named);
+    assert.deepEqual([...ours, ...users].filter(isCacheable), ours);
   });
 });
