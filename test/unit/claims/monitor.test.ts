@@ -18,7 +18,7 @@ type Period = readonly [from: number, to?: number];
 
 interface Story {
   readonly disconnected?: Period;
-  /** What the leader lists from each step on. By default, that is one framework without tasks. */
+  /** The leader's state from each step on. By default, it has one framework without tasks. */
   readonly steps?: readonly Step[];
   readonly waive?: readonly "strays"[];
   readonly version?: string;

@@ -22,7 +22,7 @@ const target = cluster(clusterFile(`mesos: "1.11.0"\ntarget: ${JSON.stringify(gc
 
 describe("a command's cloud machines", () => {
   const { machines, run, withWorkers } = useScriptedRun();
-  /** What has happened in the project. The pools are numbered in the order of their creation. */
+  /** The operations on the project. The pools are numbered in the order of their creation. */
   let done: string[];
   /** How the next jobs of a kind end, if they do not succeed. */
   let ends: Record<string, object[]>;
@@ -105,8 +105,8 @@ describe("a command's cloud machines", () => {
         () =>
           ensure()
             .then(() => ensure({ count: 3 }))
-            .then(() => ensure()),
-        "create 1, remove 1, create 2, remove 1, remove 2",
+            .then(() => (deleted.push("h2"), ensure())),
+        "create 1, remove 1, create 2, replace h2 for 3600 s in 2, remove 1, remove 2",
         { remove: [leaves] },
       ],
       "are removed even if they are still being created": [

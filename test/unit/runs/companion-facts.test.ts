@@ -1,4 +1,4 @@
-// What a cell learns about its cluster while its test runs, for each thing that it may see there.
+// The facts that a cell collects about its cluster while its test runs.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import * as deliveries from "../../../automation/drills/deliveries";

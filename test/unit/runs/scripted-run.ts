@@ -13,6 +13,7 @@ import type { CellJob, Phase, Progress } from "../../../automation/worker/protoc
 import type { CellLink } from "../../../automation/worker/spawn";
 import * as changes from "../../../core/change/change";
 import * as images from "../../../core/images/resolve";
+import type { MatrixSpec } from "../../../core/model/spec/spec";
 import { planCluster } from "../../../core/plan/cluster";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as plugins from "../../../core/pulumi/plugins";
@@ -37,6 +38,9 @@ export type Script = (worker: Worker) => unknown;
 
 /** Changes to a matrix of one cell, and the run's options. */
 export type Setting = Parameters<typeof verifiedMatrixFile>[0] & RunnerOptions & { readonly file?: object };
+
+/** Most tests share a few files, and parsing one is a tenth of a run. */
+const parsed = new Map<string, MatrixSpec>();
 
 export function useScriptedRun() {
   const machines = useSharedHosts();
@@ -93,7 +97,8 @@ export function useScriptedRun() {
   function run(scripts: readonly Script[], setting: Setting = {}): Promise<RunReport> {
     const usual = { out: machines.at("out"), concurrency: 1, lookAhead: "never" } as const;
     const options = { ...usual, ...setting, onEvent: (event: RunEvent) => events.push(event) };
-    return withWorkers(scripts, () => runMatrixSpec(matrix(fileWith(setting)), options));
+    const spec = parsed.getOrInsertComputed(fileWith(setting), matrix);
+    return withWorkers(scripts, () => runMatrixSpec(spec, options));
   }
 
   return { machines, events, ended, run, withWorkers };

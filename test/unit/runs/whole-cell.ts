@@ -62,7 +62,7 @@ export function useWholeCell({ hasMachine = false } = {}) {
     run,
     note,
     scratch,
-    /** What has happened so far, in order. */
+    /** The steps so far, in order. */
     done: [] as string[],
     /** Lists those that match. */
     did: (pattern = /./): string => cell.done.filter((what) => pattern.test(what)).join(", "),
