@@ -37,10 +37,7 @@ export function withDifferences(report: RunReport, confirm?: string): RunReport 
     const nearest = isRecorded
       ? (nearestPassing(cell, recorded) ?? nearestRelease(cell, recorded))
       : undefined;
-    const own =
-      isRecorded && (nearest !== undefined || cell.verdict === "failed")
-        ? lastAttempt({ cell, out })
-        : undefined;
+    const own = isRecorded && cell.verdict === "failed" ? lastAttempt({ cell, out }) : undefined;
     const compared = nearest && differenceOf({ cell, out }, { cell: nearest, out }, own);
     if (isPass(cell) && compared !== undefined) return { ...cell, changes: compared };
     const refusals = own?.exchange === undefined ? [] : refusedRequests(own.exchange);

@@ -113,6 +113,8 @@ describe("the claim about the outcome", () => {
     for (const step of [
       [...job, ...finishes(5, "load.2")],
       [launch(1, "load.1"), ...calledLost(4, "load.1")],
+      [launch(1, "load.1"), update(4, "load.1", "ERROR", { uuid: "" })],
+      [...job, update(4, "load.1", "LOST", { uuid: "" }), ...finishes(5, "load.2")],
     ])
       assert.match(judged(job, step), /^failed: .*\nthe fault: .*\nthen: .*\nif that is intended.*$/);
   });
@@ -130,6 +132,8 @@ describe("the claim about the outcome", () => {
   });
   const upgrade = [...runs(1, "old.1"), ...runs(1, "new.1")];
   const declined = [offer(1, "o1"), decline(1, "o1")];
+  const cancelled = [...service, ...kills(1, "web.1")];
+  const omissions: Options = { waivedDifferences: ["omissions"] };
   const differences: [string, Given, Given, RegExp, Options][] = [
     [
       "a job that runs twice",
@@ -167,32 +171,61 @@ describe("the claim about the outcome", () => {
       { guarantee: "at-least-once" },
     ],
     [
-      "a service that is never launched",
+      "a service that Mesos has forgotten",
       service,
-      [],
-      /has 0 running tasks/,
-      { waivedDifferences: ["omissions"] },
+      { wire: service, tasks: { "web.1": null } },
+      /has 0 running/,
+      omissions,
     ],
+    [
+      "a service that Mesos removed with its framework",
+      service,
+      { wire: service, tasks: { "web.1": "KILLED REASON_FRAMEWORK_REMOVED" } },
+      /was killed once/,
+      { waivedDifferences: ["kills", "omissions"] },
+    ],
+    [
+      "a slow rollout that stops early",
+      [...service, ...runs(9, "web.2"), ...runs(17, "web.3")],
+      [...service, ...runs(9, "web.2")],
+      /has 2 running tasks, but 3/,
+      omissions,
+    ],
+    [
+      "a service that ends early beside a later job of the same name",
+      [...service, ...finishes(15, "web.2")],
+      [...service, ...told(10, "web.1", "FINISHED"), ...finishes(15, "web.2")],
+      /has 0 running tasks/,
+      omissions,
+    ],
+    [
+      "a cancelled job that fails",
+      cancelled,
+      [...service, kill(1, "web.1"), ...told(15, "web.1", "FAILED")],
+      /ran to its end/,
+      { waivedDifferences: ["leftovers"] },
+    ],
+    ["a service that is never launched", service, [], /has 0 running tasks/, omissions],
     [
       "a service that stays down",
       service,
       [launch(1, "web.1"), ...calledLost(4, "web.1")],
       /has 0 running tasks/,
-      { waivedDifferences: ["omissions"] },
+      omissions,
     ],
     [
       "a service that ends early",
       service,
       [...service, ...told(5, "web.1", "FINISHED")],
       /has 0 running tasks/,
-      { waivedDifferences: ["omissions"] },
+      omissions,
     ],
     [
       "a job that should have failed, but still runs",
       [...job.slice(0, 3), ...told(1, "load.1", "FAILED")],
       job.slice(0, 3),
       /"load" never failed, but failed once/,
-      { waivedDifferences: ["omissions"] },
+      omissions,
     ],
     [
       "a cancelled job that finishes",
@@ -279,7 +312,15 @@ describe("the claim about the outcome", () => {
     const again = [launch(5, "load.1"), update(5, "load.1", "FINISHED", { uuid: "again" })];
     assert.match(judged(job, [...job, ...again]), /finished twice/);
     holds(job, [...job, ...told(5, "load.1", "FINISHED")]);
-    holds(service, [...service, launch(5, "web.1"), update(5, "web.1", "ERROR", { uuid: "" })]);
+    holds(job, [...job, launch(5, "load.1")]);
+    const refused = [...service, launch(5, "web.1"), update(5, "web.1", "ERROR", { uuid: "" })];
+    assert.match(judged(service, refused), /^passed: nothing differs/);
+    const reused = [
+      ...calledLost(4, "web.1"),
+      launch(5, "web.1"),
+      update(5, "web.1", "RUNNING", { uuid: "again" }),
+    ];
+    assert.match(judged(service, [...service, ...reused]), /^passed: excused: the cluster lost "web.1"/);
   });
 
   it("takes a task's end from Mesos' state or from its update, whichever has it", () => {
@@ -301,14 +342,30 @@ describe("the claim about the outcome", () => {
       ...finishes(5, "load.2"),
     ]);
     excuses("was erased", { wire: [], resources: [disk(100)] }, [], { name: "agent-lost" });
-    const cancelled = [...service, ...kills(1, "web.1")];
     excuses("would have been killed", cancelled, [launch(1, "web.1")]);
+    excuses("would have been killed", cancelled, [
+      ...service,
+      call(1, "REVIVE"),
+      ...told(4, "web.1", "LOST"),
+    ]);
     const finished = update(15, "web.1", "FINISHED", { timestamp: 8 });
     excuses("not back in time", cancelled, [...service, kill(1, "web.1"), finished], { back: 10 });
     assert.match(
       judged(service, [...service, givenUp("web.1"), ...runs(5, "web.2")]),
       /^failed: "web" has 2 running tasks/,
     );
+  });
+
+  it("gives a restarted scheduler as long to cancel a task as the baselines took", () => {
+    const endsAt = (second: number) => ({
+      wire: [...service, ...told(second, "web.1", "FINISHED")],
+      drilled: 25,
+    });
+    const baseline = [...service, ...kills(9, "web.1")];
+    holds(baseline, endsAt(20), { back: 10 });
+    assert.match(judged(baseline, endsAt(22), { back: 10 }), /^failed: .*to its end/);
+    const job2 = [...runs(1, "web.2"), ...told(18, "web.2", "FINISHED")];
+    assert.match(judged([...cancelled, ...job2], [...endsAt(17).wire, ...job2], { back: 10 }), /^failed/);
   });
 
   it("does not excuse a lost KILL with another task that ended while the scheduler was down", () => {
@@ -336,6 +393,7 @@ describe("the claim about the outcome", () => {
         "then: SUBSCRIBE",
       ],
     );
+    assert.match(judged(service, wire, { name: "message-lost" }), /\nthen: Mesos sent ERROR\n/);
   });
 
   it("compares a step whose test failed only as far as it got", () => {
@@ -359,7 +417,6 @@ describe("the claim about the outcome", () => {
     assert.equal(word(job, [...returned, ...runs(5, "load.2")], "during the drill"), "passed");
     const reserves = (value: number) => ({ wire: [], resources: [disk(value)] });
     assert.equal(word(reserves(1), reserves(2), "during the drill"), "passed");
-    const cancelled = [...service, ...kills(1, "web.1")];
     assert.equal(word(cancelled, [...service, kill(5, "web.1")], "during the drill"), "failed");
   });
 
@@ -396,7 +453,7 @@ describe("the claim about the outcome", () => {
 
   it("is unverified for what comes later than the baselines lasted, and names the setting", () => {
     const after = (later: Sent[]) => judged(service, { wire: [...service, ...later], drilled: 30 });
-    assert.match(after(told(25, "web.1", "FINISHED")), /^passed: excused: .*ended before the task did$/);
+    assert.match(after(told(24, "web.1", "FINISHED")), /^passed: excused: .*ended before the task did$/);
     for (const later of [runs(27, "cache.1"), runs(27, "web.2"), kills(27, "web.1")])
       assert.match(after(later), /^unverified: .*later than the baselines lasted\n.*write work: 40s/);
   });
@@ -409,6 +466,7 @@ describe("the claim about the outcome", () => {
   it("offers no guarantee for work that the fault did not touch", () => {
     for (const step of [[call(1, "REVIVE")], [...job, ...declined, ...finishes(5, "load.2")]])
       assert.match(judged(job, step), /^failed: .*\nthe fault: .*\nthen: .*$/);
+    assert.match(judged(cancelled, [launch(1, "web.1"), call(1, "REVIVE")]), /^failed: (?![^]*guarantee)/);
   });
 
   it("does not excuse a repeat with the refusal of a second ACCEPT", () => {
@@ -497,6 +555,8 @@ describe("the claim about the outcome", () => {
     const slow = [...service, ...kills(5, "web.1")];
     for (const other of [quick, slow]) for (const step of [quick, slow]) holds(quick, step, { other });
     holds(slow, quick);
+    const withIdle = [...slow, launch(6, "web.2"), ...kills(6, "web.2")];
+    assert.match(judged(withIdle, [], { other: slow }), /^failed: "web" never ran/);
     assert.match(
       judged(quick, [...service, ...told(15, "web.1", "FINISHED")]),
       /^failed: "web" ran to its end/,
@@ -566,12 +626,60 @@ describe("the claim about the outcome", () => {
     );
   });
 
+  it("does not take a task for killed if the KILL came too soon or too late, or has not stopped it", () => {
+    const options = { delivery: "after" } as const;
+    holds(job, [launch(1, "load.1"), kill(1, "load.1"), ...told(4, "load.1", "FINISHED")], options);
+    const delayed = update(6, "load.1", "FINISHED", { timestamp: 0.5 });
+    holds(job, [...runs(0, "load.1"), kill(1, "load.1"), delayed], options);
+    assert.match(judged(cancelled, [...service, kill(1, "web.1")], options), /^failed: "web" has 1 running/);
+  });
+
+  // Each row has the messages of the five seconds before a launch.
+  const pauses: [string, (at: number) => Sent[], boolean][] = [
+    ["left an offer unused", (at) => [offer(at - 2, "o")], true],
+    [
+      "left it unused while a task started",
+      (at) => [offer(at - 2, "o"), update(at, `${at}`, "RUNNING")],
+      true,
+    ],
+    ["left it unused while it reconciled", (at) => [offer(at - 2, "o"), ...calledLost(at, `${at}`)], true],
+    ["wanted no offers", (at) => [call(at - 4, "SUPPRESS"), call(at, "REVIVE")], true],
+    [
+      "had no offer",
+      (at) => [call(at - 4.5, "SUPPRESS"), call(at - 4.5, "REVIVE"), call(at, "REVIVE")],
+      false,
+    ],
+    ["waited for a task's end", (at) => [offer(at - 2, "o"), update(at, `${at}`, "FINISHED")], false],
+    [
+      "wanted no offers until a task's end",
+      (at) => [call(at - 4, "SUPPRESS"), update(at, `${at}`, "FINISHED"), call(at, "REVIVE")],
+      false,
+    ],
+  ];
+  for (const [what, before, isPeriodic] of pauses)
+    it(`${isPeriodic ? "accepts" : "doubts"} a missed turn of work if the scheduler ${what}`, () => {
+      const turns = (...numbers: number[]): Run => ({
+        wire: numbers.flatMap((number, i) => {
+          const at = 6 + 5 * i;
+          return [...before(at), offer(at, "used"), ...finishes(at, `tick-${number}`)];
+        }),
+        drilled: 5 + 5 * numbers.length,
+      });
+      const message = judged(turns(1, 2, 3), turns(1, 3, 4), { other: turns(1, 2, 3, 4, 5, 6) });
+      assert.match(message, isPeriodic ? /^passed/ : /^unverified: .*"tick-2" was passed over/);
+    });
+
   it("asks of recurring work only that it goes on, and still compares the rest", () => {
     const ticks = (...seconds: number[]) =>
       seconds.flatMap((second, i) => finishes(second, `tick-${i}`, "true"));
     const baseline = [...service, ...ticks(1, 6, 11, 16)];
     holds(baseline, [...service, ...ticks(1, 4, 8, 12, 16)]);
     holds(baseline, [...service, ...ticks(1, 9)]);
+    const overlapping = [1, 6, 11, 16].flatMap((at) => [
+      ...runs(at, `tick.${at}`),
+      ...told(at + 6, `tick.${at}`, "FINISHED"),
+    ]);
+    holds(overlapping, overlapping.slice(0, 10));
     assert.match(
       judged(baseline, [...service, ...ticks(1)]),
       /^failed: .*has not been launched since the fault/,
@@ -583,6 +691,8 @@ describe("the claim about the outcome", () => {
     const twice = [...job, ...finishes(1, "load.2")];
     const other = [...service, ...twice];
     holds([...service, ...job], other, { other, waivesCoverage: true });
+    const burst = (...seconds: number[]) => seconds.flatMap((second) => finishes(second, `load.${second}`));
+    assert.match(judged(burst(8, 9, 10), burst(7, 8, 9, 10), { other: burst(7, 8, 9, 10) }), /^unverified/);
     assert.match(judged([...service, ...job], job, { other }), /^failed: "web" has 0 running tasks/);
     assert.match(
       judged(job, job, { other: twice }),
@@ -603,6 +713,7 @@ describe("the claim about the outcome", () => {
 
     it("does not depend on how far the shutdown has got", () => {
       holds(shutsDown, [...service, kill(21, "web.1")]);
+      holds(shutsDown, [...service, kill(21, "web.1"), update(21, "web.1", "KILLED", { timestamp: 19.5 })]);
       holds(shutsDown, service, { other: [...service, kill(21, "web.1")] });
       const removed = { wire: service, atEnd: { tasks: { "web.1": "KILLED REASON_FRAMEWORK_REMOVED" } } };
       holds(service, removed);
@@ -689,6 +800,9 @@ describe("a step's wait for its outcome", () => {
     );
   });
 
+  it("lasts while a lost KILL may yet be repeated", () =>
+    assert.ok(waits([...service, ...kills(1, "web.1")], [...service, kill(1, "web.1")], 25)));
+
   it("lasts as long as the baselines if the scheduler has not heard of its task since its restart", () => {
     const heard = [...service, update(4, "web.1", "RUNNING", { uuid: "" })];
     assert.deepEqual(
@@ -711,6 +825,8 @@ describe("a step's wait for its outcome", () => {
 
   it("ends with the recovery time, unless the scheduler has only just come back", () => {
     assert.deepEqual([waits(job, [], 70), waits(job, [], 70, { back: 60 })], [false, true]);
+    assert.ok(!waits(job, [], 70, { back: 0 }), "it has never come back");
+    assert.ok(waits(finishes(12, "load.1"), [], 70), "its work takes 12 s");
   });
 
   it("lasts until an update whose acknowledgement was lost has come again", () => {
@@ -734,6 +850,7 @@ describe("a step's wait for its outcome", () => {
 
 describe("a step whose job never ran", () => {
   const { facts, drilled, ended } = factsOf(job, [], {});
+  const idle = factsOf([], [], {}).facts.expected;
   const usual = {
     drill: {},
     expected: facts.expected,
@@ -745,11 +862,9 @@ describe("a step whose job never ran", () => {
   for (const [what, given, expected] of [
     ["all is known", {}, /^waits, failed/],
     ["the drill waives the claim", { drill: { waive: ["outcome"] } }, /^ends/],
-    [
-      "its test timed out",
-      { exit: { timedOut: true }, expected: factsOf([], [], {}).facts.expected },
-      /failed after the drill$/,
-    ],
+    ["the baselines had no job either", { expected: idle }, /^ends, passed: nothing differs/],
+    ["its test failed", { exit: { code: 1 }, expected: idle }, /failed after the drill$/],
+    ["its test timed out", { exit: { timedOut: true }, expected: idle }, /failed after the drill$/],
     [
       "the baselines are unknown",
       { expected: { unknown: "they failed" } },

@@ -49,6 +49,16 @@ describe("the cell that a failed one is compared with", () => {
     );
   });
 
+  it("is the older of two that are equally close", () => {
+    const others = [cell("1.11.0", 1, "passed"), cell("1.9.0", 2, "passed")];
+    assert.equal(nearest(cell("1.10.0", 0, "failed"), ...others), "mesos=1.9.0");
+  });
+
+  it("is neither flaky nor another kind of Mesos, if possible", () => {
+    for (const near of [cell("1.10.0", 1, "flaky"), { ...cell("1.10.0", 1, "passed"), simulated: false }])
+      assert.equal(nearest(cell("1.11.0", 0, "failed"), near, cell("1.4.3", 2, "passed")), "mesos=1.4.3");
+  });
+
   it("is never one that may not have been tested", () => {
     assert.equal(
       nearest(cell("1.11.0", 0, "failed"), { ...cell("1.9.0", 1, "passed"), untested: true }),
@@ -154,18 +164,35 @@ describe("the explanation of a failure in a run's reports", () => {
       assert.match(text("a", "report.html"), /Since 1\.8\.0: masters no longer serve \/state\.json/);
     });
 
-    it("lists nothing for a release, or against a release that was not tested", () => {
+    it("lists nothing for a release, if one of the two was not tested, or if their settings differ", () => {
       const [release, record] = passes();
       const [, newer] = candidate();
+      const shard = run("shard", passes(), candidate());
       const reports = [
         run("a", passes(), [cell("1.11.0", 1, "passed"), newer]),
         run("b", [{ ...release, untested: true }, record], candidate()),
+        run("c", [release, record], [cell("1.11.0-rc1", 1, "passed", { tls: "on" }), newer]),
+        withDifferences({ ...shard, cells: [shard.cells[0]!, { ...shard.cells[1]!, untested: true }] }),
       ];
       assert.deepEqual(
         reports.flatMap(({ cells }) => cells.filter(({ changes }) => changes !== undefined)),
         [],
       );
     });
+  });
+
+  it("passes over a closer cell without a record, and outlasts the records", () => {
+    const report = run(
+      "a",
+      [{ ...cell("1.10.0", 2, "passed"), machine: "lab1" }, undefined],
+      passes(),
+      fails(),
+    );
+    rmSync(report.out, { recursive: true });
+    for (const { cells } of [report, withDifferences(report)]) {
+      const { difference, confounders } = cells.find(({ verdict }) => verdict === "failed")!;
+      assert.deepEqual([difference?.against.displayName, confounders], ["mesos=1.4.3", undefined]);
+    }
   });
 
   it("is printed by report exactly as it was written", () => {
@@ -218,23 +245,35 @@ describe("the explanation of a failure in a run's reports", () => {
       testTail: [],
     },
   ];
-  function failedTwice(id: string, here: Partial<CellResult>, there: Partial<CellResult>): RunReport {
+  function failedTwice(
+    id: string,
+    here: Partial<CellResult>,
+    there: Partial<CellResult>,
+    earlier = fails()[1],
+  ): RunReport {
     const [failed, record] = fails();
     const [passed, usual] = passes();
-    const report = run(id, [{ ...passed, ...there }, usual], [{ ...failed, ...here, attempts }, record]);
+    const report = run(id, [{ ...passed, ...there }, usual], [{ ...failed, attempts, ...here }, record]);
     mkdirSync(path.join(report.out, failed.name, "attempt-1"));
-    writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(record!));
+    writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(earlier!));
     return withDifferences(report, confirm);
   }
 
-  it("is a cause after two failed attempts, unless the test also failed once in the passing cell", () => {
+  it("is a cause only if an earlier attempt failed at the same point, and none did in the passing cell", () => {
     assert.match(
       verdictTable(failedTwice("a", {}, {})),
       /^ {2}cause: Mesos sent TASK_STARTING.*\n.*, as in an earlier attempt;.*\n {2}\S/m,
     );
-    assert.match(
-      verdictTable(failedTwice("b", {}, { verdict: "flaky", attempts })),
-      /^ {2}lead: Mesos sent TASK_STARTING/m,
+    const notReady = { attempts: [{ ...attempts[0]!, verdict: "not-ready" as const }] };
+    const reports = [
+      failedTwice("b", {}, { verdict: "flaky", attempts }),
+      failedTwice("c", {}, {}, passes()[1]),
+      failedTwice("d", notReady, {}),
+      failedTwice("e", {}, notReady),
+    ];
+    assert.deepEqual(
+      reports.map((report) => /(\w+): Mesos sent TASK_STARTING/.exec(verdictTable(report))?.[1]),
+      ["lead", "lead", "lead", "cause"],
     );
   });
 
@@ -314,14 +353,17 @@ describe("the explanation of a failure in a run's reports", () => {
     const cause = { id: "missing-endpoint", text: "the test asks for /state.json, which is gone" };
     const asks = (version: string, status: number): Script => new Script(version).get("/state.json", status);
     const failed = { ...fails()[0], cause };
+    const mistaken = { ...failed, cause: { ...cause, text: cause.text.replace("state", "stats") } };
     const passed = passes()[0];
     const reports = [
       run("a", [failed, asks("1.11.0", 404).end()]),
       run("b", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).end()]),
       run("c", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).get("/state").end()]),
+      run("d", [passed, asks("1.4.3", 200).end()], [mistaken, asks("1.11.0", 404).end()]),
+      run("e", [passed, new Script("1.4.3").gap("the disk is full").end()], [failed, new Script().end()]),
     ];
     const tables = reports.map((report) => /(\w+): the test asks/.exec(verdictTable(report))?.[1]);
-    assert.deepEqual(tables, ["lead", "hint", undefined]);
+    assert.deepEqual(tables, ["lead", "hint", undefined, undefined, "lead"]);
     // A script gets the same words in the same order.
     for (const report of reports)
       assert.deepEqual(

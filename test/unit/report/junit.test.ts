@@ -152,6 +152,12 @@ describe("JUnit report", () => {
     const report = runReport([cellResult({ verdict: "flaky", exitCode: 5 })]);
     for (const format of [junitReport, verdictTable, markdownReport, htmlReport])
       assert.match(format(report), /flaky, which .*strict counts as a failure/, format.name);
+    assert.doesNotMatch(
+      verdictTable(
+        runReport([cellResult({ verdict: "flaky" }), cellResult({ verdict: "failed", exitCode: 5 })]),
+      ),
+      /strict/,
+    );
   });
 
   it("is valid no matter what characters the names, reasons and output contain", async () => {

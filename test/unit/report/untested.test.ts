@@ -216,6 +216,7 @@ describe("a cell whose own facts cast doubt on its pass", () => {
     for (const text of texts) assert.match(text, /0 of 2 cells passed, 1 untested, 1 unverified/);
     for (const text of [...texts, ...report.cells.map((one) => finishedLine(one))])
       assert.doesNotMatch(text, /✓/);
+    assert.match(markdownReport(runReport([cell(0, "framework")])), /^## ✓ /);
   });
 
   it("is not blamed on its version if it failed only for lack of evidence", () => {

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { collectTests } from "../../../automation/runs/junit/junit-collect";
 import type { CellTests } from "../../../automation/report/run-report";
-import { standingOf, testsLine } from "../../../automation/report/summary";
+import { badTests, standingOf, testsLine } from "../../../automation/report/summary";
 import { Scratch } from "../../helpers/harness";
 import { cellResult } from "../report/fixtures";
 import { factsOf, strict } from "./attempt-facts";
@@ -13,7 +13,7 @@ import { factsOf, strict } from "./attempt-facts";
 function testsWith(...contents: string[]): CellTests {
   using scratch = new Scratch();
   const cases = contents.map((inside, i) => `<testcase name="t${i}">${inside}</testcase>`).join("");
-  const counts = `tests="${contents.length}" skipped="${contents.length}"`;
+  const counts = `tests="${contents.length}" skipped="${cases.split("<skipped").length - 1}"`;
   writeFileSync(path.join(scratch.path, "a.xml"), `<testsuite name="s" ${counts}>${cases}</testsuite>`);
   return collectTests(scratch.path, "*.xml").tests!;
 }
@@ -54,10 +54,12 @@ describe("an expected failure", () => {
     assert.equal(standing(`${xfail}<error message="teardown"/>`), "failed");
   });
 
-  it("is counted apart from the skipped cases", () => {
+  it("is counted apart from the skipped and the failed cases", () => {
+    const tests = testsWith(xfail, "<skipped/>", "<failure/>", "<error/>", "");
     assert.equal(
-      testsLine(cellResult({ tests: testsWith(xfail, "<skipped/>") })),
-      "2 test cases: 0 passed, 1 failed as expected, 1 skipped",
+      testsLine(cellResult({ tests })),
+      "5 test cases: 1 passed, 1 failed, 1 with an error, 1 failed as expected, 1 skipped",
     );
+    assert.deepEqual(badTests({ tests }), ["s: t2", "s: t3"]);
   });
 });

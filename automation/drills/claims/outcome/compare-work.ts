@@ -224,8 +224,7 @@ function tooLittle(
   // A launch that was only sent twice is no loss.
   const started = new Set(step.filter(hasRun).map(({ id }) => id));
   const taken = step.filter(
-    ({ id, status }) =>
-      status === "lost" || (status === "dropped" && struck.includes(id) && !started.has(id)),
+    ({ id, status }) => status === "lost" || (struck.includes(id) && !started.has(id)),
   ).length;
   // No guarantee allows a service to stay down.
   if (now.running + outlasted < usual.running)

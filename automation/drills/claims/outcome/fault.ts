@@ -51,20 +51,19 @@ export function afterFault(messages: readonly Message[], fault: StepFault | unde
   });
 }
 
-/** Returns the KILL calls that Mesos accepted. */
-export function deliveredKills(messages: readonly Message[], fault: StepFault | undefined): Set<Message> {
+/** Returns a function that says whether Mesos accepted one of the calls in a record. */
+export function acceptedIn(
+  messages: readonly Message[],
+  fault: StepFault | undefined,
+): (call: Message) => boolean {
   const statuses = new Map(
     messages.flatMap((one) => (one.kind === "response" ? [[one.inReplyTo, one.status]] : [])),
   );
-  return new Set(
-    messages.filter((call) => {
-      if (call.kind !== "call" || call.type !== "KILL") return false;
-      const status = statuses.get(call.id);
-      if (status !== undefined) return status < 300;
-      // libmesos never gets an answer, and the fault may have taken that of an earlier call.
-      const needsNoAnswer =
-        call.protocol === "libmesos" || Date.parse(call.at) <= (fault?.started ?? Infinity);
-      return needsNoAnswer && hasArrived(call);
-    }),
-  );
+  return (call) => {
+    const status = statuses.get(call.id);
+    if (status !== undefined) return status < 300;
+    // libmesos never gets an answer, and the fault may have taken that of an earlier call.
+    const needsNoAnswer = call.protocol === "libmesos" || Date.parse(call.at) <= (fault?.started ?? Infinity);
+    return needsNoAnswer && hasArrived(call);
+  };
 }

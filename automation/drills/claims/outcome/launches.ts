@@ -8,7 +8,7 @@ import {
 import { groupBy } from "../../../../core/base/collections";
 import { type Json, jsonAt, listAt, type Message, textAt } from "../../../observation/exchange/message";
 import { detailsOf, launchedIn, statusIn, tasksIn } from "../../../observation/exchange/fields";
-import { deliveredKills, type StepFault } from "./fault";
+import { acceptedIn, type StepFault } from "./fault";
 import { launchesAfterWait } from "./rest";
 
 /** One attempt to run a task. Times are in epoch milliseconds. */
@@ -58,9 +58,9 @@ export function launchesOf(
   drilled: number,
   fault: StepFault | undefined,
 ): Launch[] {
-  const delivered = deliveredKills(messages, fault);
+  const wasAccepted = acceptedIn(messages, fault);
   // A scheduler that shuts down need not wait for the answer.
-  const drafts = fromRecord(messages, (kill) => delivered.has(kill) || Date.parse(kill.at) >= drilled);
+  const drafts = fromRecord(messages, (kill) => wasAccepted(kill) || Date.parse(kill.at) >= drilled);
   const { tasks = [], unreachable_tasks = [], completed_tasks = [] } = state.get_tasks ?? {};
   const listed = groupBy([...completed_tasks, ...unreachable_tasks, ...tasks], (task) =>
     keyOf(task.framework_id.value, task.task_id.value),
