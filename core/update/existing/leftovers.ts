@@ -4,6 +4,7 @@ import { differences } from "../../model/differences";
 import { asCreated } from "../../plan/living-containers";
 import { hostId, hostSuffix, logicalName } from "../../model/logical-names";
 import { flagOf } from "../../model/node-settings";
+import { defaultPorts } from "../../placement/addresses-and-ports";
 import { asStored, inOrderOf } from "./recovered-plan";
 import type { ClusterPlan, ContainerPlan, HostPlan, ReadinessNode, VolumePlan } from "../../model/plan";
 import type { Snapshot, StoredContainer } from "../../model/cluster-change";
@@ -165,7 +166,9 @@ function unplanned(
 
 function nodeOf(container: ContainerPlan): ReadinessNode {
   const { key, name, host, role, address } = container;
-  const port = Number(flagOf(container, "port") ?? 0);
+  // A master's list of agents is matched by port, and a node on Mesos' default port has no flag for it.
+  const [usual] = role === "master" || role === "agent" ? defaultPorts[role] : [0];
+  const port = Number(flagOf(container, "port") ?? usual);
   return { key, container: name, host, role, address, port, version: undefined, reports: undefined };
 }
 

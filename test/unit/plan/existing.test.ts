@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { idResetOf } from "../../../core/plan/agent-identity";
 import { changesBetween } from "../../../core/update/changes/changes";
-import { withRunningPrograms } from "../../../core/update/existing/existing";
+import { existingCluster, withRunningPrograms } from "../../../core/update/existing/existing";
 import { type OnEngine, repairs } from "../../../core/update/changes/unplanned";
 import type { ClusterChange } from "../../../core/model/cluster-change";
 import { deletionRefusal, deletionsOf } from "../../../core/update/losses/deletions";
+import { logicalName } from "../../../core/model/logical-names";
+import type { ClusterPlan } from "../../../core/model/plan";
+import { rowsOf } from "../../../core/update/rows/rows";
 import { plainReasons, planAfter, planOf } from "./edits";
 import { assessedIn, dangerIds, snapshotOf } from "./in-stack";
 import { deployedWith, onHosts } from "./requests";
@@ -16,6 +19,20 @@ const lossesOf = ({ diff }: ClusterChange): string[] =>
 const withDb = (db: object = {}): object => ({
   containers: { db: { image: "postgres:16", volumes: ["rows:/data"], ...db } },
 });
+
+const twoAgentsOn = (...numbers: number[]): object => ({
+  target: { kind: "ssh", hosts: numbers.map((n) => `192.0.2.${n}`) },
+  agents: [{ count: 2 }],
+});
+
+/** Lists what an inspection needs to find each container and volume, and each agent in a master's list. */
+function placesIn(plan: ClusterPlan): string[] {
+  const agents = plan.readiness.nodes.filter(({ role }) => role === "agent");
+  return [
+    ...[...plan.containers, ...plan.volumes].map((one) => `${logicalName(plan, one)} is ${one.name}`),
+    ...agents.map((one) => `${one.container} is at ${one.address}:${one.port}`),
+  ];
+}
 
 describe("the losses after a failed update", () => {
   /** The CLI's record has the plan that failed. A program, or a colleague's machine, has only the state. */
@@ -55,6 +72,8 @@ describe("the losses after a failed update", () => {
 
       it("are none if it is tried again", () => {
         assert.deepEqual(lossesOf(after({}, withDb(), withDb(), hasRecord)), []);
+        const { diff } = after(onHosts(1, 2, 3), onHosts(1, 2, 4), onHosts(1, 2, 4), hasRecord);
+        assert.ok(diff.changes.every(({ subject }) => subject !== "leftovers"));
       });
 
       it("include the tasks of an agent that it added, or replaced", () => {
@@ -71,7 +90,34 @@ describe("the losses after a failed update", () => {
           touched.every(({ key, operation }) => key.endsWith("@192.0.2.4") && operation === "delete"),
         );
         assert.ok(deletionsOf(change).volumes.includes("agent-3-work@192.0.2.4"));
+        assert.match(
+          rowsOf(change.diff.changes)
+            .map(({ action }) => action)
+            .join(),
+          /an unfinished update has left/,
+        );
       });
+
+      for (const [what, from, ...failed] of [
+        ["added an agent", {}, { agents: [{ count: 2 }] }],
+        ["added an agent on a host", twoAgentsOn(1, 2), { ...twoAgentsOn(1, 2), agents: [{ count: 3 }] }],
+        ["moved an agent to another of its hosts", twoAgentsOn(1, 2), twoAgentsOn(1)],
+        ["tried two new hosts in turn", twoAgentsOn(1, 2), twoAgentsOn(1, 4), twoAgentsOn(1, 5)],
+      ] as const)
+        it(`are looked for in the right places if it ${what}`, () => {
+          const applied = planOf(from);
+          const attempts = failed.map((settings) => planAfter(applied, settings));
+          const [attempted] = attempts as [ClusterPlan];
+          const deployed = deployedWith(applied, hasRecord ? { plan: attempted, attempted } : {});
+          const inStack = { snapshot: snapshotOf(applied, ...attempts), contents: {} };
+          const { plan, successors } = existingCluster(deployed, attempts[1] ?? applied, inStack);
+          assert.deepEqual(
+            [plan, successors ?? []].flat().flatMap(placesIn).sort(),
+            [...new Set([applied, ...attempts].flatMap(placesIn))].sort(),
+          );
+          for (const things of [plan.containers, plan.volumes])
+            assert.equal(new Set(things.map(({ key }) => key)).size, things.length);
+        });
     });
 
   const disk = {
@@ -155,10 +201,12 @@ describe("the losses after a failed update", () => {
 
   it("name no container for a volume that it has left unmounted", () => {
     const renamed = withDb({ volumes: ["other:/data"] });
+    const change = after(withDb(), renamed, renamed, true);
     assert.deepEqual(
-      lossesOf(after(withDb(), renamed, renamed, true)).filter((loss) => loss.includes("rows")),
+      lossesOf(change).filter((loss) => loss.includes("rows")),
       ["volume rows"],
     );
+    assert.match(rowsOf(change.diff.changes)[0]!.effects.join(), /deletes the volume rows/);
   });
 
   it("need consent only for data if the cluster was never ready", () => {
@@ -258,6 +306,19 @@ describe("a file or secret whose content has changed", () => {
       );
     });
 
+  for (const content of ["old", "new"])
+    it(`${content === "new" ? "rules out" : "allows"} the stages of an upgrade if it is ${content}`, () => {
+      const masters = { count: 3, flags: { ...acls.flags, rate_limits: { file: "limits.json" } } };
+      const plan = planOf({ masters });
+      const inStack = { snapshot: snapshotOf(plan), contents: { "masters.flags.acls": content } };
+      const to = { masters: { ...masters, env: { GLOG_v: "1" } } };
+      const change = assessedIn(inStack, deployedWith(plan), to, { inStages: true });
+      assert.deepEqual(
+        [change.hasNewContents, dangerIds(change)],
+        content === "new" ? [true, ["quorum-loss"]] : [undefined, []],
+      );
+    });
+
   it("costs the quorum of masters that also get authentication", () => {
     const change = changed({ masters: three }, {}, { masters: three, authentication: true });
     assert.ok(dangerIds(change).includes("quorum-loss"));
@@ -332,12 +393,8 @@ describe("what an update repairs after a refresh", () => {
     it(`is ${title}`, () => assert.deepEqual(found(states, labels).sort(), [...expected].sort()));
 
   it("is only a start for a stopped node, but not for a proxy, under `mesos-matrix up`", () => {
-    const containers = new Map(
-      plan.containers.map(({ name, role }) => [
-        name,
-        role === "master" || role === "docker-proxy" ? "exited" : "running",
-      ]),
-    );
+    const states: Record<string, string> = { master: "exited", "docker-proxy": "exited" };
+    const containers = new Map(plan.containers.map(({ name, role }) => [name, states[role] ?? "running"]));
     const volumes = new Map(plan.volumes.map(({ name }) => [name, plan.labels]));
     const changes = repairs(plan, [], new Map([["local", { containers, volumes }]]), true);
     assert.deepEqual(changes.map(({ touched: [one] }) => `${one!.operation} ${one!.key}`).sort(), [
@@ -345,6 +402,21 @@ describe("what an update repairs after a refresh", () => {
       "replace agent-1-docker",
       "update master-1",
     ]);
+    containers.set("test-master-1", "restarting");
+    const [master] = repairs(plan, [], new Map([["local", { containers, volumes }]]), true);
+    assert.deepEqual(master!.touched, [{ kind: "container", key: "master-1", operation: "replace" }]);
+  });
+
+  it("costs a node that is down its files, but no tasks", () => {
+    const volumes = new Map(plan.volumes.map(({ name }) => [name, plan.labels]));
+    volumes.set("test-volume-rows", {});
+    const containers = new Map(plan.containers.map(({ name }) => [name, "exited"]));
+    const changes = repairs(plan, [], new Map([["local", { containers, volumes }]]));
+    const losses = changes.flatMap((one) => one.losses);
+    assert.deepEqual(
+      losses.map(({ what, node }) => `${what} ${node}`),
+      ["volume db", "files db"],
+    );
   });
 
   it("leaves out what the update replaces anyway", () => {

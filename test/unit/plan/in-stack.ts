@@ -1,11 +1,10 @@
-import type { ClusterSpec } from "../../../core/model/spec/spec";
 import { assessChange, diffWithStack } from "../../../core/update/assessment";
 import { droppedSuccessors } from "../../../core/update/changes/unplanned";
 import type { ClusterChange, Deployed, Snapshot, StoredContainer } from "../../../core/model/cluster-change";
 import { existingCluster } from "../../../core/update/existing/existing";
 import { asCreated } from "../../../core/plan/living-containers";
 import { logicalName } from "../../../core/model/logical-names";
-import { withStackContents } from "../../../core/update/request";
+import { type RequestOptions, withStackContents } from "../../../core/update/request";
 import type { InStack } from "../../../core/update/existing/stored-contents";
 import type { ClusterPlan, ContainerPlan } from "../../../core/model/plan";
 import { planAfter, planOf } from "./edits";
@@ -43,9 +42,9 @@ export function assessedIn(
   inStack: InStack,
   deployed: Deployed | undefined,
   settings: object,
-  more: Partial<ClusterSpec> = {},
+  options: Partial<RequestOptions> = {},
 ): ClusterChange {
-  const request = requestOf(settings, { deployed }, more);
+  const request = requestOf(settings, { deployed, ...options });
   const before = withStackContents(request, inStack).deployed?.plan;
   const plan = before === undefined ? planOf(settings) : planAfter(before, settings);
   const after = { spec: request.spec, ownership, plan };
