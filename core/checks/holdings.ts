@@ -186,7 +186,7 @@ function tasksAtRisk(frameworks: Frameworks, after: ClusterPlan): string[] {
       ? []
       : `the framework ${name} did not enable checkpointing (checkpoint: true), so it loses ${count(tasks.length, "task")}`,
   );
-  return frameworks.length > 0 && shareCgroupRoot(after) ? [...unprotected, sharedRoot] : unprotected;
+  return shareCgroupRoot(after) ? [...unprotected, sharedRoot] : unprotected;
 }
 
 /**

@@ -114,8 +114,7 @@ export async function failingNodes(
 ): Promise<ReadonlySet<string>> {
   if (keys.size === 0) return keys;
   const { readiness } = located(plan);
-  // Include the Docker proxies, because an agent that has a proxy is reached through the proxy's ports.
-  const nodes = readiness.nodes.filter(({ key, role }) => keys.has(key) || role === "docker-proxy");
+  const nodes = readiness.nodes.filter(({ key }) => keys.has(key));
   const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
   try {
     const { value } = await withHosts(hosts, (links) =>
@@ -125,7 +124,7 @@ export async function failingNodes(
         { timeoutSeconds, pauseMilliseconds },
       ),
     );
-    return new Set(value.map(({ node }) => node.key).filter((key) => keys.has(key)));
+    return new Set(value.map(({ node }) => node.key));
   } catch (error) {
     // Ignore an unreachable host here, because the update reports it later.
     if (error instanceof HostError) return new Set();

@@ -129,11 +129,17 @@ describe("the addresses of a lasting cluster", () => {
       );
     });
 
-    it("move if an engine elsewhere has refused one", async () => {
+    it("move if an engine elsewhere has refused one, or has given it to another container", async () => {
       const before = await deploy(one);
-      const error = `listen tcp4 127.0.0.1:${portsOf(before)["agent-1"]}: bind: address already in use`;
-      Object.assign(container("agent-1"), { state: "created", error });
-      assert.notEqual(portsOf(await planned(one, before))["agent-1"], portsOf(before)["agent-1"]);
+      const port = portsOf(before)["agent-1"]!;
+      const movesAfter = async (error: string): Promise<boolean> => {
+        Object.assign(container("agent-1"), { state: "created", error });
+        return portsOf(await planned(one, before))["agent-1"] !== port;
+      };
+      assert.ok(await movesAfter(`listen tcp4 127.0.0.1:${port}: bind: address already in use`));
+      assert.ok(!(await movesAfter("no space left")));
+      machine.add("other", { labels: { [LABEL.creator]: "jane" }, pins: { 5050: port } });
+      assert.ok(await movesAfter(""));
     });
 
     it("an older container gets only when it is replaced anyway", async () => {

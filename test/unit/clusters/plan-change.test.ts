@@ -18,7 +18,8 @@ import { withPortsOf } from "../../../core/placement/fixed-ports";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import * as certificates from "../../../core/security/certificates";
 import { json } from "../fake/docker";
-import { dangerIds } from "../plan/in-stack";
+import { host } from "../removal/fixtures";
+import { dangerIds, snapshotOf } from "../plan/in-stack";
 import * as health from "../../../core/checks/stopped-nodes";
 import { keptImages } from "../../../core/update/keep/withheld-features";
 import * as copies from "../../../core/images/copies/mounts";
@@ -176,6 +177,9 @@ describe("planChange", () => {
         [masters?.id === "sha256:pinned", resolver !== undefined, dockerProxy !== undefined],
         expected,
       );
+      const snapshot = snapshotOf(earlier.plan!);
+      const withoutPlan = await planned(settings, { ...options, snapshot, resolving: true });
+      assert.equal(withoutPlan.images.dockerProxy !== undefined, "refresh" in options);
     });
 
   for (const [title, from, to, isKept] of [
@@ -425,6 +429,17 @@ describe("planChange", () => {
         removes ? ["test"] : [],
       );
     });
+
+  it("mounts copies of this machine's files in a cluster on another machine", async () => {
+    const mounting = (source: string) => ({ masters: { mounts: [{ source, target: "/mnt" }] } });
+    replace(copies, "withCopiedMounts", () => specOf(mounting("/usr")));
+    const far = { name: "far", login: host(1).login, folder: machine.at("far"), control: "" };
+    const { containers } = await selection.onMachine(far, () => planned(mounting(machine.path)));
+    assert.deepEqual(
+      containers.find(({ role }) => role === "master")!.hostMounts.map(({ source }) => source),
+      ["/usr"],
+    );
+  });
 
   it("plans a cluster on Google Cloud without asking any host", async () => {
     const spec = { ...specOf({}), target: gcpTarget({ count: 2 }) };

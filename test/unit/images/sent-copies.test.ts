@@ -10,7 +10,12 @@ import { RunSources } from "../../../automation/runs/prepare/run-sources";
 import { fetchResults, sendFiles } from "../../../automation/runs/test/test-copies";
 import * as dockerApi from "../../../core/engine/docker-api";
 import { fillCopy, planCopies, restoreCopies } from "../../../core/images/copies/cluster-copy";
-import { removeCopiedMounts, withCopiedMounts } from "../../../core/images/copies/mounts";
+import {
+  clusterAsOwner,
+  libmesosCopy,
+  removeCopiedMounts,
+  withCopiedMounts,
+} from "../../../core/images/copies/mounts";
 import { removeSent, senderFor, sendFolder } from "../../../core/images/copies/send";
 import { takeSnapshot } from "../../../core/images/copies/snapshot";
 import { leftCopies } from "../../../core/lifetime/left-copies";
@@ -231,6 +236,31 @@ needsLinux.describe("the files that are sent to another machine", () => {
     write("a");
     machine.fail(/gunzip/, "no space left");
     await assert.rejects(provide(), /project cannot be copied to the machine: .*no space left/s);
+  });
+
+  it("include libmesos, which is copied once from the machine's image, and goes with its cluster", async () => {
+    write("opt/mesos-matrix/libmesos/libmesos.so");
+    write("usr/lib/mesos/original/mesos-fetcher");
+    machine.on(/^docker run .*libmesos/s, ({ args }) => {
+      const [volume = ""] = args[args.indexOf("--volume") + 1]!.split(":");
+      const script = args
+        .at(-1)!
+        .replace("/to", createVolume(volume).Mountpoint)
+        .replaceAll("cp -a /", `cp -a ${project}/`);
+      return { code: spawnSync("sh", ["-ec", script], { cwd: project }).status ?? 1 };
+    });
+    const ownership = { run: "r", cell: "c", expires: undefined };
+    const copy = (): Promise<string> => libmesosCopy("1.11.0", clusterAsOwner("c", ownership), quietOptions);
+    const folder = await copy();
+    write("opt/mesos-matrix/libmesos/later");
+    assert.equal(await copy(), folder);
+    assert.deepEqual(fs.readdirSync(folder, { recursive: true }).sort(), [
+      "libmesos.so",
+      "mesos",
+      "mesos/mesos-fetcher",
+    ]);
+    await removeCopiedMounts("c", ownership);
+    assert.deepEqual(machine.namesOn("local"), []);
   });
 
   it("take the place of a lasting cluster's mounts, are sent only once, and go with their cluster", async () => {

@@ -41,6 +41,13 @@ describe("the dangers of a change", () => {
   const of = (count: number) => deployedWith(planOf(masters(count)));
   const rows = [
     ["are none for a new cluster", oneAgent, {}, "tasks-lost", false],
+    [
+      "are none for a new cluster that may be updated in stages",
+      masters(3),
+      { inStages: true },
+      "quorum-loss",
+      false,
+    ],
     ["name the tasks of a removed agent", oneAgent, { deployed }, "tasks-lost", true],
     [
       "leave out what the user has confirmed",

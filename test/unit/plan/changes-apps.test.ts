@@ -75,6 +75,16 @@ describe("app change detection", () => {
     assert.deepEqual(changesBetween(planOf(web, other), planOf(other, web)).operations, []);
   });
 
+  for (const [what, now] of [
+    ["a group of the same id", { id: "/a/b", apps: [] }],
+    ["an app whose resource has the same name", { id: "/a-b", cmd: "serve" }],
+  ] as const)
+    it(`removes an app before it sends ${what}`, () => {
+      assert.deepEqual(changesBetween(planOf({ id: "/a/b", cmd: "serve" }), planOf(now)).operations, [
+        { kind: "app", key: "app-a-b-applied", operation: "replace" },
+      ]);
+    });
+
   it("creates every app in a new cluster", () => {
     const plan = planOf(web);
     assert.deepEqual(summaryOf(changesBetween(emptyPlan(plan), plan)), [

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { againstSpec } from "../../../automation/preview/against-spec";
 import { wrapped } from "../../../automation/terminal/wrap";
 import { emptyPlan, changesBetween } from "../../../core/update/changes/changes";
+import { removalFromStack } from "../../../core/update/changes/cluster-removal";
 import { harmSummary, type Harm, harms } from "../../../core/update/rows/harm";
 import { type Row, rowsOf } from "../../../core/update/rows/rows";
 import { rowLines } from "../../../core/update/rows/text";
@@ -67,6 +68,7 @@ describe("the rows of an update", () => {
     ["Remove the load balancer", { loadBalancer: undefined }],
     ["Remove Mesos-DNS", { mesosDns: undefined }],
     ["Downgrade Mesos", { mesos: { version: "1.7.3", image: "apache" } }],
+    ["Let the cluster expire 1h30m after this update", { ttl: "90m" }],
     ["Switch to fast timings", { timings: "fast" }],
     ["Update Mesos-DNS", { "mesosDns.config.ttl": 5 }],
     ["Update the agents", { "agents.0.containerizers": "mesos" }],
@@ -130,6 +132,28 @@ describe("the rows of an update", () => {
       "* Create a cluster of Mesos 1.11.0 with 3 masters, 3 agents and 1 app",
     ]);
   });
+
+  it("are one for a cluster that its program no longer declares", () => {
+    assert.match(
+      rowLines(rowsOf([removalFromStack(planOf({}))])).join("\n"),
+      /^! Remove the cluster test\n.*deletes/,
+    );
+  });
+
+  for (const [action, target, set] of [
+    [
+      "Replace the machines",
+      { kind: "gcp", region: "europe-west1" },
+      { "target.machineType": "e2-standard-8" },
+    ],
+    ["Change the subnet", { kind: "local", subnet: "10.8.0.0/20" }, { "target.subnet": "10.9.0.0/20" }],
+  ] as const)
+    it(`blame the target for the tasks that end: ${action}`, () => {
+      const row = rowsAfter(set, { target }).find(({ losses }) =>
+        losses.some(({ what }) => what === "tasks"),
+      );
+      assert.equal(row?.action, action);
+    });
 
   it("name their clusters only if a program changes several", () => {
     const { changes } = againstSpec(specOf({}), specOf({ masters: { env: { A: "1" } } }));
@@ -284,6 +308,22 @@ describe("the rows about apps", () => {
     ]);
   });
 
+  const inGroup = { id: "/shop", apps: [web, { id: "cart", cmd: "a" }] };
+  for (const [before, after, ...expected] of [
+    [[], [inGroup], "* Add the group /shop (apps: /shop/web and /shop/cart)"],
+    [
+      [inGroup],
+      [],
+      "! Remove the group /shop (apps: /shop/web and /shop/cart)",
+      "Ends the tasks of /shop/cart and /shop/web.",
+    ],
+    [[{ id: "/shop", apps: [] }], [], "* Remove the group /shop"],
+    [[inGroup], [{ ...inGroup, apps: inGroup.apps.toReversed() }], "* Update the group /shop"],
+    [[web], [{ ...web, instances: 3 }], "* Scale the app /shop/web (instances 2 -> 3)"],
+  ] as const)
+    it(`include "${expected[0]}"`, () =>
+      assert.deepEqual(shown({ apps: after }, { marathon: shop.marathon, apps: before }).slice(1), expected));
+
   it("show the part of a long value that differs, and no JSON", () => {
     const container = (tag: string) => ({
       type: "DOCKER",
@@ -322,6 +362,8 @@ describe("the rows about groups of agents that shift", () => {
     assert.deepEqual(actions("b", "a"), ["Reorder the groups of agents"]);
     assert.deepEqual(actions("a", "b", "c"), ["Add agent-3-1"]);
     assert.deepEqual(actions("a"), ["Remove agent-2-1"]);
+    for (const edited of [["c"], ["c", "b"], ["c", "d", "e"]])
+      assert.doesNotMatch(actions(...edited).join(), /groups? of agents/);
   });
 });
 

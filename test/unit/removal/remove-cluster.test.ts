@@ -1,7 +1,12 @@
 // plan-removal.test.ts checks the decisions. This checks that they get the right facts, and that each step does its work.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { down, type DownOptions, removeCluster } from "../../../automation/clusters/removal/remove-cluster";
+import {
+  down,
+  type DownOptions,
+  removeAbandonedClusters,
+  removeCluster,
+} from "../../../automation/clusters/removal/remove-cluster";
 import { downWithoutState } from "../../../automation/clusters/removal/without-state";
 import { HostError } from "../../../core/base/errors";
 import * as connect from "../../../core/hosts/machines/connect";
@@ -10,7 +15,8 @@ import { type WarmRecord, warmStatus, writeWarm } from "../../../core/records/wa
 import { stackFolder } from "../../../core/pulumi/stack-folder";
 import * as processes from "../../../core/system/leftover-processes";
 import { replace } from "../../helpers/replace";
-import { otherId, ownId, resource } from "./fixtures";
+import { host, otherId, ownId, resource } from "./fixtures";
+import { runDocker } from "../fake/docker";
 import { localEngine, useFakeMachine } from "../fake/machine";
 
 const name = "doomed";
@@ -36,6 +42,20 @@ describe("on a machine with a lasting cluster,", () => {
   const attachMine = (): unknown =>
     machine.add("c-net", { kind: "network", attached: ["c-master-1", "mine"] });
   const addNamesake = (): unknown => machine.add("c-other", { labels: { [LABEL.run]: otherId } });
+
+  it("a run clears its abandoned clusters only from the machine that has come back", async () => {
+    const stuck = machine.add("c-agent-1", { stuck: "device busy" }, "far");
+    machine.add("c-master-1", {}, "far");
+    machine.add("other", { labels: { [LABEL.cluster]: "other" } }, "far");
+    machine.on(/^docker/, ({ args, env }) =>
+      env.DOCKER_HOST === localEngine ? undefined : runDocker(machine.engines.far!, args),
+    );
+    const far = { name: "far", login: host(1).login, folder: machine.at("far"), control: "" };
+    assert.equal(await removeAbandonedClusters(["gone", name], far), false);
+    delete stuck.stuck;
+    assert.equal(await removeAbandonedClusters(["gone", name], far), true);
+    assert.deepEqual([machine.namesOn("far"), machine.remains()], [["other"], everything]);
+  });
 
   describe("removeCluster", () => {
     it("has Pulumi destroy it, and then removes what is left, the stack and the record", async () => {

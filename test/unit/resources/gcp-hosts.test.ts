@@ -353,6 +353,7 @@ describe("a preview of a program's GcpHosts", () => {
       assert.equal(/deletes or replaces (.*) of pool/.exec(await warnings("pool", edit))?.[1], lost));
 
   it("warns of the machines that the program no longer declares, until the config has the code", async () => {
+    assert.equal(await warnings("pool", {}), "");
     const warning = await warnings("renamed", {});
     assert.match(warning, /no longer declares \S+-h1, \S+-h2 of pool/);
     assert.equal(await warnings("renamed", {}, consentIn(warning)), "");

@@ -9,6 +9,7 @@ import { plannedCluster } from "../../../components/cluster";
 import * as clusterArgs from "../../../components/cluster-args";
 import * as mockedCluster from "../../../components/program/mocked-cluster";
 import { prepareCluster } from "../../../components/index";
+import { guardStack } from "../../../components/program/data-guard";
 import { planInProgram } from "../../../components/program/plan-in-program";
 import { notesVariable, readNotes } from "../../../components/program/preview-notes";
 import * as wait from "../../../core/base/wait";
@@ -210,6 +211,15 @@ describe("planning in a Pulumi program", () => {
       inProgram({}, { resources, component: "old" }),
       /deletes stored data[^]*to keep it, set name: old/,
     );
+  });
+
+  it("asks for no second consent at its end for a cluster whose new name is confirmed", async () => {
+    const { resources } = await create({}, {}, "old");
+    const program = { resources, isPreview: true, first: () => guardStack(Promise.resolve([])) };
+    for (const component of ["old", "another"]) {
+      const { log } = await inProgram({ confirm: ["data-deleted"] }, { ...program, component });
+      assert.equal(log.includes("no longer declares"), component !== "old");
+    }
   });
 
   describe("that has left out some of its stack", () => {

@@ -20,6 +20,7 @@ import type { NodeObservation } from "../../../core/observation/observation";
 import { useFakeMachine } from "../fake/machine";
 import { replace } from "../../helpers/replace";
 import { agentGroup, clusterSpec } from "../fixtures";
+import { planOf } from "../plan/edits";
 import * as c from "./fixtures";
 import * as wait from "../../../core/base/wait";
 import * as containerFiles from "../../../core/engine/container-files";
@@ -128,6 +129,17 @@ describe("the nodes that are down", () => {
     machines.silent = ["h2"];
     assert.deepEqual([...(await failingNodes(remote, keys))], []);
   });
+
+  it("do not include a node that answers late", async () => {
+    let isUp = false;
+    await machines.serve(nodeOf("agent-1"), () => (isUp ? {} : new Error("starting")));
+    replace(wait, "waitUntil", async (read, isDone) => {
+      const first = await read();
+      isUp = true;
+      return { value: isDone(first) ? first : await read() };
+    });
+    assert.deepEqual([...(await failingNodes(plan, new Set(["agent-1"])))], []);
+  });
 });
 
 describe("what a running cluster would lose", () => {
@@ -230,6 +242,14 @@ describe("what a running cluster would lose", () => {
       assert.equal(summary(await inspect([loss("persistent-volumes")], of, of)), expected);
     });
 
+  it("names the persistent volume of an agent that an unfinished update has dropped from its plan", async () => {
+    leader["/slaves"] = { slaves: [agent("agent-2", [volume])] };
+    const smaller = c.planOf({}, { agents: [agentGroup({ count: 1 })] });
+    const changes = [changeWith(loss("persistent-volumes", { node: "agent-2" }))];
+    const inspected = await inspectLosses({ plan: smaller, applied: plan }, smaller, changes);
+    assert.equal(summary(inspected), "agent-2 certain db data-deleted");
+  });
+
   it("believes an empty disk only if the master does not list the agent", async () => {
     empty();
     assert.equal(summary(await inspect([loss("persistent-volumes")])), "");
@@ -298,10 +318,26 @@ describe("what a running cluster would lose", () => {
     assert.deepEqual([summary(unreachable), unreachable.tasksAtRisk], ["agent-1 if-any", []]);
   });
 
+  const recreated = loss("tasks", { node: "agent-3", why: whyOf.recreate, danger: "tasks-lost" });
+  for (const [busy, expected] of [
+    [["agent-2"], "agent-1 if-any"],
+    [["agent-2", "unlisted"], "agent-1 if-any tasks-lost"],
+  ] as const)
+    it(`is "${expected}" if an unlisted agent restarts, and tasks run on ${busy.join(" and ")}`, async () => {
+      leader["/slaves"] = { slaves: [agent("agent-2")] };
+      leader["/frameworks"] = { frameworks: [{ name: "f", tasks: busy.map((id) => ({ slave_id: id })) }] };
+      const inspected = await inspect([restartOf("agent-1"), recreated]);
+      assert.deepEqual(
+        [summary(inspected), inspected.tasksAtRisk.length],
+        [`${expected},agent-3 if-any tasks-lost`, busy.length - 1],
+      );
+    });
+
   it("includes checkpointed tasks too, if there are any, on agents that share a cgroup root", async () => {
     replace(agentRights, "shareCgroupRoot", () => true);
     leader["/frameworks"] = { frameworks: [{ name: "idle" }] };
-    assert.deepEqual((await inspect([restartOf("agent-1")], restarting("agent"))).tasksAtRisk, []);
+    const idle = await inspect([restartOf("agent-1")], restarting("agent"));
+    assert.deepEqual([summary(idle), idle.tasksAtRisk], ["agent-1 if-any", []]);
     leader["/frameworks"] = { frameworks: [{ name: "safe", checkpoint: true, tasks: [{}] }] };
     leader["/slaves"] = { slaves: [agent("agent-1")] };
     const inspected = await inspect([restartOf("agent-1")], restarting("agent"));
@@ -311,6 +347,8 @@ describe("what a running cluster would lose", () => {
 
   it("counts as a container's files only those outside its mounts", async () => {
     const master = plan.containers.find(({ key }) => key === "master-1")!;
+    fill(plan, () => ["/tmp/a"]);
+    assert.deepEqual(await emptyAmong([mastersFiles], plan), []);
     fill(plan, () => [master.mounts[0]!.path]);
     assert.equal((await emptyAmong([mastersFiles], plan)).length, 1);
   });
@@ -331,7 +369,12 @@ describe("what a running cluster would lose", () => {
         mounts: [...mounts, { volume: key, path }],
       }));
       const after = expected === "kept" ? { ...mounting, volumes: [{ ...plan.volumes[0]!, key }] } : plan;
-      const { losses, kept } = (await inspect([loss("files", { node: "master-1" })], after)).changes[0]!;
+      const ending = [
+        loss("files"),
+        loss("files", { node: "master-1" }),
+        loss("registry", { node: "master-1" }),
+      ];
+      const { losses, kept } = (await inspect(ending, after)).changes[0]!;
       const lost = losses.flatMap(({ volume, danger }) => (volume === path ? `lost ${danger}` : []));
       assert.equal([...lost, ...kept.map(() => "kept")].join(), expected);
     });
@@ -379,6 +422,22 @@ describe("what a running cluster would lose", () => {
     replace(containerFiles, "firstEntry", () => Promise.reject(new TypeError("a bug")));
     await assert.rejects(emptyAmong(losses, remote), /a bug/);
   });
+
+  const withDb = planOf({ containers: { db: { image: "postgres:16", volumes: ["rows:/a", "rows2:/b"] } } });
+  const rows = loss("volume", { node: "db", volume: "rows" });
+  for (const [lost, left, isIncluded] of [
+    [rows, "volume-rows", true],
+    [rows, "volume-rows2", false],
+    [loss("persistent-volumes"), "agent-1-work", true],
+    [loss("persistent-volumes"), "volume-rows", false],
+    [mastersFiles, "volume-rows", true],
+  ] as const)
+    it(`${isIncluded ? "includes" : "leaves out"} the ${lost.what} of an unreadable ${lost.node} if only ${left} is left`, async () => {
+      machines.engines.local = [];
+      machines.add(withDb.volumes.find(({ key }) => key === left)!.name, { kind: "volume" });
+      machines.fail(/^docker diff/, "no such container");
+      assert.deepEqual(await emptyAmong([lost], withDb), isIncluded ? [] : [lost]);
+    });
 
   it("looks for persistent volumes in the work_dir and on every disk", async () => {
     const disk = {

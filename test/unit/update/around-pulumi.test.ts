@@ -192,6 +192,18 @@ describe("on a cluster with a leading master,", () => {
       );
     });
 
+    it("gives a new id, once, to an agent that is refused only a while after its start", async () => {
+      listed = { slaves: [] };
+      const agent = machine.add("c-agent-1", crashed);
+      machine.on(/^docker logs .*c-agent-1/, () => {
+        if (agent.log !== undefined) return undefined;
+        agent.log = ["Failed to perform recovery: Detected duplicate pid 7"];
+        return {};
+      });
+      await begin(changeWith(), true);
+      assert.deepEqual(starts().slice(1), ["docker stop -t 1 c-agent-1", "docker start c-agent-1"]);
+    });
+
     it("refuses a downgrade that the registry forbids before it replaces a container", async () => {
       const containers = plan.containers.map((one) => ({
         ...one,
