@@ -8,7 +8,7 @@ import { deletionRefusal, deletionsOf } from "../../../core/update/losses/deleti
 import { logicalName } from "../../../core/model/logical-names";
 import type { ClusterPlan } from "../../../core/model/plan";
 import { rowsOf } from "../../../core/update/rows/rows";
-import { plainReasons, planAfter, planOf } from "./edits";
+import { plainReasons, planAfter, planOf, withAll } from "./edits";
 import { assessedIn, dangerIds, snapshotOf } from "./in-stack";
 import { deployedWith, onHosts } from "./requests";
 
@@ -27,7 +27,8 @@ const twoAgentsOn = (...numbers: number[]): object => ({
 
 /** Lists what an inspection needs to find each container and volume, and each agent in a master's list. */
 function placesIn(plan: ClusterPlan): string[] {
-  const agents = plan.readiness.nodes.filter(({ role }) => role === "agent");
+  const { nodes, hosts } = plan.readiness;
+  const agents = nodes.filter(({ role, host }) => role === "agent" && hosts.some(({ key }) => key === host));
   return [
     ...[...plan.containers, ...plan.volumes].map((one) => `${logicalName(plan, one)} is ${one.name}`),
     ...agents.map((one) => `${one.container} is at ${one.address}:${one.port}`),
@@ -63,10 +64,10 @@ describe("the losses after a failed update", () => {
         const disk = { source: { type: "PATH", path: { root: "/mnt/a" } } };
         const resources = JSON.stringify([{ name: "disk", type: "SCALAR", scalar: { value: 9 }, disk }]);
         const { diff } = after({}, { agents: [{ resources }] }, {}, hasRecord);
-        const onDisk = diff.changes.flatMap(({ losses }) => losses).filter((one) => one.disk === "/mnt/a");
+        const onDisk = diff.changes.flatMap(({ losses }) => losses).filter(({ disk }) => disk !== undefined);
         assert.deepEqual(
-          new Set(onDisk.map(({ what, node }) => `${what} ${node}`)),
-          new Set(["persistent-volumes agent-1"]),
+          new Set(onDisk.map(({ what, node, disk }) => `${what} ${node} ${disk}`)),
+          new Set(["persistent-volumes agent-1 /mnt/a"]),
         );
       });
 
@@ -198,6 +199,20 @@ describe("the losses after a failed update", () => {
       const change = assessedIn({ snapshot: inState, contents: {} }, deployedWith(planOf({}), deployed), {});
       assert.equal(lossesOf(change).includes("tasks agent-1"), isSeen);
     });
+
+  it("include an agent that has other rights in the state, but no container for its private variables", () => {
+    const plan = withAll(planOf(withDb()), "user", { privateEnv: ["KEY"] });
+    const inState = withAll(
+      withAll(plan, "user", {
+        env: { ...plan.containers.find(({ key }) => key === "db")!.env, KEY: "planted" },
+      }),
+      "agent",
+      { capabilities: ["SYS_ADMIN"] },
+    );
+    const snapshot = { ...snapshotOf(inState), isUnfinished: true };
+    const { uncertain } = existingCluster(deployedWith(plan), plan, { snapshot, contents: {} });
+    assert.deepEqual(uncertain, ["container agent-1"]);
+  });
 
   it("name no container for a volume that it has left unmounted", () => {
     const renamed = withDb({ volumes: ["other:/data"] });
