@@ -238,7 +238,7 @@ needsLinux.describe("the files that are sent to another machine", () => {
     await assert.rejects(provide(), /project cannot be copied to the machine: .*no space left/s);
   });
 
-  it("include libmesos, which is copied once from the machine's image, and goes with its cluster", async () => {
+  it("include one copy of libmesos, which is removed with its cluster", async () => {
     write("opt/mesos-matrix/libmesos/libmesos.so");
     write("usr/lib/mesos/original/mesos-fetcher");
     machine.on(/^docker run .*libmesos/s, ({ args }) => {
