@@ -35,7 +35,7 @@ describe("the project's own workflows", function () {
     const out = clone.at(".mesos-matrix", "release");
     assert.deepEqual(readdirSync(out), [`mesos-matrix-${version}.tgz`, "notes.md"]);
     const notes = readFileSync(path.join(out, "notes.md"), "utf8");
-    assert.deepEqual(notes.match(/^#.*|\]\(docs/gm), ["### New", "### Fixed", "### Upgrading"]);
+    assert.deepEqual(notes.match(/^#.*|\]\(docs/gm), ["### Changed", "### Fixed", "### Upgrading"]);
 
     clone.file("CHANGELOG.md", "## Unreleased\n\n- A change.\n");
     const { code, stderr } = await pack(`v${version}`);
