@@ -13,7 +13,7 @@ export interface TaskId {
 }
 
 /** Used outside a test, where every framework and task counts. */
-export const nothingEarlier: Earlier = { frameworks: [], tasks: [] };
+const nothingEarlier: Earlier = { frameworks: [], tasks: [] };
 
 export function isOwnFramework(id: string, { frameworks }: Earlier): boolean {
   return !frameworks.includes(id);

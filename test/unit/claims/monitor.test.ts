@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import * as probes from "../../../automation/drills/claims/driver-probe";
 import { type Monitor, monitorCluster } from "../../../automation/drills/claims/monitor";
 import { witnessOf } from "../../../automation/drills/claims/witness";
-import { nothingEarlier } from "../../../core/drills/earlier";
 import * as ask from "../../../core/observation/ask";
 import * as observations from "../../../core/observation/observe";
 import * as readiness from "../../../core/readiness/judge";
@@ -97,7 +96,7 @@ async function drilled(story: Story): Promise<string> {
   const until = (second: number) => during(new Promise((end) => setTimeout(end, at(second) - Date.now())));
 
   const witness = witnessOf(story.unacknowledged ? undefined : (recording as never), test.signal);
-  const options = { earlier: nothingEarlier, waive: [], witness, subnet: "net", ...story };
+  const options = { earlier: { frameworks: [], tasks: [] }, waive: [], witness, subnet: "net", ...story };
   const never = new AbortController().signal;
   await using monitor = await during(monitorCluster({ nodes } as never, new Map(), options, never));
   await until(5);

@@ -10,7 +10,6 @@ import { judgeClaims } from "../../../automation/drills/claims/judge";
 import { Ledger } from "../../../automation/drills/claims/ledger";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../core/model/spec/drill-spec";
-import { nothingEarlier } from "../../../core/drills/earlier";
 import type { ReadinessNode } from "../../../core/model/plan";
 import type {
   OperatorFramework,
@@ -83,7 +82,13 @@ interface Options extends Partial<Pick<Facts, "earlier" | "waive">> {
  * a negative time describe the cluster before the fault. Each agent reports the tasks listed in the last step.
  */
 export function scene(name: DrillName, steps: readonly Step[], options: Options = {}): Facts {
-  const { version = "1.11.0", seconds = 5, drivers = [], earlier = nothingEarlier, waive = [] } = options;
+  const {
+    version = "1.11.0",
+    seconds = 5,
+    drivers = [],
+    earlier = { frameworks: [], tasks: [] },
+    waive = [],
+  } = options;
   const last = steps.at(-1);
   const on = (agent: number) => (last?.tasks ?? []).filter(({ agent_id }) => agent_id?.value === `S${agent}`);
   const node = (role: "master" | "agent", n: number): ReadinessNode => ({
