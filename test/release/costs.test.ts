@@ -55,6 +55,12 @@ const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
 const sharedSession =
   /^ssh (-Oexit .*|.* -oControlMaster=auto -oControlPath=.* (?:docker system dial-stdio|true))$/;
 
+/**
+ * Matches the two calls that remove a firewall guard. Each is counted only once, because a removal also takes the guards
+ * whose networks other tests have just removed.
+ */
+const guardRemoval = /^docker (?:exec|rm --force) [0-9a-f]{64}\b/;
+
 /** Matches the starts of ssh that open no connection. */
 const sshRequest = /^ssh ((?:-G|.* -O forward) .*)$/;
 
@@ -139,8 +145,10 @@ describe("mesos-matrix resource usage", () => {
     const lines = readFileSync(log, "utf8").trim().split("\n");
     const all = lines
       .filter((line) => !unrelatedRequest.test(line))
-      .map((line) => line.replace(sharedSession, "session $1").replace(sshRequest, "request $1"));
-    const calls = all.filter((line, i) => !polledRequest.test(line) || all.indexOf(line) === i);
+      .map((line) => line.replace(sharedSession, "session $1").replace(sshRequest, "request $1"))
+      .map((line) => (guardRemoval.test(line) ? line.replace(/[0-9a-f]{64}/, "0".repeat(64)) : line));
+    const isCountedOnce = (line: string): boolean => polledRequest.test(line) || guardRemoval.test(line);
+    const calls = all.filter((line, i) => !isCountedOnce(line) || all.indexOf(line) === i);
     for (const [kind, limit] of Object.entries(limits)) {
       const own = calls.filter((line) => line.startsWith(`${kind} `));
       const what = `${own.length} ${kinds[kind as keyof Limits]}, and ${limit} are allowed`;
@@ -191,8 +199,8 @@ describe("mesos-matrix resource usage", () => {
     const limits = {
       // The check of its version, and `stack init` and `up` for each cell.
       pulumi: 5,
-      // Each cell has two captures: of the exchange, and of the test's first request. Its guard takes four more.
-      docker: 25,
+      // Each cell has two captures: of the exchange, and of the test's first request. Six more calls are for the guards.
+      docker: 23,
       question: 55,
       engine: 110,
       ssh: 0,
