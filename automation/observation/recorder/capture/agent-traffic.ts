@@ -1,7 +1,7 @@
 import type { ClusterPlan, ReadinessNode } from "../../../../core/model/plan";
 import { keyLogAddress, keyLogPort } from "../../../../core/model/node-settings";
 import type { Decoder, PacketSink } from "./decoder";
-import { addressesOf, headerLength, protocolOf, tcp } from "./ipv4";
+import { addressesOf, protocolOf, socketsOf, tcp } from "./ipv4";
 import { keyLineIn } from "./tls/key-ring";
 
 /** The packets between the test and the agents of one host. */
@@ -30,11 +30,7 @@ export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder):
       const { from, to } = addressesOf(packet);
       if (keyLineIn(packet) !== undefined) sinks.get(keyLogs.get(isLocal ? from : to) ?? "")?.add(packet, at);
       if (protocolOf(packet) !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
-      // A TCP header begins with the two ports.
-      const start = headerLength(packet);
-      const source = `${from}:${packet.readUInt16BE(start)}`;
-      const destination = `${to}:${packet.readUInt16BE(start + 2)}`;
-      for (const socket of [source, destination]) sinks.get(socket)?.add(packet, at);
+      for (const socket of socketsOf(packet)) sinks.get(socket)?.add(packet, at);
     },
     pause: () => undefined,
     end: () => sinks.forEach((sink) => sink.end()),

@@ -14,3 +14,10 @@ export function protocolOf(packet: Buffer): number {
 export function addressesOf(packet: Buffer): { readonly from: string; readonly to: string } {
   return { from: packet.subarray(12, 16).join("."), to: packet.subarray(16, 20).join(".") };
 }
+
+/** Returns the sender and the receiver as `address:port`. A TCP or UDP header begins with the two ports. */
+export function socketsOf(packet: Buffer): readonly [string, string] {
+  const { from, to } = addressesOf(packet);
+  const start = headerLength(packet);
+  return [`${from}:${packet.readUInt16BE(start)}`, `${to}:${packet.readUInt16BE(start + 2)}`];
+}

@@ -1,4 +1,4 @@
-import { addressesOf, headerLength } from "./ipv4";
+import { headerLength, socketsOf } from "./ipv4";
 
 /** One end of a connection, as `address:port`. */
 export type SocketAddress = string;
@@ -65,12 +65,7 @@ export class TcpStreams {
     }
     if (direction === undefined) {
       if (!opens && (bytes.length === 0 || this.#closed.some((keys) => keys.has(key)))) return;
-      const { from, to } = addressesOf(packet);
-      const [sender, receiver] = this.#accept(
-        `${from}:${packet.readUInt16BE(start)}`,
-        `${to}:${packet.readUInt16BE(start + 2)}`,
-        opens,
-      );
+      const [sender, receiver] = this.#accept(...socketsOf(packet), opens);
       direction = new Direction(sender, opens);
       this.#open.set(key, direction).set(reverseKey, new Direction(receiver, opens));
     }
