@@ -8,7 +8,7 @@ import { json } from "../fake/docker";
 import { useFakeMachine } from "../fake/machine";
 import { imagesOf } from "./resolved";
 
-/** What the container of a failed download got, and the error that the user sees. */
+/** The settings that were passed to a failed download's container, and the error shown to the user. */
 interface Download {
   readonly files: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string | undefined>>;
