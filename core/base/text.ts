@@ -95,7 +95,11 @@ export function clip(text: string, longest: number): string {
   return `${text.slice(0, longest - 1).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 
+// Creating a collator costs far more than a comparison, and too much to do it at every start.
+let numeric: Intl.Collator | undefined;
+
 /** Compares the numbers in two texts by value, so that 1.10 comes after 1.9, and agent-10 after agent-9. */
 export function byNumbers(a: string, b: string): number {
-  return a.localeCompare(b, "en", { numeric: true });
+  numeric ??= new Intl.Collator("en", { numeric: true });
+  return numeric.compare(a, b);
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { isMapping } from "../base/json";
 import { LABEL } from "./labels";
 import type { ContainerPlan, UploadPlan } from "./plan";
@@ -45,6 +46,7 @@ const coveredElsewhere: ReadonlySet<string> = new Set([
 ]);
 
 export function differences(before: ContainerPlan, after: ContainerPlan): Difference[] {
+  if (isDeepStrictEqual(before, after)) return [];
   return [
     ...one("image", "", imageOf(before), imageOf(after)),
     ...one("program", "", programOf(before), programOf(after)),

@@ -1,5 +1,5 @@
 // Works out the cgroup and Docker versions that clusters need on their hosts, and the number of cloud machines.
-import { reviewCluster } from "../config/compatibility/review";
+import { refusedRules } from "../config/compatibility/review";
 import type { HostFacts } from "../model/spec/rule";
 import type { CellSpec, ClusterSpec, GcpTargetSpec } from "../model/spec/spec";
 import type { HostNeeds } from "../model/plan";
@@ -47,8 +47,4 @@ export function machinePools(cells: readonly Pick<CellSpec, "cluster">[]): Machi
 
 export function poolKey(target: GcpTargetSpec): string {
   return JSON.stringify({ ...target, count: 0 });
-}
-
-function refusedRules(spec: ClusterSpec, host: HostFacts): string[] {
-  return reviewCluster(spec, host).refused.map(({ rule }) => rule);
 }

@@ -19,6 +19,13 @@ export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {
   };
 }
 
+/** Returns the ids of the rules that refuse a cluster on this host. */
+export function refusedRules(spec: ClusterSpec, host: HostFacts): string[] {
+  return clusterRules
+    .filter(({ id, verdict }) => verdict === "refuse" && !spec.allow.includes(id))
+    .flatMap((rule) => (rule.check(spec, host).length > 0 ? [rule.id] : []));
+}
+
 /** Reports the compatibility violations that prevent a cluster from starting, as errors in the config file. */
 export function refusals(spec: ClusterSpec, view: View): Fault[] {
   return findings(spec, {}).flatMap(({ rule, hit }): Fault[] => {
