@@ -19,8 +19,8 @@ const { minutesOf } = require("./times");
  * @property {string[]} [files] the test files to run, instead of the whole suite
  */
 
-/** Builds no string, because selecting tests compares every file with every place. @param {string} file @param {string} place */
-const isIn = (file, place) => file === place || (file[place.length] === "/" && file.startsWith(place));
+/** @param {string} file @param {string} place */
+const isIn = (file, place) => file === place || file.startsWith(`${place}/`);
 
 /** Listed from the sources, because dist may still contain deleted ones. */
 const testSources = ["test", "packages/simulator/test"]
@@ -110,26 +110,26 @@ function testsFor(file) {
   return [...ownersOf(file), ...bySubject, ...byFault, ...testsUsing(file)];
 }
 
-/** @type {{file: string, uses: string[]}[] | undefined} */
-let modules;
+/** The test sources that name each file or folder. @type {Map<string, {file: string}[]> | undefined} */
+let users;
 
 /** Finds the tests that import or start a test helper, also indirectly. @param {string} helper */
 function testsUsing(helper) {
   if (!isIn(helper, "test")) return [];
   const bare = (/** @type {string} */ file) => file.replace(/\.[jt]s$/, "");
-  modules ??= testSources.map((file) => {
+  const usesOf = (/** @type {string} */ file) => {
     const names =
       fs.readFileSync(path.join(root, file), "utf8").match(/(?<="|"dist\/)(\.\.?|test)\/[^"\s]+(?=")/g) ?? [];
-    return {
+    return names.map((name) => ({
       file,
-      uses: names.map((name) => bare(name.startsWith(".") ? path.join(file, "..", name) : name)),
-    };
-  });
+      place: bare(name.startsWith(".") ? path.join(file, "..", name) : name),
+    }));
+  };
+  users ??= Map.groupBy(testSources.flatMap(usesOf), ({ place }) => place);
   const reached = new Set([helper]);
-  for (const used of reached) {
-    const name = bare(used);
-    for (const { file, uses } of modules) if (uses.some((place) => isIn(name, place))) reached.add(file);
-  }
+  for (const used of reached)
+    for (let place = bare(used); place !== "."; place = path.dirname(place))
+      for (const { file } of users.get(place) ?? []) reached.add(file);
   return [...reached].flatMap((file) => (file.endsWith(".test.ts") ? [file] : ownersOf(file)));
 }
 

@@ -7,6 +7,7 @@ import { changeRecord, readRecord, recordCluster } from "../../../core/records/c
 import { ownProcess } from "../../../core/system/process-name";
 import { LABEL } from "../../../core/model/labels";
 import { preparedCluster } from "../../helpers/prepared-cluster";
+import { command } from "../cli/command-line";
 import { type FakeMachine, useFakeMachine } from "../fake/machine";
 import { clusterSpec, planInputs } from "../fixtures";
 
@@ -105,7 +106,7 @@ describe("commands on a cluster that is on another engine", () => {
   ])
     it(`${args.join(" ")} names that engine instead of reporting missing nodes`, async () => {
       machine.addRecord("c", { engine });
-      assert.match((await machine.run(...args.toSpliced(1, 0, "c"))).stderr, /^c is on the Docker engine/);
+      assert.match((await command(...args.toSpliced(1, 0, "c"))).stderr, /^c is on the Docker engine/);
     });
 
   it("down and gc keep an earlier release's record if they find nothing, until told to forget it", async () => {
