@@ -23,7 +23,8 @@ export class Project extends Scratch {
   }
 
   start(...args: string[]): Running {
-    const env = { PULUMI_BACKEND_URL: `file://${this.path}` };
+    // The project lacks our package, and another test may point the shared state folder's link at one that it then deletes.
+    const env = { PULUMI_BACKEND_URL: `file://${this.path}`, MESOS_MATRIX_PACKAGE: root };
     return start(["bin/pulumi", "--non-interactive", ...args], { env, cwd: this.path, seconds: 400 });
   }
 

@@ -76,7 +76,7 @@ describe("the resources that use a Cluster", function () {
 
   it("are created once it is ready", async () => {
     await update({});
-    assert.equal(takeLog().length, 20);
+    assert.equal(takeLog().length, 21);
     assert.equal(readFileSync(project.at("early"), "utf8"), "", "a callback waited for the nodes");
     const { resources = [] } = (await project.state()).deployment;
     const position = (ending: string): number => resources.findIndex(({ urn }) => urn.endsWith(ending));
@@ -129,7 +129,7 @@ describe("the resources that use a Cluster", function () {
 
     it("are deleted while it still runs", async () => {
       await project.must("destroy", "--yes", "--skip-preview");
-      assert.equal(takeLog().length, 20);
+      assert.equal(takeLog().length, 21);
     });
   });
 });
