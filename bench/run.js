@@ -3,6 +3,7 @@
 "use strict";
 const programs = new Map([
   ["apps", "bench/apps.js"],
+  ["commands", "bench/commands.js"],
   ["difference", "bench/difference.js"],
   ["failover", "bench/failover.js"],
   ["growth", "bench/growth.js"],

@@ -144,7 +144,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.ok((await declineOffers(`${address}:5050`, "*", { offers: 2, seconds: 60 })) >= 2);
     await recording.stop();
     const outcome = { code: 1, signal: undefined, timedOut: false };
-    const lines = [{ at: started, text: "no task within 60 s: timeout" }];
+    const lines = [{ at: started, text: "no suitable offer within 60 s" }];
     const test = { started, ended: new Date().toISOString(), outcome, lines };
     const seen = await gather(jobOf(cluster), { kind: "ready" }, test);
     const cause = likelyCause(only(seen.evidence, "zookeeper-1", master, "agent-1"));

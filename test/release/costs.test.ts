@@ -42,9 +42,9 @@ const polledRequest = /^question \/(?:containers\/[a-z]\S*\/json$|networks\?filt
 
 /**
  * Matches the requests that inspect other tests' containers while mesos-matrix searches for leftover Docker
- * tasks. These requests are not counted.
+ * tasks, or for the ports of lasting clusters. These requests are not counted.
  */
-const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
+const unrelatedRequest = /^question \/containers\/(?!costs-|mesos-)[^/]+\/json$/;
 
 /**
  * Matches the SSH sessions that Pulumi's Docker provider opens on the shared connection. The provider opens a

@@ -42,10 +42,7 @@ describe("an upgrade of a cluster with the user's containers", function () {
   it("is refused if it must recreate one of them, and names only that one", async () => {
     const { code, stderr } = await cli(upgrade, { seconds: 600 });
     assert.equal(code, 2, stderr);
-    assert.match(
-      stderr,
-      /! Update the container scheduler .*\n +Discards its files that are not in a volume/,
-    );
+    assert.match(stderr, /! Upgrade Mesos .*\n +Discards the files of scheduler that are not in a volume/);
     assert.equal(stderr.match(/^ +! /gm)?.length, 1, stderr);
     assert.deepEqual(await versions(), ["1.4.3", "1.4.3"]);
   });
