@@ -53,10 +53,10 @@ describe("a Cluster after an unsuccessful update", function () {
       await succeeds(project.update(on("1.8.1")));
       assert.deepEqual([await ids(), await project.plannedVersion()], [containers, "1.8.1"]);
 
-      // Drop the plan as 8f4ca927 did. The containers were created for 1.7.3, and now run 1.8.1.
+      // Drop the plan as 8f4ca927 did, and its guard. The containers were created for 1.7.3, and now run 1.8.1.
       const state = await project.state();
       const resources = state.deployment.resources
-        ?.filter(({ urn }) => !urn.includes(":StoredPlan"))
+        ?.filter(({ urn }) => !urn.includes(":StoredPlan") && !urn.endsWith("guard/clusters"))
         .map((one) => (one.type === clusterType ? { ...one, outputs: {} } : one));
       await project.load({ ...state, deployment: { ...state.deployment, resources } });
       const resized = on("1.8.1", { agents: [{ count: 1, resources: "cpus:1;mem:64" }] });
