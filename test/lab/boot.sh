@@ -26,6 +26,9 @@ if [ -n "${LAB_CGROUP-}" ]; then
 else
   mount --rbind /old/sys /sys
 fi
+# runc takes the first cgroup mounts in the table, so a container's copies must come after /sys, as on a real host.
+mount --move /var/lib/docker /mnt
+mount --move /mnt /var/lib/docker
 mount --rbind /old/dev /dev
 mount -t tmpfs tmpfs /run
 mount -t tmpfs tmpfs /tmp
