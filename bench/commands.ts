@@ -44,7 +44,10 @@ class Trial {
   }
 
   clusterFile(file = "cluster.yaml", version = mesos.version): string {
-    const cluster = { mesos: { ...mesos, version }, agents: [{ count: this.size }] };
+    const cluster = {
+      mesos: { ...mesos, version },
+      agents: [{ count: this.size, resources: "cpus:1;mem:64" }],
+    };
     return this.write(file, text("Cluster", { name, cluster }));
   }
 
@@ -54,10 +57,10 @@ class Trial {
     return this.write(file, text("Matrix", { name, cluster: { mesos: { ...mesos, version } }, axes, test }));
   }
 
-  /** Runs a command without input, and returns what it printed. */
+  /** Runs a command, and returns what it printed. Its input ends with its first output, which makes `lend` finish. */
   async cli(...words: string[]): Promise<string> {
     const running = execute(cliProgram, words, { ...limits, cwd: this.folder });
-    running.child.stdin?.end();
+    running.child.stdout?.once("data", () => running.child.stdin?.end());
     return (await running).stdout;
   }
 
