@@ -12,40 +12,37 @@ const OWN_VERSION = ["zookeeper", "marathon", "mesosDns", "loadBalancer"];
 
 /** Checks a cluster against every rule. A rule about the host machine is skipped if `host` lacks the data it needs. */
 export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {
-  const notes = findings(spec, host).map(({ rule, hit }) => noteOf(rule, hit, spec));
-  return {
-    refused: notes.filter(({ verdict, allowed }) => verdict === "refuse" && !allowed),
-    warnings: notes.filter(({ verdict, allowed }) => verdict !== "refuse" || allowed),
-  };
+  const notes = (rules: readonly ClusterRule[]): RuleNote[] =>
+    rules.flatMap((rule) => rule.check(spec, host).map((hit) => noteOf(rule, hit, spec)));
+  const binding = bindingRules(spec);
+  return { refused: notes(binding), warnings: notes(clusterRules.filter((rule) => !binding.includes(rule))) };
 }
 
 /** Returns the ids of the rules that refuse a cluster on this host. */
 export function refusedRules(spec: ClusterSpec, host: HostFacts): string[] {
-  return clusterRules
-    .filter(({ id, verdict }) => verdict === "refuse" && !spec.allow.includes(id))
-    .flatMap((rule) => (rule.check(spec, host).length > 0 ? [rule.id] : []));
+  return bindingRules(spec).flatMap((rule) => (rule.check(spec, host).length > 0 ? [rule.id] : []));
 }
 
 /** Reports the compatibility violations that prevent a cluster from starting, as errors in the config file. */
 export function refusals(spec: ClusterSpec, view: View): Fault[] {
-  return findings(spec, {}).flatMap(({ rule, hit }): Fault[] => {
-    if (rule.verdict !== "refuse" || spec.allow.includes(rule.id)) return [];
-    const { message, cure } = noteOf(rule, hit, spec);
-    return [
-      {
+  return bindingRules(spec).flatMap((rule) =>
+    rule.check(spec, {}).map((hit): Fault => {
+      const { message, cure } = noteOf(rule, hit, spec);
+      return {
         path: view.toDocument(sourcePathOf(view.value, hit.path)),
         at: hit.at ?? "value",
         kind: "incompatible",
         message,
         remedy: cure,
         rule: rule.id,
-      },
-    ];
-  });
+      };
+    }),
+  );
 }
 
-function findings(spec: ClusterSpec, host: HostFacts): { rule: ClusterRule; hit: Hit }[] {
-  return clusterRules.flatMap((rule) => rule.check(spec, host).map((hit) => ({ rule, hit })));
+/** Returns the rules that refuse this cluster if it breaks them. The others only warn. */
+function bindingRules({ allow }: ClusterSpec): ClusterRule[] {
+  return clusterRules.filter(({ id, verdict }) => verdict === "refuse" && !allow.includes(id));
 }
 
 function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): RuleNote {

@@ -30,7 +30,7 @@ export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder):
       const { from, to } = addressesOf(packet);
       if (keyLineIn(packet) !== undefined) sinks.get(keyLogs.get(isLocal ? from : to) ?? "")?.add(packet, at);
       if (protocolOf(packet) !== tcp || (notTheTest.has(from) && notTheTest.has(to))) return;
-      for (const socket of socketsOf(packet)) sinks.get(socket)?.add(packet, at);
+      for (const socket of socketsOf(packet, { from, to })) sinks.get(socket)?.add(packet, at);
     },
     pause: () => undefined,
     end: () => sinks.forEach((sink) => sink.end()),

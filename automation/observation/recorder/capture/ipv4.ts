@@ -16,8 +16,7 @@ export function addressesOf(packet: Buffer): { readonly from: string; readonly t
 }
 
 /** Returns the sender and the receiver as `address:port`. A TCP or UDP header begins with the two ports. */
-export function socketsOf(packet: Buffer): readonly [string, string] {
-  const { from, to } = addressesOf(packet);
+export function socketsOf(packet: Buffer, { from, to } = addressesOf(packet)): readonly [string, string] {
   const start = headerLength(packet);
   return [`${from}:${packet.readUInt16BE(start)}`, `${to}:${packet.readUInt16BE(start + 2)}`];
 }
