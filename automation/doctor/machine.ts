@@ -166,7 +166,7 @@ async function plugins(): Promise<Readonly<Record<string, readonly string[]>>> {
   return found;
 }
 
-/** Returns the Pulumi CLI under MESOS_MATRIX_PULUMI_ROOT if that variable is set, or else the one on PATH. */
+/** Returns the tool that sets the kernel's boot options, if this machine's systemd can still boot with cgroup v1. */
 async function bootOptions(): Promise<Machine["bootOptions"]> {
   const systemd = Number((await outputOf("systemctl", ["--version"]))?.match(/^systemd (\d+)/)?.[1]);
   if (!(systemd < cgroupV1Boot.goneSince)) return undefined;

@@ -1,11 +1,13 @@
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
+import { knownValue } from "../../components/known-value";
+import { awaitNetwork } from "../../core/engine/networks";
 import { clientEngine, providerSettings } from "../../core/engine/provider-settings";
 import { PreconditionError } from "../../core/base/errors";
 import { labelList } from "../../core/model/labels";
 import { networkName } from "../../core/model/logical-names";
 import { Addresses } from "../../core/model/subnet";
-import { errorText, openStack } from "../../core/pulumi/stack";
+import { errorText, openStack, skipOutputs } from "../../core/pulumi/stack";
 
 /**
  * The plan for the test deployment that `doctor` runs: one network and one container, set up as in a real
@@ -38,13 +40,16 @@ export async function startTrial(
       { ...common, name: networkName(name), ipamConfigs },
       { provider },
     );
-    const networksAdvanced = [{ name: network.name, ipv4Address: addresses.master(1) }];
+    const networksAdvanced = [
+      { name: awaitNetwork(networkName(name), knownValue(network.id)), ipv4Address: addresses.master(1) },
+    ];
     const ports = [{ internal: port, ip: "127.0.0.1" }];
     new docker.Container("container", { ...common, name, image, networksAdvanced, ports }, { provider });
     new local.Command("command", { create: "true" });
     return Promise.resolve();
   };
   const { stack } = await openStack(name, program);
+  skipOutputs(stack);
   const errors = new Set<string>();
   try {
     await stack.up({ signal, onEvent: (event) => void errors.add(errorText(event) ?? "") });

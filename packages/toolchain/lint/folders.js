@@ -66,9 +66,9 @@ const folders = {
   "core/security": "certificates earlier-credentials generated keys passwords",
   "core/change": `abandoned-apps app-images app-ports app-readiness apply apps change danger-text drift
     forgotten-processes leaving-hosts notes prepare-relay resume retire`,
-  components: `cluster cluster-args hosts/declare-machines hosts/project/credentials nodes/master-turns
-    program/cluster-spec program/preview-notes program/resolve-inputs program/stack-config settings/args
-    settings/inputs settings/open-keys`,
+  components: `cluster cluster-args hosts/declare-machines hosts/project/credentials known-value
+    nodes/master-turns program/cluster-spec program/preview-notes program/resolve-inputs program/stack-config
+    settings/args settings/inputs settings/open-keys`,
   "automation/clusters/access": "access connect endpoints",
   "automation/clusters/removal": `attached clean-hosts deleted-machines forget-host plan-removal
     remove-cluster without-state`,
