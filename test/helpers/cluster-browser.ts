@@ -44,7 +44,9 @@ exec "\${CHROMIUM:-chromium}" ${headlessArguments.join(" ")} --window-size=1200,
   // An expression fails if the page changes meanwhile.
   const read = <T>(expression: string): Promise<T | undefined> =>
     tab.evaluate<T>(expression).catch(() => undefined);
-  const text = async (): Promise<string> => (await read<string>("document.body.innerText")) ?? "";
+  // A busy browser shows the top of a page before it has parsed the rest.
+  const text = async (): Promise<string> =>
+    (await read<string>(`document.readyState === "loading" ? "" : document.body.innerText`)) ?? "";
   const waitFor = <T>(what: RegExp, probe: () => Promise<T | undefined>): Promise<T> =>
     until(String(what), probe, 120, 250).catch(async () =>
       assert.fail(`no ${what} on this page:\n${await text()}`),
