@@ -236,10 +236,11 @@ needsLab.and(needsClusters(2)).describe("a matrix on two other machines", functi
       [],
     );
     assert.match(stderr, /^mesos=1\.11\.0: lost with lab2, and will start again$/m);
-    assert.match(stderr, /mesos-matrix gc --on dev@/);
+    const [, advice = ""] =
+      /^when it is back, run: .*mesos-matrix (gc --on .*)$/m.exec(stderr) ?? assert.fail(stderr);
 
     assert.notDeepEqual(await leftovers(), []);
-    const gc = await cli(["gc", "--on", JSON.stringify(runOn(lab))], { env });
+    const gc = await start(["/bin/sh", "-c", `bin/mesos-matrix ${advice}`], { env }).ended;
     assert.deepEqual([gc.code, await leftovers()], [0, []], gc.stdout + gc.stderr);
   });
 });

@@ -3,11 +3,10 @@ import { advise } from "../../../core/base/advice";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { list } from "../../../core/base/text";
 import { machineCapacity } from "../../../core/checks/capacity";
-import { connectOver, listMachines } from "../../../core/hosts/machines/connect";
+import { connectOver, listMachines, onOptionFor } from "../../../core/hosts/machines/connect";
 import type { GcpTargetSpec, RunOnSpec, TestSpec } from "../../../core/model/spec/spec";
 import { billingNote } from "../../../core/placement/gcp";
 import { allWarm } from "../../../core/records/warm-record";
-import { loginText } from "../../../core/ssh/login";
 import { removeAbandonedClusters } from "../../clusters/removal/remove-cluster";
 import type { Run } from "../run-context";
 import { poolFor } from "./capacity";
@@ -46,7 +45,7 @@ export async function openMachines(
       }
       return prepareMachine(run, machine, connection, { ...work, test, reuse });
     },
-    removalCommands: ({ connection }) => [advise("gc", "--on", loginText(connection.machine.login))],
+    removalCommands: ({ connection }) => [advise("gc", "--on", onOptionFor(connection.machine))],
   });
   if (cloudOptions.signal.aborted) return pool;
   const target = runOn.kind === "ssh" ? runOn : { hosts: [], hostsFrom: cloud?.name };
@@ -59,7 +58,7 @@ export async function openMachines(
     await pool.close();
     throw noMachineError([...pool.failures.values()]);
   }
-  const shares = pool.available.map(({ name, room }) => `${name} (${room.slots} at once)`);
+  const shares = pool.available.map(({ name, room }) => `${name} (up to ${room.slots} at once)`);
   if (shares.length > 0) run.note(`the cells run on ${list(shares, 8)}`);
   return pool;
 }

@@ -1,11 +1,11 @@
 import { advise } from "../../../core/base/advice";
 import { errorMessage } from "../../../core/base/errors";
 import { list } from "../../../core/base/text";
+import { onOptionFor } from "../../../core/hosts/machines/connect";
 import { removeVolumes } from "../../../core/images/copies/volumes";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import { judgeOwned } from "../../../core/lifetime/garbage";
 import { leftCopies } from "../../../core/lifetime/left-copies";
-import { loginText } from "../../../core/ssh/login";
 import type { RemoteMachine } from "../../../core/system/machine-selection";
 
 /**
@@ -30,6 +30,6 @@ export function unremoved(machine: RemoteMachine, error: unknown): string {
   return `${machine.name} may still have files that a run has sent: ${errorMessage(error).split("\n")[0] ?? ""}${gcAdvice(machine)}`;
 }
 
-function gcAdvice({ login }: RemoteMachine): string {
-  return `\nto remove them, run: ${advise("gc", "--on", loginText(login))}`;
+function gcAdvice(machine: RemoteMachine): string {
+  return `\nto remove them, run: ${advise("gc", "--on", onOptionFor(machine))}`;
 }

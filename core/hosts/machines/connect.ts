@@ -7,10 +7,11 @@ import type { ClusterSpec, SshHostSpec, SshTarget } from "../../model/spec/spec"
 import type { WorkOptions } from "../../engine/docker";
 import { listNetworks } from "../../engine/docker-queries";
 import { overlaps, type UsedRange } from "../../model/subnet-choice";
+import { usesCopiedKey } from "../../records/login-files";
 import { engineProblem, forwardingProblem } from "../../ssh/forwarding";
 import { type ConnectedMachine, machineFile, type RemoteMachine } from "../../system/machine-selection";
 import { HostError, SshLink } from "../../ssh/link";
-import { where } from "../../ssh/login";
+import { loginText, where } from "../../ssh/login";
 import { routesOf } from "../../system/routes";
 import { poolHosts } from "../hosts-of-stack";
 import { logIn } from "../log-in";
@@ -72,6 +73,17 @@ export async function reconnect({ name, login, pool }: RemoteMachine): Promise<M
   const { identity } = listed.find((host) => host.login.address === login.address)?.login ?? login;
   const link = await SshLink.open({ key: name, login: usableLogin({ login: { ...login, identity } }) });
   return MachineConnection.over(link, { name, pool });
+}
+
+/** Writes the value of `--on` with which another command can log in to a machine. */
+export function onOptionFor({ login, pool }: RemoteMachine): string {
+  if (pool !== undefined) return JSON.stringify({ kind: "ssh", hostsFrom: pool });
+  const { address, port, user, hostKey } = login;
+  // Our own files with keys are gone by then.
+  const identity = usesCopiedKey(login) ? undefined : login.identity;
+  const knownHosts = hostKey === undefined ? login.knownHosts : undefined;
+  if ((identity ?? hostKey ?? knownHosts) === undefined) return loginText(login);
+  return JSON.stringify({ kind: "ssh", hosts: [{ address, port, user, identity, hostKey, knownHosts }] });
 }
 
 async function installDocker(link: SshLink, { onProgress, signal }: WorkOptions): Promise<void> {

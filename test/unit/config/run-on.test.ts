@@ -6,6 +6,9 @@ import { capacityOfMachines } from "../../../core/checks/capacity";
 import { parseMatrix } from "../../../core/config/matrix/matrix";
 import { machinesOf, parseOnOption } from "../../../core/config/targets/run-on";
 import { sizeOfMachineType } from "../../../automation/runs/machines/machine-types";
+import { onOptionFor } from "../../../core/hosts/machines/connect";
+import type { SshTarget } from "../../../core/model/spec/spec";
+import { stateDir } from "../../../core/system/paths";
 import { Scratch } from "../../helpers/harness";
 import { matrixFile } from "../../helpers/matrix-file";
 import { compareMatrices } from "../../../automation/preview/matrix";
@@ -42,6 +45,28 @@ describe("runOn", () => {
       [undefined, "local", "a, jane@b:2222,", "{ kind: gcp, region: europe-west1 }"].map(addresses),
       [["lab1", "lab2"], undefined, ["a", "b"], "gcp"],
     );
+  });
+
+  it("is advised with a machine's login, but without the files that end with the run", () => {
+    const plain = {
+      address: "a",
+      port: 2222,
+      user: "jane",
+      identity: undefined,
+      hostKey: undefined,
+      knownHosts: undefined,
+    };
+    const hostKey = "ssh-ed25519 AAAA";
+    const own = { identity: "/keys/jane's", knownHosts: "/keys/hosts" };
+    const copies = { identity: `${stateDir()}/keys/a`, knownHosts: `${stateDir()}/known_hosts/a` };
+    const advised = (files: object, pool?: string) =>
+      onOptionFor({ name: "a", login: { ...plain, ...files }, pool });
+    const read = (option: string) => parseOnOption(option) as SshTarget;
+
+    assert.equal(advised({}), "jane@a:2222");
+    assert.deepEqual(read(advised(own)).hosts[0]?.login, { ...plain, ...own });
+    assert.deepEqual(read(advised({ ...copies, hostKey })).hosts[0]?.login, { ...plain, hostKey });
+    assert.equal(read(advised(copies, "pool")).hostsFrom, "pool");
   });
 
   for (const [on, mistake, message] of [
