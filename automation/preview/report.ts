@@ -29,7 +29,7 @@ export interface PreviewReport {
   readonly stacksGone?: readonly string[];
   /** Set if the revision has commits that HEAD lacks. Unless `showsOwnChanges`, their changes appear as undone. */
   readonly behind?: { readonly branch: string; readonly commits: number; readonly showsOwnChanges: boolean };
-  /** Set if `pulumi up` applies the config, which does not refuse a danger. */
+  /** Set if `pulumi up` applies the config, which refuses only to delete stored data. */
   readonly isStack?: true;
   /** The paths that the config names, but that have no earlier version to compare with. Each has its reason. */
   readonly notCompared?: readonly string[];

@@ -18,7 +18,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
-      # A stack's preview runs its Pulumi program. For a stack, enable this step, which installs the program's packages.
+      # A stack's preview runs its Pulumi program. For a stack, enable these steps, which install the program's packages.
+      # - uses: actions/setup-node@v7
+      #   with: { node-version: 26 }
       # - run: npm ci
       - uses: <owner>/mesos-matrix@<commit>
         with:

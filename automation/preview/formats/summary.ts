@@ -110,7 +110,7 @@ export function dangerRemedies({ cluster, isStack }: PreviewReport): string[] {
   if (isStack !== true) return [`To apply it, pass \`--yes\` or write \`confirm: [${open.join(", ")}]\``];
   const answer = open.some(deletesData)
     ? "refuses to delete stored data, and prints how to confirm it"
-    : "warns of these dangers, but does not refuse them";
+    : "warns of these dangers, and refuses the update only if it finds stored data that would be deleted";
   return [`\`${advise("pulumi", "up")}\` ${answer}.`];
 }
 

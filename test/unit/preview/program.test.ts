@@ -50,13 +50,21 @@ describe("a comparison of a stack's programs", () => {
     for (const output of [textPreview(report), markdownPreview(report), annotationLines(report)]) {
       assert.match(output.split("\n")[0] ?? "", /program (could )?not (be )?evaluated/);
       assert.match(output, /no luck/);
-      assert.doesNotMatch(output, /no change|nothing is lost/);
+      assert.doesNotMatch(output, /no change|nothing is lost|install/);
     }
     assert.equal(previewExitCode(report, true), 10);
     repository.write(stack, configText("stack", { agents: [{ resources: "cpus:2;mem:512" }] }));
     assert.match(
       textPreview(await repository.preview(stack)),
       /^\S+ program not evaluated; 1 change; it ends tasks/,
+    );
+  });
+
+  it("asks for the program's packages if one is missing", async () => {
+    using repository = programRepository('require("@shop/absent");');
+    assert.match(
+      textPreview(await repository.preview(stack)),
+      /'@shop\/absent'; install its packages first$/m,
     );
   });
 
