@@ -150,7 +150,7 @@ function buildTexts({ builds = [], simulated }: CellResult): string[] {
 function frameworkTexts({ setup, project }: CellResult): string[] {
   const commit =
     project === undefined
-      ? "not in a git repository"
+      ? "without a git commit"
       : `commit ${project.commit}${project.changed ? " with uncommitted changes" : ""}`;
   return [setup === undefined ? commit : `${setup.project}, ${commit}`];
 }
