@@ -51,7 +51,8 @@ export async function readVersions(
     signal.throwIfAborted();
     if (!(error instanceof EvaluationError)) throw error;
     const isStack = stackOfFile(file) !== undefined;
-    const known = { base, doubts: [], notCompared: [], notEvaluated: error.reason };
+    const notEvaluated = error.remedy === undefined ? error.reason : `${error.reason}; ${error.remedy}`;
+    const known = { base, doubts: [], notCompared: [], notEvaluated };
     if (isStack && !describesCluster(file)) return { ...known, configs: [] };
     const config = await compareConfigs(base, file).catch((other: unknown) => {
       // The stack of a matrix may have its settings only in its program.

@@ -199,12 +199,11 @@ async function previewEarlier(
     ...new Set([versions, ...configs].flatMap((one) => one[key])),
   ];
   const earlierPath = before && shownPath(before, before.file);
-  const remedy = /Cannot find module '[^./]/.test(notEvaluated ?? "") ? "; install its packages first" : "";
   const onlyConfigs =
     notEvaluated === undefined
       ? []
       : [
-          `${configs.length === 0 ? "nothing was" : "only the configs were"} compared, because the program could not be evaluated: ${notEvaluated}${remedy}`,
+          `${configs.length === 0 ? "nothing was" : "only the configs were"} compared, because the program could not be evaluated: ${notEvaluated}`,
         ];
   const isBefore = (state: ConfigVersions["before"]): boolean => configs.some((one) => one.before === state);
   const report = {

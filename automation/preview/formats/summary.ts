@@ -6,7 +6,7 @@ import { stackOfFile } from "../../../core/config/files/load";
 import { harmSummary } from "../../../core/update/rows/harm";
 import { type Row, rowsOf } from "../../../core/update/rows/rows";
 import { isEmpty, type PreviewReport } from "../report";
-import { noteLine } from "../../../core/model/spec/rule";
+import { isBinding, noteLine } from "../../../core/model/spec/rule";
 
 /** With the comment's prefix, a first line then has 80 characters besides the file's name. */
 const longestVerdict = 64;
@@ -71,7 +71,7 @@ export function baseLines(report: PreviewReport): string[] {
 /** Lists the notes that are not folded away, because they may decide whether to apply the change. */
 export function cautionsOf({ cluster }: PreviewReport): string[] {
   const { notes = [], cautions = [], tasksAtRisk = [] } = cluster ?? {};
-  const refusals = notes.filter(({ verdict, allowed }) => verdict === "refuse" && !allowed);
+  const refusals = notes.filter(({ verdict, allowed }) => isBinding(verdict, allowed));
   return [...refusals.map((note) => `refused: ${noteLine(note)}`), ...tasksAtRisk, ...cautions];
 }
 
@@ -110,7 +110,7 @@ export function dangerRemedies({ cluster, isStack }: PreviewReport): string[] {
   if (isStack !== true) return [`To apply it, pass \`--yes\` or write \`confirm: [${open.join(", ")}]\``];
   const answer = open.some(deletesData)
     ? "refuses to delete stored data, and prints how to confirm it"
-    : "warns of these dangers, and refuses the update only if it finds stored data that would be deleted";
+    : "only warns of these dangers, unless it would delete stored data";
   return [`\`${advise("pulumi", "up")}\` ${answer}.`];
 }
 

@@ -1,9 +1,8 @@
 // The machines of `runOn`, each of which runs whole clusters.
-import { advise } from "../../../core/base/advice";
 import { errorMessage, PreconditionError } from "../../../core/base/errors";
 import { list } from "../../../core/base/text";
 import { machineCapacity } from "../../../core/checks/capacity";
-import { connectOver, listMachines, onOptionFor } from "../../../core/hosts/machines/connect";
+import { connectOver, gcCommandFor, listMachines } from "../../../core/hosts/machines/connect";
 import type { GcpTargetSpec, RunOnSpec, TestSpec } from "../../../core/model/spec/spec";
 import { billingNote } from "../../../core/placement/gcp";
 import { allWarm } from "../../../core/records/warm-record";
@@ -45,7 +44,7 @@ export async function openMachines(
       }
       return prepareMachine(run, machine, connection, { ...work, test, reuse });
     },
-    removalCommands: ({ connection }) => [advise("gc", "--on", onOptionFor(connection.machine))],
+    removalCommands: ({ connection }) => [gcCommandFor(connection.machine)],
   });
   if (cloudOptions.signal.aborted) return pool;
   const target = runOn.kind === "ssh" ? runOn : { hosts: [], hostsFrom: cloud?.name };

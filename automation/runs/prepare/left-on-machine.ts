@@ -1,7 +1,6 @@
-import { advise } from "../../../core/base/advice";
 import { errorMessage } from "../../../core/base/errors";
 import { list } from "../../../core/base/text";
-import { onOptionFor } from "../../../core/hosts/machines/connect";
+import { gcCommandFor } from "../../../core/hosts/machines/connect";
 import { removeVolumes } from "../../../core/images/copies/volumes";
 import { labelledClusters } from "../../../core/inventory/labelled-clusters";
 import { judgeOwned } from "../../../core/lifetime/garbage";
@@ -31,5 +30,5 @@ export function unremoved(machine: RemoteMachine, error: unknown): string {
 }
 
 function gcAdvice(machine: RemoteMachine): string {
-  return `\nto remove them, run: ${advise("gc", "--on", onOptionFor(machine))}`;
+  return `\nto remove them, run: ${gcCommandFor(machine)}`;
 }

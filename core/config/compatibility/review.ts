@@ -2,7 +2,7 @@ import { type Fault, formatPath, type Path, type View } from "../../validation/f
 import type { ClusterSpec, RuleNote } from "../../model/spec/spec";
 import { isMapping, valueAt } from "../../base/json";
 import { clusterRules } from "./rules";
-import type { ClusterRule, Hit, HostFacts, Review } from "../../model/spec/rule";
+import { type ClusterRule, type Hit, type HostFacts, isBinding, type Review } from "../../model/spec/rule";
 
 /**
  * Components that have their own version rather than inheriting it from `mesos`. Each accepts a short form such as
@@ -12,10 +12,11 @@ const OWN_VERSION = ["zookeeper", "marathon", "mesosDns", "loadBalancer"];
 
 /** Checks a cluster against every rule. A rule about the host machine is skipped if `host` lacks the data it needs. */
 export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {
-  const notes = (rules: readonly ClusterRule[]): RuleNote[] =>
-    rules.flatMap((rule) => rule.check(spec, host).map((hit) => noteOf(rule, hit, spec)));
-  const binding = bindingRules(spec);
-  return { refused: notes(binding), warnings: notes(clusterRules.filter((rule) => !binding.includes(rule))) };
+  const notes = clusterRules.flatMap((rule) => rule.check(spec, host).map((hit) => noteOf(rule, hit, spec)));
+  const { refused = [], warnings = [] } = Object.groupBy(notes, ({ verdict, allowed }) =>
+    isBinding(verdict, allowed) ? "refused" : "warnings",
+  );
+  return { refused, warnings };
 }
 
 /** Returns the ids of the rules that refuse a cluster on this host. */
@@ -40,9 +41,8 @@ export function refusals(spec: ClusterSpec, view: View): Fault[] {
   );
 }
 
-/** Returns the rules that refuse this cluster if it breaks them. The others only warn. */
 function bindingRules({ allow }: ClusterSpec): ClusterRule[] {
-  return clusterRules.filter(({ id, verdict }) => verdict === "refuse" && !allow.includes(id));
+  return clusterRules.filter(({ id, verdict }) => isBinding(verdict, allow.includes(id)));
 }
 
 function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): RuleNote {

@@ -59,9 +59,10 @@ export class EvaluationError extends ConfigError {
   constructor(
     file: string,
     readonly reason: string,
-    remedy = "fix the program or install its packages, or use a cluster file instead",
+    readonly remedy?: string,
   ) {
-    super([problemIn(file, "", `the stack's program cannot be evaluated: ${reason}`, remedy)]);
+    const message = `the stack's program cannot be evaluated: ${reason}`;
+    super([problemIn(file, "", message, remedy ?? "fix the program, or use a cluster file instead")]);
   }
 }
 
@@ -83,8 +84,8 @@ export function evaluateProgram(program: StackProgram, options: EvaluationOption
   const { reveal, savesKeys = false, env = process.env, root = "", timeoutSeconds = 60 } = options;
   const revealed: string[] = [];
   const withoutRoot = (text: string): string => (root === "" ? text : text.replaceAll(root, ""));
-  const failure = (reason: string): EvaluationError =>
-    new EvaluationError(program.config.file, clip(redact(withoutRoot(reason), revealed), 300));
+  const failure = (reason: string, remedy?: string): EvaluationError =>
+    new EvaluationError(program.config.file, clip(redact(withoutRoot(reason), revealed), 300), remedy);
   if (nestedVariable in env) throw failure("it reads its own stack as a matrix's cluster");
   const project = readSource(program.project.text, program.project.file);
   const config = readSource(program.config.text, program.config.file);
@@ -145,7 +146,7 @@ export function evaluateProgram(program: StackProgram, options: EvaluationOption
     const [line = ""] = (error?.message ?? stderr ?? "").trim().split("\n");
     throw failure(`it exited early, with ${signal ?? `code ${status}`}${line && `: ${line}`}`);
   }
-  if ("failure" in reply) throw failure(reply.failure);
+  if ("failure" in reply) throw failure(reply.failure, "fix the program, or install its packages");
   const imports = valueAt(config.value, ["environment"]) === undefined ? [] : ["its ESC environment"];
   return { ...reply, folder: withoutRoot(folder), queries: [...imports, ...reply.queries] };
 }

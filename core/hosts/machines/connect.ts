@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
+import { advise } from "../../base/advice";
 import { shellQuoted } from "../../base/shell";
 import type { ClusterSpec, SshHostSpec, SshTarget } from "../../model/spec/spec";
 import type { WorkOptions } from "../../engine/docker";
@@ -73,6 +74,11 @@ export async function reconnect({ name, login, pool }: RemoteMachine): Promise<M
   const { identity } = listed.find((host) => host.login.address === login.address)?.login ?? login;
   const link = await SshLink.open({ key: name, login: usableLogin({ login: { ...login, identity } }) });
   return MachineConnection.over(link, { name, pool });
+}
+
+/** Returns the command that removes what runs have left on a machine. */
+export function gcCommandFor(machine: RemoteMachine): string {
+  return advise("gc", "--on", onOptionFor(machine));
 }
 
 /** Writes the value of `--on` with which another command can log in to a machine. */

@@ -10,6 +10,11 @@ import { explainHint } from "../../validation/problem";
  */
 export type Verdict = "refuse" | "warn" | "unknown";
 
+/** Whether breaking a rule keeps a cluster from starting. Any other finding is a warning. */
+export function isBinding(verdict: Verdict, isAllowed: boolean): boolean {
+  return verdict === "refuse" && !isAllowed;
+}
+
 /**
  * The description of a compatibility rule, which the `explain` command prints. The id must never change, because users
  * list it under `allow`.

@@ -133,11 +133,7 @@ describe("the advice on a dangerous change", () => {
   it("asks for a confirmation only if `up` would refuse the change", async () => {
     for (const [kind, file, advice] of [
       ["cluster", "cluster.yaml", /--yes/],
-      [
-        "stack",
-        "Pulumi.dev.yaml",
-        /pulumi up`? warns of these dangers, and refuses .* if it finds stored data/,
-      ],
+      ["stack", "Pulumi.dev.yaml", /pulumi up`? only warns .*, unless it would delete stored data/],
     ] as const) {
       using repository = new Repository({ [file]: configText(kind, { agents: [{ count: 2 }] }) }).commit();
       repository.write(file, configText(kind, { agents: [{ count: 1 }] }));

@@ -50,7 +50,7 @@ describe("a comparison of a stack's programs", () => {
     for (const output of [textPreview(report), markdownPreview(report), annotationLines(report)]) {
       assert.match(output.split("\n")[0] ?? "", /program (could )?not (be )?evaluated/);
       assert.match(output, /no luck/);
-      assert.doesNotMatch(output, /no change|nothing is lost|install/);
+      assert.doesNotMatch(output, /no change|nothing is lost/);
     }
     assert.equal(previewExitCode(report, true), 10);
     repository.write(stack, configText("stack", { agents: [{ resources: "cpus:2;mem:512" }] }));
@@ -64,7 +64,7 @@ describe("a comparison of a stack's programs", () => {
     using repository = programRepository('require("@shop/absent");');
     assert.match(
       textPreview(await repository.preview(stack)),
-      /'@shop\/absent'; install its packages first$/m,
+      /'@shop\/absent'; fix the program, or install its packages$/m,
     );
   });
 
