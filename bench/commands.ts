@@ -16,9 +16,10 @@ import {
 import { median, Samples } from "./samples";
 
 /**
- * Times every command and script function on a small and a ten times larger input: `npm run bench -- commands`. The
+ * Times the commands and script functions on a small and a ten times larger input: `npm run bench -- commands`. The
  * small one is a cluster of two agents, or a matrix of two cells. A step that changes nothing runs three times, and
- * any other once. Work that grows faster than its input has a ratio above ten.
+ * any other once. Work that grows faster than its input has a ratio above ten. `forget-host` is left out, because it
+ * needs ssh hosts.
  */
 const [small, large] = [2, 20];
 
@@ -27,9 +28,12 @@ const name = `bench-commands-${process.pid}`;
 
 /** One size's files and measurements. */
 class Trial {
-  readonly samples = new Samples((step, seconds) =>
-    progress(`${this.size}: ${step}: ${seconds.toFixed(2)} s`),
-  );
+  /** The steps, in their order. */
+  readonly steps = new Set<string>();
+  readonly samples = new Samples((step, seconds) => {
+    this.steps.add(step);
+    progress(`${this.size}: ${step}: ${seconds.toFixed(2)} s`);
+  });
 
   constructor(
     readonly size: number,
@@ -105,6 +109,7 @@ async function onCluster(trial: Trial): Promise<void> {
   await trial.once("extend", "extend", name, "--ttl", "1h");
   await trial.once("kill", "kill", name, "agent-1");
   await trial.once("start", "start", name);
+  await trial.once("drill", "drill", name, "agent-restarts", "--when", "now");
   await trial.once("upgrade", "upgrade", name, "--to", "1.10.0", "--yes");
   await trial.once("down", "down", name);
   await trial.once("lend", "lend", file);
@@ -122,8 +127,10 @@ async function inScript(trial: Trial): Promise<void> {
   await trial.thrice("logs()", () => cluster.logs());
   await samples.time("killNode()", () => cluster.killNode("agent-1"));
   await samples.time("startNode()", () => cluster.startNode());
+  await samples.time("drill()", () => cluster.drill({ name: "agent-restarts", when: "now" }));
   await samples.time("saveEvidence()", () => cluster.saveEvidence(path.join(trial.folder, "evidence")));
   await samples.time("stop()", () => cluster.stop());
+  await samples.time("withCluster()", () => library.withCluster(file, () => undefined, silent));
 }
 
 async function onMatrix(trial: Trial): Promise<void> {
@@ -150,10 +157,19 @@ async function onMatrix(trial: Trial): Promise<void> {
   await trial.thrice("formatReport()", () => library.formatReport(report, "html"));
 }
 
-async function measure(size: number, folder: string): Promise<Samples> {
+/** Searches two or twenty versions. They are simulated, because most candidates have no image. */
+async function inHistory(trial: Trial): Promise<void> {
+  const [good, bad] = [trial.size === small ? "1.11.0-rc1" : "1.7.1-rc2", mesos.version];
+  const test = { command: ["sh", "-c", `test "$MESOS_MATRIX_MESOS_VERSION" != ${bad}`], framework: false };
+  const matrix = { name, cluster: { mesos: { image: "simulator" } }, axes: { mesos: [good, bad] }, test };
+  const file = trial.write("bisect.yaml", text("Matrix", matrix));
+  await trial.once("bisect", "bisect", file, "--good", good, "--bad", bad);
+}
+
+async function measure(size: number, folder: string): Promise<Trial> {
   const trial = new Trial(size, path.join(folder, `${size}`));
-  for (const part of [withoutCluster, onCluster, inScript, onMatrix]) await part(trial);
-  return trial.samples;
+  for (const part of [withoutCluster, onCluster, inScript, onMatrix, inHistory]) await part(trial);
+  return trial;
 }
 
 async function main(): Promise<void> {
@@ -163,12 +179,10 @@ async function main(): Promise<void> {
     for (const version of ["1.10.0", mesos.version])
       await cli("up", "--mesos", version, "--image", mesos.image, "--name", name, "--", "true");
     const [few, many] = [await measure(small, folder.path), await measure(large, folder.path)];
-    const rows = Object.keys(few.toJSON())
-      .filter((step) => !step.startsWith("CPU"))
-      .map((step) => {
-        const [a, b] = [median(few.of(step)), median(many.of(step))];
-        return row(step, a.toFixed(2), b.toFixed(2), (b / a).toFixed(1));
-      });
+    const rows = [...few.steps].map((step) => {
+      const [a, b] = [median(few.samples.of(step)), median(many.samples.of(step))];
+      return row(step, a.toFixed(2), b.toFixed(2), (b / a).toFixed(1));
+    });
     const heading = [row("Step", `${small}, s`, `${large}, s`, "Ratio"), row("---", "---", "---", "---")];
     process.stdout.write(`${[...heading, ...rows].join("\n")}\n`);
   } finally {
