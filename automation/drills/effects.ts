@@ -101,7 +101,7 @@ function agentGivenUp(scene: Scene): FaultEffect {
   const { key } = scene.agent.node;
   return {
     awaited: `the master gives up ${key}`,
-    seconds: factsOfPlan(scene.plan).agentTimeout + marginSeconds,
+    seconds: factsOfPlan(scene.plan).pings.timeout + marginSeconds,
     look: async () => ((await isGivenUp(scene)) ? `the master has given up ${key}` : undefined),
   };
 }

@@ -7,6 +7,8 @@ import { findDownNodes } from "../checks/stopped-nodes";
 import { logExcerpt, observe, observeContainers } from "../observation/observe";
 import { waitFor } from "../base/wait";
 import { latestAgent, uselessIdIn } from "../mesos/agent-recovery";
+import { agentPings, secondsInDoubt } from "../mesos/agent-timeout";
+import { masterFlag } from "../model/node-settings";
 import { inspectContainers } from "../engine/docker-queries";
 import { askNode } from "../observation/ask";
 import type { ListedAgents } from "../readiness/rollout/gone-agents";
@@ -43,14 +45,30 @@ export async function readmitAgents(
 ): Promise<void> {
   const waiting = new Set([...started, ...running].filter(({ role }) => role === "agent"));
   if (waiting.size === 0) return;
+  const pings = agentPings((name) => masterFlag(plan, name));
+  const began = performance.now();
+  const elapsed = (): number => (performance.now() - began) / 1000;
+  const doubtEnds = new Map<ReadinessNode, number>();
+  /** Whether an agent that was active at the time `asked` will stay so. */
+  const staysActive = ({ node, container }: NodeObservation, asked: number): boolean =>
+    asked >=
+    doubtEnds.getOrInsertComputed(node, () => {
+      const { started: up = 0, finished: down = 0 } = container?.times ?? {};
+      const seconds = secondsInDoubt(pings, (up - down) / 1000 + asked);
+      if (seconds > 1) onProgress(`waiting ${seconds} s, because the master may still give up ${node.key}`);
+      return seconds === 0 ? 0 : elapsed() + seconds;
+    });
   await waitFor(
     async () => {
       const seen = await observe(plan.readiness, links, signal);
+      const asked = elapsed();
       const active = await activeAgents(seen, links, signal);
-      for (const { node, container } of seen.filter((one) => waiting.has(one.node))) {
+      for (const agent of seen.filter((one) => waiting.has(one.node))) {
+        const { node, container } = agent;
         const hasExited = container?.status !== "running";
         const isActive = !hasExited && active.includes(`${node.address}:${node.port}`);
-        if (hasExited || isActive || running.includes(node)) waiting.delete(node);
+        if (hasExited || running.includes(node) || (isActive && staysActive(agent, asked)))
+          waiting.delete(node);
         const { engine } = linkOf(links, node.host);
         const log = isActive ? [] : await logExcerpt(node, lastRunLines, engine);
         const cause = uselessIdIn(log);
@@ -63,7 +81,7 @@ export async function readmitAgents(
       }
       return { state: waiting.size === 0 ? "ready" : "waiting", value: undefined };
     },
-    { ...electionWait, signal },
+    { ...electionWait, timeoutSeconds: electionWait.timeoutSeconds + pings.interval, signal },
   );
 }
 

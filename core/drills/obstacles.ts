@@ -1,4 +1,4 @@
-import { agentTimeout } from "../mesos/agent-timeout";
+import { type AgentPings, agentPings } from "../mesos/agent-timeout";
 import { masterFlag } from "../model/node-settings";
 import type { ClusterPlan } from "../model/plan";
 import type { Finding } from "../validation/fault";
@@ -10,8 +10,7 @@ interface DrillFacts {
   readonly masters: number;
   /** Whether every agent process can be restarted without restarting its container, which would kill its tasks. */
   readonly agentsRestartInPlace: boolean;
-  /** Seconds until the master considers an unresponsive agent lost. */
-  readonly agentTimeout: number;
+  readonly pings: AgentPings;
 }
 
 export function factsOfSpec({ masters, agents, flags, timings }: ClusterSpec): DrillFacts {
@@ -24,7 +23,7 @@ export function factsOfSpec({ masters, agents, flags, timings }: ClusterSpec): D
     agentsRestartInPlace: agents.every(
       ({ image, install }) => image.kind === "apache" && install === undefined,
     ),
-    agentTimeout: agentTimeout(flag, timings === "fast"),
+    pings: agentPings(flag, timings === "fast"),
   };
 }
 
@@ -34,7 +33,7 @@ export function factsOfPlan(plan: ClusterPlan): DrillFacts {
   return {
     masters: nodes.filter(({ role }) => role === "master").length,
     agentsRestartInPlace: nodes.every(({ role, program }) => role !== "agent" || program !== undefined),
-    agentTimeout: agentTimeout((name) => masterFlag(plan, name)),
+    pings: agentPings((name) => masterFlag(plan, name)),
   };
 }
 
@@ -58,9 +57,9 @@ export function drillObstacle(
       remedy: "write image: apache for the agents, without install:",
     };
   }
-  if (drill.for !== undefined && drill.for >= facts.agentTimeout) {
+  if (drill.for !== undefined && drill.for >= facts.pings.safeAbsence) {
     return {
-      message: `${name} for ${drill.for} s would lose the tasks, because the master gives up an agent after ${facts.agentTimeout} s`,
+      message: `${name} for ${drill.for} s could lose the tasks, because the master may give up an agent that is away for ${facts.pings.safeAbsence} s`,
       remedy: "shorten for:, raise the master flag agent_ping_timeout, or use agent-partitioned",
     };
   }
@@ -75,7 +74,7 @@ export function timeObstacle(drill: DrillSpec, facts: DrillFacts, timeout: numbe
       remedy: "raise test.timeout, or shorten work:",
     };
   const waitsForMaster = drill.for === undefined && ["agent-lost", "agent-partitioned"].includes(drill.name);
-  const minimum = drill.after + (waitsForMaster ? facts.agentTimeout : (drill.for ?? 0));
+  const minimum = drill.after + (waitsForMaster ? facts.pings.timeout : (drill.for ?? 0));
   if (minimum < timeout) return undefined;
   return {
     message: `${drill.name} takes at least ${minimum} s, but the test is stopped after ${timeout} s`,

@@ -10,8 +10,8 @@ export interface ContainerState {
   readonly exitCode: number;
   readonly outOfMemory?: true;
   readonly restarts: number;
-  /** When it was created and last started, in milliseconds on its engine's clock. */
-  readonly times?: { readonly created: number; readonly started: number };
+  /** When it was created, last started and last finished, in milliseconds on its engine's clock. */
+  readonly times?: { readonly created: number; readonly started: number; readonly finished: number };
   /** The result of its health check, if it has one: `starting`, `healthy` or `unhealthy`. */
   readonly health?: {
     readonly status: string;
@@ -73,7 +73,11 @@ export function containerStateOf(container: DockerContainer): ContainerState {
     exitCode: container.State.ExitCode,
     ...(container.State.OOMKilled ? { outOfMemory: true } : {}),
     restarts: container.RestartCount,
-    times: { created: Date.parse(container.Created), started: Date.parse(container.State.StartedAt) },
+    times: {
+      created: Date.parse(container.Created),
+      started: Date.parse(container.State.StartedAt),
+      finished: Date.parse(container.State.FinishedAt),
+    },
     published,
     publishedUdp,
   };

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { startCluster } from "../../automation/library/automation";
 import { deployedPlan } from "../../core/inventory/deployed";
 import { docker } from "../../core/engine/docker";
 import { serviceAddress } from "../../core/model/service-addresses";
@@ -16,6 +18,25 @@ interface State {
 }
 
 describe("a running cluster", function () {
+  it("is not ready while its master is about to give up an agent that has missed its last ping", async () => {
+    const flags = { agent_ping_timeout: "6secs", max_agent_ping_timeouts: 2 };
+    await using cluster = await startCluster(
+      { mesos: { version: "1.11.0", image: "apache" }, masters: { flags } },
+      { onProgress: () => undefined },
+    );
+    // The last ping is sent 6 to 12 s after the kill, and expires 6 s later.
+    await cluster.killNode("agent-1");
+    await sleep(10_000);
+    await cluster.startNode();
+    for (let second = 0; second <= 6; second++) {
+      const state = (await (await fetch(`${cluster.leaderUrl}/state`)).json()) as {
+        activated_slaves: number;
+      };
+      assert.equal(state.activated_slaves, 1, `after ${second} s`);
+      await sleep(1000);
+    }
+  });
+
   it("has its leader killed only once a task runs, and a later test's drill ignores that task", async () => {
     using scratch = new Scratch();
     const name = uniqueName("kill");

@@ -75,9 +75,9 @@ describe("drill config in a matrix file", () => {
       { path: "test.drill", kind: "invalid", message: /tasks alive/, remedy: /image: apache/ },
     ],
     [
-      "an agent restart that lasts longer than the master's agent timeout",
-      withKey(`${apache}\ntimings: fast`, "«drill: { name: agent-restarts, for: 4s }"),
-      { path: "test.drill", kind: "invalid", message: /gives.*4/, remedy: /agent_ping_timeout/ },
+      "an agent restart that may miss the master's last ping",
+      withKey(`${apache}\ntimings: fast`, "«drill: { name: agent-restarts, for: 3s }"),
+      { path: "test.drill", kind: "invalid", message: /give up.* 3 s$/, remedy: /agent_ping_timeout/ },
     ],
     [
       "a partition that the master would not notice before the test's timeout",

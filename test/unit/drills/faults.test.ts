@@ -58,7 +58,7 @@ describe("fault planning for drills", () => {
     ].map((keys) => {
       const facts = factsOfSpec(cluster(clusterFile(`${apache}\n${keys}`)));
       assert.deepEqual(factsOfPlan(planOf(keys)), facts, keys);
-      return facts.agentTimeout;
+      return facts.pings.timeout;
     });
     assert.deepEqual(timeouts, [75, 4, 10, 30, 300]);
   });

@@ -54,10 +54,14 @@ describe("the readiness of the user's containers", () => {
 
   it("runs finished containers again, in order, after their database was replaced", () => {
     const job = (key: string, started: number, after: UserNode["after"]): NodeObservation =>
-      seen(key, { status: "exited", times: { created: 1, started } }, { finishes: true, after });
+      seen(
+        key,
+        { status: "exited", times: { created: 1, started, finished: started } },
+        { finishes: true, after },
+      );
     const due = (created: number, migrated: number): string[] => {
       const all = [
-        seen("db", { times: { created, started: 20 } }),
+        seen("db", { times: { created, started: 20, finished: 0 } }),
         job("migrate", migrated, { db: "service_healthy" }),
         job("seed", 4, { migrate: "service_completed_successfully" }),
       ];
