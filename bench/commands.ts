@@ -157,9 +157,9 @@ async function onMatrix(trial: Trial): Promise<void> {
   await trial.thrice("formatReport()", () => library.formatReport(report, "html"));
 }
 
-/** Searches two or twenty versions. They are simulated, because most candidates have no image. */
+/** Searches about two or twenty versions. They are simulated, because most candidates have no image. */
 async function inHistory(trial: Trial): Promise<void> {
-  const [good, bad] = [trial.size === small ? "1.11.0-rc1" : "1.7.1-rc2", mesos.version];
+  const [good, bad] = [trial.size === small ? "1.10.0" : "1.7.1-rc2", mesos.version];
   const test = { command: ["sh", "-c", `test "$MESOS_MATRIX_MESOS_VERSION" != ${bad}`], framework: false };
   const matrix = { name, cluster: { mesos: { image: "simulator" } }, axes: { mesos: [good, bad] }, test };
   const file = trial.write("bisect.yaml", text("Matrix", matrix));
