@@ -7,8 +7,8 @@ import { findDownNodes } from "../checks/stopped-nodes";
 import { logExcerpt, observe, observeContainers } from "../observation/observe";
 import { waitFor } from "../base/wait";
 import { latestAgent, uselessIdIn } from "../mesos/agent-recovery";
-import { agentPings, secondsInDoubt } from "../mesos/agent-timeout";
-import { masterFlag } from "../model/node-settings";
+import { secondsInDoubt } from "../mesos/agent-timeout";
+import { agentPingsOf } from "../model/node-settings";
 import { inspectContainers } from "../engine/docker-queries";
 import { askNode } from "../observation/ask";
 import type { ListedAgents } from "../readiness/rollout/gone-agents";
@@ -45,7 +45,7 @@ export async function readmitAgents(
 ): Promise<void> {
   const waiting = new Set([...started, ...running].filter(({ role }) => role === "agent"));
   if (waiting.size === 0) return;
-  const pings = agentPings((name) => masterFlag(plan, name));
+  const pings = agentPingsOf(plan);
   const began = performance.now();
   const elapsed = (): number => (performance.now() - began) / 1000;
   const doubtEnds = new Map<ReadinessNode, number>();

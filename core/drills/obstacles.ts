@@ -1,5 +1,5 @@
 import { type AgentPings, agentPings } from "../mesos/agent-timeout";
-import { masterFlag } from "../model/node-settings";
+import { agentPingsOf } from "../model/node-settings";
 import type { ClusterPlan } from "../model/plan";
 import type { Finding } from "../validation/fault";
 import type { ClusterSpec } from "../model/spec/spec";
@@ -33,7 +33,7 @@ export function factsOfPlan(plan: ClusterPlan): DrillFacts {
   return {
     masters: nodes.filter(({ role }) => role === "master").length,
     agentsRestartInPlace: nodes.every(({ role, program }) => role !== "agent" || program !== undefined),
-    pings: agentPings((name) => masterFlag(plan, name)),
+    pings: agentPingsOf(plan),
   };
 }
 

@@ -1,5 +1,6 @@
 // The only readers of a planned node's arguments and files. Released plans hold these settings nowhere else, and a second
 // copy in the plan would change every stack, and could disagree with a node that was held back or rebuilt from the state.
+import { type AgentPings, agentPings } from "../mesos/agent-timeout";
 import { durationSeconds } from "../mesos/flags/flag-values";
 import { defaultZookeeperPath, pathOfUrl } from "./spec/zookeeper-path";
 import type { ClusterPlan, ContainerPlan, Role } from "./plan";
@@ -42,6 +43,10 @@ const defaultSessionSeconds = 10;
 /** Seconds until ZooKeeper expires an unresponsive master's session, after which another master can become leader. */
 export function masterSessionSeconds(plan: ClusterPlan): number {
   return durationSeconds(masterFlag(plan, "zk_session_timeout") ?? "") ?? defaultSessionSeconds;
+}
+
+export function agentPingsOf(plan: Nodes): AgentPings {
+  return agentPings((name) => masterFlag(plan, name));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { StateResource } from "./state";
 
@@ -24,12 +25,19 @@ export async function ownState(): Promise<OwnResource[]> {
   return state;
 }
 
-async function readState(): Promise<OwnResource[]> {
+async function readState(triesLeft = 20): Promise<OwnResource[]> {
   // Read the stack's resources through Pulumi's built-in provider. A StackReference would see only stack
   // outputs, and would add a resource.
   const token = "pulumi:pulumi:readStackResourceOutputs";
-  const answer = (await pulumi.runtime.invoke(token, { stackName: ownStack() })) as {
-    outputs?: Record<string, Omit<OwnResource, "urn">>;
-  };
-  return Object.entries(answer.outputs ?? {}).map(([urn, resource]) => ({ ...resource, urn }));
+  try {
+    const answer = (await pulumi.runtime.invoke(token, { stackName: ownStack() })) as {
+      outputs?: Record<string, Omit<OwnResource, "urn">>;
+    };
+    return Object.entries(answer.outputs ?? {}).map(([urn, resource]) => ({ ...resource, urn }));
+  } catch (error) {
+    // Whenever an update saves its state in a folder, the `.attrs` file beside it is empty for a moment.
+    if (triesLeft === 0 || !String(error).includes("failed to load checkpoint: EOF")) throw error;
+    await pause(100);
+    return readState(triesLeft - 1);
+  }
 }

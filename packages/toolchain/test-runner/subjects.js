@@ -124,7 +124,7 @@ const subjects = {
   "components/hosts/": hosts,
   "components/hosts/project/": [named("gcp- pool")],
   "components/program/": [
-    named("own-program stack-config program-expiry program-evaluation stored-data data-guard"),
+    named("own-program own-state stack-config program-expiry program-evaluation stored-data data-guard"),
   ],
   "components/user-container": [containers],
   "core/": basics,
