@@ -151,7 +151,8 @@ const full = {
   },
 };
 
-const forSlowTests = [...forTests, ...only("browser,moto,s3-pulumi,cloud-pulumi")];
+/** The tests of Pulumi Cloud cannot build images, because their proxy lets nothing through. */
+const forSlowTests = [...forTests, ...only("images,browser,moto,s3-pulumi,cloud-pulumi")];
 
 /** @type {Record<string, Suite>} */
 const release = {
