@@ -12,6 +12,7 @@ import { PulumiCloud, tokenOf } from "../helpers/pulumi-cloud";
 import { pulumiVariant } from "../helpers/pulumi-variant";
 import { clusterFile, mesos, now } from "../helpers/team";
 import { until } from "../helpers/until";
+import { withImages } from "../helpers/with-images";
 import { Workstation } from "../lab/workstation";
 
 /** The service and two machines, which are logged in to it, and have neither a token nor a backend in a variable. */
@@ -100,6 +101,7 @@ async function expiryOf(name: string): Promise<void> {
 describe("a cluster of mesos-matrix up in an organization of Pulumi Cloud", function () {
   this.timeout(600_000);
   inOrder(this);
+  withImages();
   const name = uniqueName("cloud");
   const stack = `acme/mesos-matrix/${name}`;
   let team: Team;
@@ -165,6 +167,7 @@ describe("a cluster of mesos-matrix up in an organization of Pulumi Cloud", func
 describe("a program's cluster in an organization of Pulumi Cloud", function () {
   this.timeout(600_000);
   inOrder(this);
+  withImages();
   const name = uniqueName("cloud");
   const stack = `acme/infra/${name}`;
   const config = `Pulumi.${name}.yaml`;

@@ -151,8 +151,7 @@ const full = {
   },
 };
 
-/** The tests of Pulumi Cloud cannot build images, because their proxy lets nothing through. */
-const forSlowTests = [...forTests, ...only("images,browser,moto,s3-pulumi,cloud-pulumi")];
+const forSlowTests = [...forTests, ...only("browser,moto,s3-pulumi,cloud-pulumi")];
 
 /** @type {Record<string, Suite>} */
 const release = {
