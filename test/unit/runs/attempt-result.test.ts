@@ -9,6 +9,7 @@ import { SharedClusters } from "../../../automation/clusters/warm/shared-cluster
 import * as images from "../../../core/images/resolve";
 import { unresolvedInputs } from "../../../core/plan/sample-inputs";
 import { keyedFilter } from "../../../core/redaction/redact";
+import * as paths from "../../../core/system/paths";
 import { useScratch } from "../../helpers/scratch";
 import { replace } from "../../helpers/replace";
 import { casesWith, factsOf, plain } from "./attempt-facts";
@@ -268,6 +269,8 @@ describe("a cell's entry in the report", () => {
 
     it("has the folders that the runner cannot write to", async () => {
       const isRoot = process.geteuid?.() === 0;
+      // The checkout may be closed to the user "nobody".
+      replace(paths, "packageVersion", () => "0.0.0");
       const open = (): void =>
         ["", ...readdirSync(machines.path, { recursive: true, encoding: "utf8" })].forEach((file) =>
           chmodSync(machines.at(file), 0o777),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { root, Scratch } from "../../helpers/harness";
 import { load } from "../../helpers/load";
@@ -27,7 +27,9 @@ describe("the test suites", () => {
       return Promise.resolve({ code: 1, stdout: "", stderr: "" });
     };
     const suites = Object.keys(commands).flatMap(suitesOf);
-    for (const job of suites.flatMap((suite) => jobsOf(suite, { run }))) await job.work();
+    for (const job of suites.flatMap((suite) => jobsOf(suite, { run })))
+      // The job of a Go module has no such file, and would download its dependencies.
+      if (!existsSync(path.join(root, job.name, "go.mod"))) await job.work();
     const all = commandLines.join("\n");
     const files = globSync(["test/**/*.test.ts", "packages/simulator/test/**/*.test.ts"], { cwd: root });
     assert.ok(files.length > 200);
