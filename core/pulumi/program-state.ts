@@ -35,7 +35,7 @@ async function readState(triesLeft = 20): Promise<OwnResource[]> {
     };
     return Object.entries(answer.outputs ?? {}).map(([urn, resource]) => ({ ...resource, urn }));
   } catch (error) {
-    // Whenever an update saves its state in a folder, the `.attrs` file beside it is empty for a moment.
+    // A file backend briefly empties the state's `.attrs` file each time Pulumi saves the state.
     if (triesLeft === 0 || !String(error).includes("failed to load checkpoint: EOF")) throw error;
     await pause(100);
     return readState(triesLeft - 1);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fails, Project } from "../helpers/library-project";
 import { now } from "../helpers/team";
 
-/** Simulates a save of the state that begins just before the read. A preview saves nothing by itself. */
+/** Empties the `.attrs` file for a while, as Pulumi does when it saves. The tests use previews, which never write that file. */
 const readDuringSave = (milliseconds: number): string => `const fs = require("node:fs");
 const file = ".pulumi/stacks/shop/dev.json.attrs";
 const whole = fs.readFileSync(file);

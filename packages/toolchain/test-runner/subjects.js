@@ -124,7 +124,7 @@ const subjects = {
   "components/hosts/": hosts,
   "components/hosts/project/": [named("gcp- pool")],
   "components/program/": [
-    named("own-program own-state stack-config program-expiry program-evaluation stored-data data-guard"),
+    named("own-program stack-config program-expiry program-evaluation stored-data data-guard"),
   ],
   "components/user-container": [containers],
   "core/": basics,
@@ -207,7 +207,7 @@ const subjects = {
     "oldest-pulumi",
     ...stored,
     named(
-      "accidents locked-stack moved-helpers plugin-downloads protected pulumi- shared-backend stack-state storage",
+      "accidents locked-stack moved-helpers own-state plugin-downloads protected pulumi- shared-backend stack-state storage",
     ),
   ],
   "core/readiness/": [...basics, named("agents closed-endpoints failover services shrink up\\."), "releases"],

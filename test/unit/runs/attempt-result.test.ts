@@ -269,7 +269,7 @@ describe("a cell's entry in the report", () => {
 
     it("has the folders that the runner cannot write to", async () => {
       const isRoot = process.geteuid?.() === 0;
-      // The checkout may be closed to the user "nobody".
+      // The user "nobody" may not have permission to read our package.json.
       replace(paths, "packageVersion", () => "0.0.0");
       const open = (): void =>
         ["", ...readdirSync(machines.path, { recursive: true, encoding: "utf8" })].forEach((file) =>

@@ -28,7 +28,7 @@ describe("the test suites", () => {
     };
     const suites = Object.keys(commands).flatMap(suitesOf);
     for (const job of suites.flatMap((suite) => jobsOf(suite, { run })))
-      // The job of a Go module has no such file, and would download its dependencies.
+      // Skip Go modules: they have no Mocha files, and their jobs would download dependencies.
       if (!existsSync(path.join(root, job.name, "go.mod"))) await job.work();
     const all = commandLines.join("\n");
     const files = globSync(["test/**/*.test.ts", "packages/simulator/test/**/*.test.ts"], { cwd: root });
